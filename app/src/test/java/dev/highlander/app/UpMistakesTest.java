@@ -20,6 +20,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What somebody is told who starts {@code up} with a mistake: one line that says what to do, and exit code 2. */
 @Isolated("takes the process' standard error")
@@ -77,6 +79,15 @@ class UpMistakesTest {
                     .contains("another highlander (process 4711)").contains(data.toString())
                     .contains("--data-dir");
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"pods, process, expected a range of addresses", "10.96.4.0/24, process, apart from that of services",
+        "10.0.0.0/8, process, apart from that of services", "127.0.0.0/16, process, link lo has an address in it",
+        "10.244.0.0/16, docker, expected --runtime process"})
+    void aRangeThatPodsCannotHaveIsNamed(String range, String runtime, String why) {
+        assertThat(refusedInALine("--ephemeral", "--pod-cidr", range, "--runtime", runtime)).contains("--pod-cidr",
+                range, why);
     }
 
     @Test

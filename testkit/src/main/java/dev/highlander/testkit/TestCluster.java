@@ -3,6 +3,7 @@ package dev.highlander.testkit;
 import dev.highlander.controlplane.apiserver.ApiServer;
 import dev.highlander.controlplane.apiserver.http.Exchange.TrustedUser;
 import dev.highlander.controlplane.apiserver.http.Handler;
+import dev.highlander.controlplane.apiserver.kinds.rules.ServiceAddresses;
 import dev.highlander.controlplane.apiserver.options.ApiServerOptions;
 import dev.highlander.controlplane.apiserver.streams.NodeStreams;
 import dev.highlander.controlplane.client.LocalClients;
@@ -55,7 +56,8 @@ public final class TestCluster implements AutoCloseable {
         }
         store = MemoryStore.open(options.store());
         closed.push(store);
-        ApiServerOptions serving = ApiServerOptions.defaults(time).withClock(options.clock());
+        ApiServerOptions serving = ApiServerOptions.defaults(time).withClock(options.clock())
+                .withServices(options.services());
         server = ApiServer.over(store, options.nodes() == null ? serving : serving.withNodes(options.nodes()));
         closed.push(server);
         clients = new LocalClients(server.handler());
@@ -75,9 +77,10 @@ public final class TestCluster implements AutoCloseable {
      * @param store the limits of its memory, for example how many changes it remembers
      * @param namespaces which namespaces it has from the start
      * @param nodes the way to nodes that the test runs, for logs and commands of their pods; null: there are none
+     * @param services the addresses and node ports that services get
      */
     public record Options(InstantSource clock, @Nullable TimeSource time, StoreOptions store,
-            List<String> namespaces, @Nullable NodeStreams nodes) {
+            List<String> namespaces, @Nullable NodeStreams nodes, ServiceAddresses services) {
         /** Copies the list. */
         public Options {
             namespaces = List.copyOf(namespaces);
@@ -86,22 +89,27 @@ public final class TestCluster implements AutoCloseable {
         /** The machine's clocks, the store's usual limits and the namespaces of a fresh cluster. */
         public static Options defaults() {
             return new Options(InstantSource.system(), null, StoreOptions.defaults(),
-                    List.of("default", "kube-system", "kube-public", "kube-node-lease"), null);
+                    List.of("default", "kube-system", "kube-public", "kube-node-lease"), null, ServiceAddresses.USUAL);
         }
 
         /** The same in a time that the test owns. */
         public Options in(ManualTime manual) {
-            return new Options(manual.clock(), manual, store, namespaces, nodes);
+            return new Options(manual.clock(), manual, store, namespaces, nodes, services);
         }
 
         /** The same with other limits of the store. */
         public Options remembering(StoreOptions other) {
-            return new Options(clock, time, other, namespaces, nodes);
+            return new Options(clock, time, other, namespaces, nodes, services);
         }
 
         /** The same with a way to nodes. */
         public Options reaching(NodeStreams others) {
-            return new Options(clock, time, store, namespaces, others);
+            return new Options(clock, time, store, namespaces, others, services);
+        }
+
+        /** The same with other addresses for services: clusters whose services answer on one machine need different ones. */
+        public Options serving(ServiceAddresses others) {
+            return new Options(clock, time, store, namespaces, nodes, others);
         }
     }
 

@@ -1,6 +1,7 @@
 package dev.highlander.app.node;
 
 import dev.highlander.app.UserError;
+import dev.highlander.controlplane.node.runtime.AddressRange;
 import dev.highlander.controlplane.node.runtime.ContainerRuntime;
 import dev.highlander.controlplane.node.runtime.ObservedPod;
 import dev.highlander.controlplane.node.runtime.PodFolders;
@@ -51,13 +52,13 @@ public final class Runtimes {
      * @throws UserError if the kind is not to be had on this machine
      * @throws IOException if the directory cannot be used
      */
-    public ContainerRuntime open(RuntimeKind wanted) throws IOException, InterruptedException {
+    public ContainerRuntime open(RuntimeChoice wanted) throws IOException, InterruptedException {
         Optional<RuntimeKind> before = remembered();
-        RuntimeKind kind = wanted != RuntimeKind.AUTO ? wanted : before.orElseGet(this::best);
+        RuntimeKind kind = wanted.kind() != RuntimeKind.AUTO ? wanted.kind() : before.orElseGet(this::best);
         if (before.isPresent() && before.get() != kind) {
             end(before.get());
         }
-        ContainerRuntime runtime = start(kind);
+        ContainerRuntime runtime = start(kind, wanted.podRange());
         Files.createDirectories(directory);
         Files.writeString(directory.resolve(MEMORY), name(kind) + "\n", StandardCharsets.US_ASCII);
         return runtime;
@@ -84,9 +85,14 @@ public final class Runtimes {
         return RuntimeKind.PROCESS;
     }
 
-    private ContainerRuntime start(RuntimeKind kind) throws IOException, InterruptedException {
+    private ContainerRuntime start(RuntimeKind kind, Optional<AddressRange> podRange)
+            throws IOException, InterruptedException {
         return switch (kind) {
-            case PROCESS, AUTO -> ProcessRuntime.open(directory, clock);
+            case PROCESS,
+                    AUTO ->
+                podRange.isPresent()
+                        ? ProcessRuntime.open(directory, clock, podRange.get())
+                        : ProcessRuntime.open(directory, clock);
             case SIMULATED -> new SimulatedRuntime(clock);
             case DOCKER -> {
                 Path engine = engine().orElseThrow(() -> new UserError(
@@ -108,7 +114,7 @@ public final class Runtimes {
                             + "they can be ended, or delete " + directory.resolve(MEMORY)
                             + " if none of them can still run");
         }
-        try (ContainerRuntime runtime = start(old)) {
+        try (ContainerRuntime runtime = start(old, Optional.empty())) {
             for (ObservedPod pod : runtime.list()) {
                 log.info("pod {}/{} is ended: runtime {} runs its node no more", pod.record().namespace(),
                         pod.record().name(), name(old));

@@ -8,6 +8,8 @@ import dev.highlander.app.lifecycle.Foreground;
 import dev.highlander.app.lifecycle.Output;
 import dev.highlander.app.node.AllNodes;
 import dev.highlander.app.node.LocalNodes;
+import dev.highlander.app.node.PodRangeOption;
+import dev.highlander.app.node.RuntimeChoice;
 import dev.highlander.app.node.RuntimeKind;
 import dev.highlander.app.node.Runtimes;
 import dev.highlander.app.node.ServiceRangeOption;
@@ -88,6 +90,9 @@ public final class NodeCommand implements Callable<Integer> {
     @Mixin
     ServiceRangeOption serviceRange = new ServiceRangeOption();
 
+    @Mixin
+    PodRangeOption podRange = new PodRangeOption();
+
     @Spec
     CommandSpec spec;
 
@@ -96,6 +101,7 @@ public final class NodeCommand implements Callable<Integer> {
         Config config = connection.config();
         ShutdownGrace grace = grace();
         Thresholds thresholds = thresholds();
+        RuntimeChoice choice = podRange.choose(runtime, serviceRange.range());
         Output output = new Output(spec.commandLine().getOut());
         return Foreground.run(stop -> {
             InstantSource clock = InstantSource.system();
@@ -113,7 +119,7 @@ public final class NodeCommand implements Callable<Integer> {
                 ServiceNetwork services = closing.add("services",
                         ServiceNetwork.start(client, name, serviceRange.range(), clock, time));
                 ContainerRuntime containers = closing.add("runtime",
-                        new Runtimes(directory, System.getenv(), clock).open(runtime));
+                        new Runtimes(directory, System.getenv(), clock).open(choice));
                 NodeOptions options = new NodeOptions(name, address, directory,
                         "v1.32.0+highlander-" + Version.text(), Map.of(), NodeOptions.DEFAULT_PODS).with(services)
                         .withDoor(door.port()).evictingAt(thresholds);

@@ -1,5 +1,6 @@
 package dev.highlander.app.up;
 
+import dev.highlander.app.node.RuntimeChoice;
 import dev.highlander.app.node.RuntimeKind;
 import dev.highlander.controlplane.node.fleet.Simulation;
 import dev.highlander.controlplane.node.network.ServiceRange;
@@ -13,11 +14,12 @@ import dev.highlander.controlplane.node.network.ServiceRange;
  * @param containers what runs the containers of this machine
  * @param services the addresses of services
  */
-record ClusterOptions(int apiPort, Storage storage, Simulation simulation, RuntimeKind containers,
+record ClusterOptions(int apiPort, Storage storage, Simulation simulation, RuntimeChoice containers,
         ServiceRange services) {
     /** This machine runs processes, any port, and nothing is kept. */
     static ClusterOptions passing(ServiceRange services) {
-        return new ClusterOptions(0, new Storage.Memory(), Simulation.ofNodes(0), RuntimeKind.PROCESS, services);
+        return new ClusterOptions(0, new Storage.Memory(), Simulation.ofNodes(0), RuntimeChoice.of(RuntimeKind.PROCESS),
+                services);
     }
 
     /** The same with objects kept elsewhere. */

@@ -4,7 +4,7 @@ import dev.highlander.app.UserError;
 import dev.highlander.app.Version;
 import dev.highlander.app.lifecycle.Closing;
 import dev.highlander.app.lifecycle.Output;
-import dev.highlander.app.node.RuntimeKind;
+import dev.highlander.app.node.RuntimeChoice;
 import dev.highlander.app.node.ServiceRangeOption;
 import dev.highlander.app.roles.Access;
 import dev.highlander.app.up.ChildProcesses.Part;
@@ -26,7 +26,6 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -73,7 +72,7 @@ final class ClusterProcesses implements AutoCloseable {
      * @param runtime what runs the containers
      * @param services the addresses of services
      */
-    record Size(int apiPort, int nodes, int controllers, RuntimeKind runtime, ServiceRange services) {}
+    record Size(int apiPort, int nodes, int controllers, RuntimeChoice runtime, ServiceRange services) {}
 
     /**
      * Starts everything, and returns when all processes have been started.
@@ -168,11 +167,11 @@ final class ClusterProcesses implements AutoCloseable {
                 String name = FormerNodes.name(i);
                 Path kubeconfig = own.resolve(name + ".kubeconfig");
                 Access.of("node:" + name, List.of()).write(pki, List.of("127.0.0.1"), server, kubeconfig);
-                parts.add(new Part(name, "runs pods", List.of("node", "--kubeconfig", kubeconfig.toString(), "--port",
-                        "0", "--data-dir", own.resolve(name).toString(), "--runtime",
-                        size.runtime.name().toLowerCase(Locale.ROOT), ServiceRangeOption.NAME,
-                        size.services.toString(), "--eviction-hard", Thresholds.OF_A_DESKTOP.toString()), false, PAUSE,
-                        NODE_TO_END));
+                List<String> words = new ArrayList<>(List.of("node", "--kubeconfig", kubeconfig.toString(), "--port",
+                        "0", "--data-dir", own.resolve(name).toString(), ServiceRangeOption.NAME,
+                        size.services.toString(), "--eviction-hard", Thresholds.OF_A_DESKTOP.toString()));
+                words.addAll(size.runtime.arguments());
+                parts.add(new Part(name, "runs pods", words, false, PAUSE, NODE_TO_END));
             }
             return parts;
         }

@@ -233,7 +233,7 @@ final class EmbeddedCluster implements AutoCloseable {
         return ApiServerOptions.defaults(time)
                 .withClock(clock)
                 .withSigning(new KeyPair(signing.certificate().getPublicKey(), signing.key()))
-                .withServices(ServiceAddresses.USUAL.from(services.base(), services.size()))
+                .withServices(ServiceAddresses.USUAL.from(services.addresses().base(), services.addresses().size()))
                 .withNodes(nodes)
                 .withMetrics(metrics)
                 .withProxy(new FrontProxy(pki.client(FrontProxy.NAME, FrontProxy.NAME, List.of()),

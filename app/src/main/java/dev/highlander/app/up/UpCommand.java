@@ -4,6 +4,8 @@ import dev.highlander.app.ConfigOptions;
 import dev.highlander.app.UserError;
 import dev.highlander.app.lifecycle.Foreground;
 import dev.highlander.app.lifecycle.Output;
+import dev.highlander.app.node.PodRangeOption;
+import dev.highlander.app.node.RuntimeChoice;
 import dev.highlander.app.node.RuntimeKind;
 import dev.highlander.app.node.ServiceRangeOption;
 import dev.highlander.controlplane.node.fleet.Simulation;
@@ -31,6 +33,7 @@ import picocli.CommandLine.Spec;
         "  highlander up                                  the quick start, kept in ~/.highlander",
         "  highlander up --config my.yaml --port 9090     your own workloads, the console on another port",
         "  highlander up --ephemeral                      nothing is left behind",
+        "  highlander up --pod-cidr 10.244.0.0/16         a network for each pod, as root",
         "  highlander up --simulated-nodes 1000           a large cluster, for trying operators",
         "  highlander up --nodes 3 --controllers 2        a process for each part: kill any of them",
         "  highlander up --store postgres://me@db/cluster  objects in PostgreSQL: one cluster on many machines",
@@ -76,6 +79,9 @@ public final class UpCommand implements Callable<Integer> {
     ServiceRangeOption serviceRange = new ServiceRangeOption();
 
     @Mixin
+    PodRangeOption podRange = new PodRangeOption();
+
+    @Mixin
     ConfigOptions options = new ConfigOptions();
 
     @Spec
@@ -116,18 +122,19 @@ public final class UpCommand implements Callable<Integer> {
                     : "--nodes are real and --simulated-nodes are not; give one of them");
         }
         ServiceRange services = serviceRange.range();
+        RuntimeChoice containers = podRange.choose(runtimeKind(), services);
         LoadedConfig loaded = options.load(configFile());
         Output output = new Output(spec.commandLine().getOut());
         loaded.warnings().forEach(warning -> output.line("warning: " + warning));
         HighlanderConfig chosen = loaded.config();
 
         if (nodes > 0) {
-            return Foreground.run(stop -> runProcesses(loaded, output, stop));
+            return Foreground.run(stop -> runProcesses(loaded, containers, output, stop));
         }
         return Foreground.run(stop -> {
             try (DataDirectory directory = ephemeral ? DataDirectory.temporary() : DataDirectory.take(directory());
                     Running running = Running.start(chosen, loaded.file(), directory,
-                            new ClusterOptions(apiPort, storage, simulation, containers(), services), controllers,
+                            new ClusterOptions(apiPort, storage, simulation, containers, services), controllers,
                             output)) {
                 running.follow(loaded, () -> options.load(configFile()));
                 running.announce();
@@ -145,14 +152,14 @@ public final class UpCommand implements Callable<Integer> {
     }
 
     /** This process has a directory of its own, as the API server locks the cluster's. */
-    private void runProcesses(LoadedConfig loaded, Output output, CountDownLatch stop)
+    private void runProcesses(LoadedConfig loaded, RuntimeChoice containers, Output output, CountDownLatch stop)
             throws IOException, InterruptedException {
         try (DataDirectory own = ephemeral
                 ? DataDirectory.temporary()
                 : DataDirectory.take(directory().resolve(FormerNodes.PARTS))) {
             Path home = ephemeral ? own.resolve("cluster") : directory().toRealPath();
             try (ClusterProcesses processes = ClusterProcesses.start(
-                    new ClusterProcesses.Size(apiPort, nodes, controllers, containers(),
+                    new ClusterProcesses.Size(apiPort, nodes, controllers, containers,
                             serviceRange.range()),
                     loaded.config(),
                     loaded.file(), own, home, output)) {
@@ -163,7 +170,7 @@ public final class UpCommand implements Callable<Integer> {
     }
 
     /** The quick start needs nothing that is not on this machine already. */
-    private RuntimeKind containers() {
+    private RuntimeKind runtimeKind() {
         return runtime != null ? runtime : config == null || train ? RuntimeKind.PROCESS : RuntimeKind.AUTO;
     }
 

@@ -40,23 +40,24 @@ class RuntimesTest {
 
     @Test
     void withoutAnEngineContainersAreProcesses() throws Exception {
-        try (ContainerRuntime runtime = runtimes("unix:///nowhere").open(RuntimeKind.AUTO)) {
+        try (ContainerRuntime runtime = runtimes("unix:///nowhere").open(RuntimeChoice.of(RuntimeKind.AUTO))) {
             assertThat(runtime.version()).startsWith("process://");
         }
-        assertThatThrownBy(() -> runtimes("unix:///nowhere").open(RuntimeKind.DOCKER)).isInstanceOf(UserError.class)
+        assertThatThrownBy(() -> runtimes("unix:///nowhere").open(RuntimeChoice.of(RuntimeKind.DOCKER)))
+                .isInstanceOf(UserError.class)
                 .hasMessageContaining("no Docker engine");
     }
 
     @Test
     void whoChangesTheRuntimeHasNoPodTwice() throws Exception {
-        try (ContainerRuntime runtime = runtimes("").open(RuntimeKind.PROCESS)) {
+        try (ContainerRuntime runtime = runtimes("").open(RuntimeChoice.of(RuntimeKind.PROCESS))) {
             runtime.open(new PodRecord(POD, "default", "web", 0, Duration.ZERO, Instant.EPOCH));
             runtime.start(new Launch(new Attempt(POD, "main", 0), 0, "web", Map.of(),
                     new Program(Image.named("none"), List.of("sleep", "73219"), List.of(), Map.of(), Optional.empty()),
                     List.of(), RunAs.AGENT, Rights.USUAL, Limits.NONE, Sharing.NOTHING, Console.NONE));
         }
         assertThat(lives()).isTrue();
-        try (ContainerRuntime runtime = runtimes("").open(RuntimeKind.SIMULATED)) {
+        try (ContainerRuntime runtime = runtimes("").open(RuntimeChoice.of(RuntimeKind.SIMULATED))) {
             assertThat(runtime.list()).isEmpty();
         }
         assertThat(lives()).isFalse();

@@ -1,5 +1,6 @@
 package dev.highlander.controlplane.conformance;
 
+import static dev.highlander.controlplane.conformance.Patience.edited;
 import static dev.highlander.controlplane.conformance.TestNamespace.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -49,7 +50,7 @@ class ControllerRevisionConformanceTest {
         assertThat(revisions.list().getItems()).hasSize(2);
         revisions.withName(name(first)).delete();
         eventually(() -> assertThat(name(only(revisions))).isEqualTo(name(second)));
-        revisions.withName(name(second)).edit(found -> new ControllerRevisionBuilder(found).editMetadata()
+        edited(revisions.withName(name(second)), found -> new ControllerRevisionBuilder(found).editMetadata()
                 .addToLabels("test", "updated").endMetadata().build());
 
         here.client().apps().daemonSets().inNamespace(here.name()).withName("agent").patch(

@@ -1,5 +1,6 @@
 package dev.highlander.controlplane.conformance;
 
+import static dev.highlander.controlplane.conformance.Patience.edited;
 import static dev.highlander.controlplane.conformance.TestNamespace.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -142,7 +143,7 @@ class CronJobConformanceTest {
             CronJob patched = client.resource(one).patch(PatchContext.of(PatchType.JSON_MERGE),
                     "{\"metadata\":{\"annotations\":{\"patched\":\"true\"}}}");
             assertThat(patched.getMetadata().getAnnotations()).containsEntry("patched", "true");
-            CronJob updated = cronJobs.withName("one").edit(cronJob -> new CronJobBuilder(cronJob).editMetadata()
+            CronJob updated = edited(cronJobs.withName("one"), cronJob -> new CronJobBuilder(cronJob).editMetadata()
                     .addToAnnotations("updated", "true").endMetadata().build());
             assertThat(updated.getMetadata().getAnnotations()).containsKeys("patched", "updated");
 

@@ -1,5 +1,6 @@
 package dev.highlander.controlplane.conformance;
 
+import static dev.highlander.controlplane.conformance.Patience.edited;
 import static dev.highlander.controlplane.conformance.Patience.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -66,7 +67,7 @@ class CustomResourceConformanceTest {
             try (Watch _ = kind.objects("v1").inNamespace("default").watch(noting(told))) {
                 for (String name : new String[]{"name1", "name2"}) {
                     client.resource(object(kind, name, "")).create();
-                    kind.objects("v1").inNamespace("default").withName(name).edit(found -> {
+                    edited(kind.objects("v1").inNamespace("default").withName(name), found -> {
                         found.setAdditionalProperty("content", "changed");
                         return found;
                     });
@@ -150,7 +151,7 @@ class CustomResourceConformanceTest {
             assertThat(made.<String>get("a")).isEqualTo("A");
             assertThat(made.<String>get("b")).isNull();
 
-            client.apiextensions().v1().customResourceDefinitions().withName(kind.name()).edit(found -> {
+            edited(client.apiextensions().v1().customResourceDefinitions().withName(kind.name()), found -> {
                 found.getSpec().setVersions(kind.definition(
                         OwnKind.version("v1", schema.formatted(", default: A", ", default: B"))).getSpec()
                         .getVersions());
@@ -181,7 +182,7 @@ class CustomResourceConformanceTest {
                         .satisfies(found -> assertThat(found.getMetadata().getName()).isEqualTo("both"));
                 assertThat(kind.objects("v1").inNamespace("default").withField("host", "host1").list().getItems())
                         .hasSize(2);
-                kind.objects("v1").inNamespace("default").withName("both").edit(found -> {
+                edited(kind.objects("v1").inNamespace("default").withName("both"), found -> {
                     found.setAdditionalProperty("host", "host2");
                     return found;
                 });

@@ -1,5 +1,6 @@
 package dev.highlander.controlplane.conformance;
 
+import static dev.highlander.controlplane.conformance.Patience.edited;
 import static dev.highlander.controlplane.conformance.TestNamespace.eventually;
 import static dev.highlander.controlplane.conformance.TestNamespace.template;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -67,7 +68,7 @@ class DaemonSetConformanceTest {
                     "{\"spec\":{\"template\":{\"spec\":{\"nodeSelector\":{\"colour\":\"green\"}}}}}");
             eventually(() -> assertThat(serving()).containsExactly("node-b"));
         } finally {
-            here.client().nodes().withName("node-b").edit(node -> new NodeBuilder(node).editMetadata()
+            edited(here.client().nodes().withName("node-b"), node -> new NodeBuilder(node).editMetadata()
                     .removeFromLabels("colour").endMetadata().build());
         }
     }

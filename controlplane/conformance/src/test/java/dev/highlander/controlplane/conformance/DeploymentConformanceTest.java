@@ -1,5 +1,6 @@
 package dev.highlander.controlplane.conformance;
 
+import static dev.highlander.controlplane.conformance.Patience.edited;
 import static dev.highlander.controlplane.conformance.TestNamespace.eventually;
 import static dev.highlander.controlplane.conformance.TestNamespace.template;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -96,7 +97,7 @@ class DeploymentConformanceTest {
                 together.add("the watch broke: " + cause);
             }
         })) {
-            web().edit(web -> new DeploymentBuilder(web).editSpec().withTemplate(template("web", "i:2")).endSpec()
+            edited(web(), web -> new DeploymentBuilder(web).editSpec().withTemplate(template("web", "i:2")).endSpec()
                     .build());
             complete(2);
             eventually(() -> assertThat(known.values()).hasSize(2).allMatch(pod -> image(pod).equals("i:2")));
@@ -142,7 +143,7 @@ class DeploymentConformanceTest {
                 .endStrategy().endSpec().build());
         complete(10);
 
-        web().edit(web -> new DeploymentBuilder(web).editSpec().withTemplate(broken("i:404")).endSpec().build());
+        edited(web(), web -> new DeploymentBuilder(web).editSpec().withTemplate(broken("i:404")).endSpec().build());
         eventually(() -> assertThat(sets()).extracting(set -> set.getSpec().getReplicas(),
                 set -> set.getStatus().getAvailableReplicas())
                 .containsExactlyInAnyOrder(tuple(8, 8), tuple(5, null)));
@@ -161,7 +162,7 @@ class DeploymentConformanceTest {
                 .withMaxUnavailable(new IntOrString(0)).endRollingUpdate().endStrategy().endSpec().build());
         eventually(() -> assertThat(sets()).hasSize(2).allMatch(set -> set.getStatus().getReplicas() == 1));
 
-        web().edit(web -> new DeploymentBuilder(web).editSpec().withTemplate(template("web", "i:2")).endSpec()
+        edited(web(), web -> new DeploymentBuilder(web).editSpec().withTemplate(template("web", "i:2")).endSpec()
                 .build());
         complete(1);
         assertThat(sets()).hasSize(3).filteredOn(set -> set.getSpec().getReplicas() > 0).singleElement()

@@ -1,5 +1,6 @@
 package dev.highlander.controlplane.conformance;
 
+import static dev.highlander.controlplane.conformance.Patience.edited;
 import static dev.highlander.controlplane.conformance.Patience.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -64,7 +65,7 @@ class DisruptionConformanceTest {
     void lifecycle() {
         budget("b", 1);
         eventually(() -> assertThat(status("b").getObservedGeneration()).isEqualTo(1));
-        find("b").edit(budget -> new PodDisruptionBudgetBuilder(budget).editSpec()
+        edited(find("b"), budget -> new PodDisruptionBudgetBuilder(budget).editSpec()
                 .withMinAvailable(new IntOrString("2%")).endSpec().build());
         eventually(() -> assertThat(status("b").getObservedGeneration()).isEqualTo(2));
         assertThat(find("b").get().getSpec().getMinAvailable().getStrVal()).isEqualTo("2%");

@@ -1,5 +1,6 @@
 package dev.highlander.controlplane.conformance;
 
+import static dev.highlander.controlplane.conformance.Patience.edited;
 import static dev.highlander.controlplane.conformance.Patience.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -83,7 +84,7 @@ class EndpointConformanceTest {
             assertThat(endpoints().getSubsets()).singleElement()
                     .satisfies(subset -> assertThat(subset.getAddresses()).hasSize(3));
         });
-        client.pods().inNamespace(namespace).withName("p1").edit(pod -> new PodBuilder(pod).editMetadata()
+        edited(client.pods().inNamespace(namespace).withName("p1"), pod -> new PodBuilder(pod).editMetadata()
                 .withLabels(Map.of()).endMetadata().build());
         eventually(() -> assertThat(ready()).containsExactlyInAnyOrder("p0", "p2"));
         assertThat(slices()).hasSize(1);
@@ -99,7 +100,7 @@ class EndpointConformanceTest {
                     "endpointslice.kubernetes.io/managed-by", "endpointslicemirroring-controller.k8s.io");
             assertThat(slice.getEndpoints()).flatExtracting(Endpoint::getAddresses).containsExactly("10.1.2.3");
         }));
-        client.endpoints().inNamespace(namespace).withName("s").edit(_ -> new EndpointsBuilder(endpoints())
+        edited(client.endpoints().inNamespace(namespace).withName("s"), _ -> new EndpointsBuilder(endpoints())
                 .withSubsets(handMade("10.2.3.4").getSubsets()).build());
         eventually(() -> assertThat(slices()).singleElement().satisfies(slice -> assertThat(slice.getEndpoints())
                 .flatExtracting(Endpoint::getAddresses).containsExactly("10.2.3.4")));

@@ -1,5 +1,6 @@
 package dev.highlander.controlplane.conformance;
 
+import static dev.highlander.controlplane.conformance.Patience.edited;
 import static dev.highlander.controlplane.conformance.Patience.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -14,9 +15,9 @@ import io.fabric8.kubernetes.api.model.ReplicationControllerBuilder;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.DeploymentBuilder;
 import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
-import java.util.List;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
@@ -112,8 +113,8 @@ class GarbageCollectorConformanceTest {
         ReplicationController waiting = here.now(owner);
         assertThat(waiting.getMetadata().getDeletionTimestamp()).isNotNull();
         assertThat(waiting.getMetadata().getFinalizers()).containsExactly("foregroundDeletion");
-        here.client().pods().inNamespace(here.name()).withName(held.getMetadata().getName())
-                .edit(pod -> new PodBuilder(pod).editMetadata().withFinalizers(List.of()).endMetadata().build());
+        edited(here.client().pods().inNamespace(here.name()).withName(held.getMetadata().getName()),
+                pod -> new PodBuilder(pod).editMetadata().withFinalizers(List.of()).endMetadata().build());
         eventually(() -> assertThat(isGone(owner)).isTrue());
         assertThat(allPods()).isEmpty();
     }
@@ -144,8 +145,9 @@ class GarbageCollectorConformanceTest {
         List<String> shared = here.pods("going").subList(0, 2).stream().map(pod -> pod.getMetadata().getName())
                 .toList();
         for (String name : shared) {
-            here.client().pods().inNamespace(here.name()).withName(name).edit(pod -> new PodBuilder(pod).editMetadata()
-                    .addToOwnerReferences(owner(staying)).endMetadata().build());
+            edited(here.client().pods().inNamespace(here.name()).withName(name),
+                    pod -> new PodBuilder(pod).editMetadata()
+                            .addToOwnerReferences(owner(staying)).endMetadata().build());
         }
         delete(going, DeletionPropagation.FOREGROUND);
         eventually(() -> assertThat(isGone(going)).isTrue());

@@ -1,5 +1,6 @@
 package dev.highlander.controlplane.conformance;
 
+import static dev.highlander.controlplane.conformance.Patience.edited;
 import static dev.highlander.controlplane.conformance.TestNamespace.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
@@ -171,7 +172,7 @@ class JobConformanceTest {
             client.resource(job).patch(PatchContext.of(PatchType.STRATEGIC_MERGE),
                     "{\"metadata\":{\"labels\":{\"patched\":\"yes\"}}}");
             eventually(() -> assertThat(seen).contains("MODIFIED suspended=true yes"));
-            jobs.withName("j").edit(one -> new JobBuilder(one).editSpec().withSuspend(false).endSpec().build());
+            edited(jobs.withName("j"), one -> new JobBuilder(one).editSpec().withSuspend(false).endSpec().build());
             eventually(() -> assertThat(seen).contains("MODIFIED suspended=false yes"));
             assertThat(client.batch().v1().jobs().inAnyNamespace().withLabel("patched", "yes").list().getItems())
                     .hasSize(1);
@@ -214,7 +215,7 @@ class JobConformanceTest {
     }
 
     private void edit(Pod pod, UnaryOperator<Pod> change) {
-        client.pods().inNamespace(here.name()).withName(pod.getMetadata().getName()).edit(change);
+        edited(client.pods().inNamespace(here.name()).withName(pod.getMetadata().getName()), change);
     }
 
     private static String phase(Pod pod) {

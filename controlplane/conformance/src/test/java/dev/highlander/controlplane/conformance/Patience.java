@@ -2,7 +2,10 @@ package dev.highlander.controlplane.conformance;
 
 import static org.awaitility.Awaitility.await;
 
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.fabric8.kubernetes.client.dsl.Resource;
 import java.time.Duration;
+import java.util.function.UnaryOperator;
 import org.awaitility.core.ThrowingRunnable;
 
 /** Waits for what a cluster does by itself. */
@@ -15,5 +18,13 @@ final class Patience {
     static void eventually(ThrowingRunnable assertion) {
         await().atMost(BOUND).pollInterval(Duration.ofMillis(20)).ignoreExceptions()
                 .untilAsserted(assertion);
+    }
+
+    /** Changes an object that controllers write too: read and changed again when one of them came in between. */
+    static <T> T edited(Resource<T> object, UnaryOperator<T> change) {
+        return await().atMost(BOUND).pollInSameThread().pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(20))
+                .ignoreExceptionsMatching(
+                        e -> e instanceof KubernetesClientException refusal && refusal.getCode() == 409)
+                .until(() -> object.edit(change), _ -> true);
     }
 }

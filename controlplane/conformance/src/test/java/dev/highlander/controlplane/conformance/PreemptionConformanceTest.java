@@ -1,5 +1,6 @@
 package dev.highlander.controlplane.conformance;
 
+import static dev.highlander.controlplane.conformance.Patience.edited;
 import static dev.highlander.controlplane.conformance.TestNamespace.eventually;
 import static dev.highlander.controlplane.conformance.TestNamespace.serves;
 import static dev.highlander.controlplane.conformance.TestNamespace.template;
@@ -94,8 +95,9 @@ class PreemptionConformanceTest {
                 assertThat(condition.getReason()).isEqualTo("PreemptionByScheduler");
             });
         });
-        here.client().resource(here.now(victim)).edit(pod -> new PodBuilder(pod).editMetadata()
-                .withFinalizers(List.of()).endMetadata().build());
+        edited(here.client().pods().inNamespace(here.name()).withName(victim.getMetadata().getName()),
+                pod -> new PodBuilder(pod).editMetadata()
+                        .withFinalizers(List.of()).endMetadata().build());
     }
 
     /** In Kubernetes' list this one stands under {@code SchedulerPreemption PreemptionExecutionPath}. */

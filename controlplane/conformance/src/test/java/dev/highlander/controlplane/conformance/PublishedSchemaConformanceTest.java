@@ -1,5 +1,6 @@
 package dev.highlander.controlplane.conformance;
 
+import static dev.highlander.controlplane.conformance.Patience.edited;
 import static dev.highlander.controlplane.conformance.Patience.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -58,7 +59,7 @@ class PublishedSchemaConformanceTest {
     }
 
     private void change(OwnKind kind, String... versions) {
-        client.apiextensions().v1().customResourceDefinitions().withName(kind.name()).edit(found -> {
+        edited(client.apiextensions().v1().customResourceDefinitions().withName(kind.name()), found -> {
             CustomResourceDefinition wanted = kind.definition(versions);
             found.getSpec().setVersions(wanted.getSpec().getVersions());
             return found;

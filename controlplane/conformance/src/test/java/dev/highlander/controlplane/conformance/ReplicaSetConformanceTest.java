@@ -1,5 +1,6 @@
 package dev.highlander.controlplane.conformance;
 
+import static dev.highlander.controlplane.conformance.Patience.edited;
 import static dev.highlander.controlplane.conformance.TestNamespace.eventually;
 import static dev.highlander.controlplane.conformance.TestNamespace.owners;
 import static dev.highlander.controlplane.conformance.TestNamespace.template;
@@ -41,7 +42,7 @@ class ReplicaSetConformanceTest {
     void replacedAndPatched() {
         here.create(set("web", 1));
         available(1);
-        web().edit(set -> new ReplicaSetBuilder(set).editSpec().withReplicas(3).endSpec().build());
+        edited(web(), set -> new ReplicaSetBuilder(set).editSpec().withReplicas(3).endSpec().build());
         available(3);
 
         web().patch(PatchContext.of(PatchType.STRATEGIC_MERGE), """
@@ -64,8 +65,9 @@ class ReplicaSetConformanceTest {
         eventually(() -> assertThat(owners(here.now(pod))).containsExactly("web"));
         assertThat(here.pods("web")).hasSize(1);
 
-        here.client().resource(here.now(pod)).edit(found -> new PodBuilder(found).editMetadata()
-                .addToLabels("app", "other").endMetadata().build());
+        edited(here.client().pods().inNamespace(here.name()).withName(pod.getMetadata().getName()),
+                found -> new PodBuilder(found).editMetadata()
+                        .addToLabels("app", "other").endMetadata().build());
         eventually(() -> {
             assertThat(owners(here.now(pod))).isEmpty();
             assertThat(here.pods("web")).hasSize(1);

@@ -1,5 +1,6 @@
 package dev.highlander.controlplane.conformance;
 
+import static dev.highlander.controlplane.conformance.Patience.edited;
 import static dev.highlander.controlplane.conformance.TestNamespace.eventually;
 import static dev.highlander.controlplane.conformance.TestNamespace.owners;
 import static dev.highlander.controlplane.conformance.TestNamespace.template;
@@ -66,8 +67,9 @@ class ReplicationControllerConformanceTest {
         here.create(controller(1).build());
         available(1);
         Pod pod = here.pods("web").getFirst();
-        here.client().resource(pod).edit(found -> new PodBuilder(found).editMetadata().addToLabels("app", "other")
-                .endMetadata().build());
+        edited(here.client().pods().inNamespace(here.name()).withName(pod.getMetadata().getName()),
+                found -> new PodBuilder(found).editMetadata().addToLabels("app", "other")
+                        .endMetadata().build());
         eventually(() -> {
             assertThat(owners(here.now(pod))).isEmpty();
             assertThat(here.pods("web")).hasSize(1);

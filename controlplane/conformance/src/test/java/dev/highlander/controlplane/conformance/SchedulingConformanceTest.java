@@ -1,5 +1,6 @@
 package dev.highlander.controlplane.conformance;
 
+import static dev.highlander.controlplane.conformance.Patience.edited;
 import static dev.highlander.controlplane.conformance.TestNamespace.eventually;
 import static dev.highlander.controlplane.conformance.TestNamespace.serves;
 import static dev.highlander.controlplane.conformance.TestNamespace.template;
@@ -42,7 +43,7 @@ class SchedulingConformanceTest {
 
     @AfterEach
     void leaveTheNodeAsItWas() {
-        cluster.client().nodes().withName(NODE).edit(
+        edited(cluster.client().nodes().withName(NODE),
                 node -> new NodeBuilder(node).editMetadata().removeFromLabels(LABEL).endMetadata().build());
     }
 
@@ -64,7 +65,7 @@ class SchedulingConformanceTest {
     @Test
     @DisplayName("validates that NodeSelector is respected if matching")
     void goesWhereItsSelectorSays() {
-        cluster.client().nodes().withName(NODE).edit(
+        edited(cluster.client().nodes().withName(NODE),
                 node -> new NodeBuilder(node).editMetadata().addToLabels(LABEL, "yes").endMetadata().build());
 
         Pod pod = pod("chosen", one -> one.editSpec().addToNodeSelector(LABEL, "yes").endSpec());

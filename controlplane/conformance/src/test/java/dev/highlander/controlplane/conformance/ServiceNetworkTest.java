@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.highlander.controlplane.apiserver.kinds.rules.ServiceAddresses;
 import dev.highlander.controlplane.controllers.Controllers;
 import dev.highlander.controlplane.controllers.defaults.ApiServiceController;
 import dev.highlander.controlplane.node.NodeAgent;
@@ -42,7 +43,11 @@ import org.junit.jupiter.api.io.TempDir;
 /** Pods that are real processes reach each other through services: API server, controllers, a node and its service network together. */
 class ServiceNetworkTest {
     private static final String NODE = "here";
-    private static final String LEFT_BEHIND = "10.96.255.200";
+    private static final String LEFT_BEHIND = "10.98.255.200";
+    /** Routes are the whole machine's, and other clusters run beside this test. */
+    private static final ServiceRange RANGE = ServiceRange.parse("10.98.0.0/16");
+    private static final TestCluster.Options CLUSTER = TestCluster.Options.defaults()
+            .serving(ServiceAddresses.USUAL.from(RANGE.addresses().base(), RANGE.addresses().size()));
 
     private static SystemTime time;
     private static TestCluster api;
@@ -60,13 +65,15 @@ class ServiceNetworkTest {
         new ProcessBuilder("ip", "route", "replace", "local", LEFT_BEHIND, "dev", "lo", "proto", "72").start()
                 .waitFor();
         time = new SystemTime("service-network-test");
-        api = TestCluster.start();
+        api = TestCluster.start(CLUSTER);
         client = api.client();
         controllers = Controllers.start(client, Controllers.Options.DEFAULT.withRootCa("pem")
-                .withApiServer(new ApiServiceController.Place(NODE, "127.0.0.1", api.url().getPort())), time,
+                .withApiServer(
+                        new ApiServiceController.Place(NODE, "127.0.0.1", api.url().getPort(), RANGE.apiServer())),
+                time,
                 InstantSource.system());
         runtime = ProcessRuntime.open(directory, InstantSource.system());
-        network = ServiceNetwork.start(client, NODE, ServiceRange.USUAL, InstantSource.system(), time);
+        network = ServiceNetwork.start(client, NODE, RANGE, InstantSource.system(), time);
         agent = NodeAgent.start(client, runtime, NodeOptions.local(NODE, directory, "v1.32.0").with(network),
                 InstantSource.system(), time);
         eventually(() -> assertThat(reachability().getStatus()).isNotEmpty());
@@ -134,8 +141,8 @@ class ServiceNetworkTest {
         assertThat(routes()).doesNotContain(LEFT_BEHIND);
         String names = client.services().inNamespace("kube-system").withName("kube-dns").get().getSpec().getClusterIP();
         // Another cluster comes and goes.
-        try (TestCluster other = TestCluster.start();
-                ServiceNetwork second = ServiceNetwork.start(other.client(), NODE, ServiceRange.USUAL,
+        try (TestCluster other = TestCluster.start(CLUSTER);
+                ServiceNetwork second = ServiceNetwork.start(other.client(), NODE, RANGE,
                         InstantSource.system(), time)) {
             Pod any = new PodBuilder().withNewMetadata().withNamespace("default").withName("p").endMetadata()
                     .withNewSpec().endSpec().build();

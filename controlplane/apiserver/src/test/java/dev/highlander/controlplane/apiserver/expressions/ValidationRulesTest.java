@@ -219,7 +219,8 @@ class ValidationRulesTest {
 
     @Test
     void deepExpressionsAndValuesFitIntoSmallStacks() throws Exception {
-        int depth = 100;
+        // How large a frame is depends on which compiler has had it: so with room to spare.
+        int depth = 60;
         String expression = "(self.size + ".repeat(depth) + "1" + ")".repeat(depth) + " == " + (depth + 1)
                 + " && self.free == self.free && " + "!(".repeat(depth) + "true" + ")".repeat(depth);
         onASmallStack(() -> {

@@ -42,7 +42,7 @@ final class Backends {
             return List.of();
         }
         List<Backend> order = new ArrayList<>(all);
-        Collections.rotate(order, -(next++ % all.size()));
+        Collections.rotate(order, -Math.floorMod(next++, all.size()));
         Led before = clients.get(client);
         if (before != null && time.since(before.at()).compareTo(affinity) < 0) {
             order.remove(before.to());

@@ -17,7 +17,7 @@ interface Forwarder extends AutoCloseable {
         };
     }
 
-    /** Listens no more. Streams that are open go on to their end. Idempotent. */
+    /** Listens no more: the port is free when this returns. Streams that are open go on to their end. Idempotent. */
     @Override
     void close();
 }

@@ -61,8 +61,13 @@ final class LoopbackAddresses implements AutoCloseable {
                 .orElseThrow(() -> new NotAllowedException(
                         "the program ip (of iproute2), which adds addresses to loopback, is missing"));
         LoopbackAddresses addresses = new LoopbackAddresses(program.toString(), range);
-        addresses.add(range.nameServer());
-        addresses.clear();
+        try {
+            addresses.add(range.nameServer());
+            addresses.clear();
+        } catch (InterruptedException e) {
+            addresses.close(); // nobody else will know of it
+            throw e;
+        }
         return addresses;
     }
 
@@ -73,13 +78,14 @@ final class LoopbackAddresses implements AutoCloseable {
      */
     void add(String address) throws NotAllowedException, InterruptedException {
         if (!address.startsWith("127.")) {
+            added.add(address); // first, as the route is made even if we are interrupted
             String refusal = run("route", "replace", "local", address, "dev", "lo", "proto", OURS).strip();
             if (!refusal.isEmpty()) {
+                added.remove(address);
                 throw new NotAllowedException(refusal.contains("not permitted")
                         ? "adding addresses to loopback needs root with the capability NET_ADMIN"
                         : "the address " + address + " cannot be added to loopback: " + refusal);
             }
-            added.add(address);
         }
     }
 

@@ -29,7 +29,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has the services of a cluster answer on this machine, whose network all of a node's pods share.
+ * Has the services of a cluster answer on this machine, whose network a node's pods share or are routed through.
  *
  * <ol>
  * <li>The machine takes the services' addresses on loopback, if it may.

@@ -1,6 +1,7 @@
 package dev.highlander.controlplane.node.network;
 
 import dev.highlander.controlplane.node.network.Front.Backend;
+import dev.highlander.controlplane.node.network.dns.Listening;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
@@ -26,6 +27,7 @@ final class TcpForwarder implements Forwarder {
 
     private final ServerSocketChannel server;
     private final Backends backends;
+    private final Listening listening = new Listening();
 
     private TcpForwarder(ServerSocketChannel server, Backends backends) {
         this.server = server;
@@ -42,7 +44,7 @@ final class TcpForwarder implements Forwarder {
             throw e;
         }
         TcpForwarder forwarder = new TcpForwarder(server, backends);
-        Thread.ofVirtual().name("service " + listen).start(forwarder::accept);
+        forwarder.listening.start("service " + listen, forwarder::accept);
         return forwarder;
     }
 
@@ -53,6 +55,7 @@ final class TcpForwarder implements Forwarder {
         } catch (IOException e) {
             log.debug("a service's listener did not close cleanly", e);
         }
+        listening.awaitEnd();
     }
 
     private void accept() {
@@ -63,7 +66,10 @@ final class TcpForwarder implements Forwarder {
                 failing = false;
                 Thread.ofVirtual().name("service-connection").start(() -> serve(client));
             } catch (IOException e) {
-                if (server.isOpen() && !failing) {
+                if (!server.isOpen()) {
+                    return;
+                }
+                if (!failing) {
                     log.warn("connections to the service at {} cannot be accepted: {}",
                             server.socket().getLocalSocketAddress(), e.toString());
                 }

@@ -1,6 +1,7 @@
 package dev.highlander.controlplane.node.network;
 
 import dev.highlander.controlplane.node.network.Front.Backend;
+import dev.highlander.controlplane.node.network.dns.Listening;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
@@ -29,6 +30,7 @@ final class UdpForwarder implements Forwarder {
 
     private final DatagramSocket socket;
     private final Backends backends;
+    private final Listening listening = new Listening();
     /** Guarded by itself; in the order of the last datagram. */
     private final Map<SocketAddress, DatagramSocket> clients = new LinkedHashMap<>(16, 0.75f, true);
 
@@ -40,13 +42,14 @@ final class UdpForwarder implements Forwarder {
     static UdpForwarder open(Front.Listen listen, Backends backends) throws IOException {
         UdpForwarder forwarder = new UdpForwarder(
                 new DatagramSocket(new InetSocketAddress(listen.address(), listen.port())), backends);
-        Thread.ofVirtual().name("service " + listen).start(forwarder::receive);
+        forwarder.listening.start("service " + listen, forwarder::receive);
         return forwarder;
     }
 
     @Override
     public void close() {
         socket.close();
+        listening.awaitEnd();
         synchronized (clients) {
             clients.values().forEach(DatagramSocket::close);
             clients.clear();

@@ -1,6 +1,7 @@
 package dev.highlander.controlplane.node.network;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.highlander.controlplane.node.network.Front.Backend;
@@ -8,6 +9,7 @@ import dev.highlander.controlplane.node.network.Front.Listen;
 import dev.highlander.controlplane.node.network.Front.Protocol;
 import dev.highlander.testkit.ManualTime;
 import java.io.IOException;
+import java.net.BindException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
@@ -20,6 +22,8 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 @Timeout(20)
 class ForwarderTest {
@@ -62,6 +66,18 @@ class ForwarderTest {
         try (Forwarder _ = open(free(), List.of(free()));
                 Socket client = new Socket(InetAddress.ofLiteral(HERE), port)) {
             assertThatThrownBy(() -> client.getInputStream().read()).isInstanceOf(SocketException.class);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void whoHasClosedListensNoMore(Protocol protocol) throws Exception {
+        Listen listen = new Listen(protocol, "127.0.72.1", 7272); // below the ports that others get by chance
+        for (int i = 0; i < 100; i++) {
+            try (Forwarder _ = Forwarder.open(listen, backends)) {
+                assertThatThrownBy(() -> Forwarder.open(listen, backends)).isInstanceOf(BindException.class);
+            }
+            assertThatNoException().isThrownBy(() -> Forwarder.open(listen, backends).close());
         }
     }
 

@@ -13,7 +13,7 @@ class ServiceRangeTest {
         assertThat(range).hasToString("10.97.128.0/20");
         assertThat(range.apiServer()).isEqualTo("10.97.128.1");
         assertThat(range.nameServer()).isEqualTo("10.97.128.10");
-        assertThat(range.size()).isEqualTo(4096);
+        assertThat(range.addresses().size()).isEqualTo(4096);
         assertThat(range.contains("10.97.143.255")).isTrue();
         assertThat(range.contains("10.97.144.0")).isFalse();
         assertThat(range.contains("fe80::1")).isFalse();

@@ -29,6 +29,8 @@ public final class NameServer implements AutoCloseable {
     private final ServerSocket streams;
     private final CompletableFuture<Resolution> resolution;
     private final Semaphore places = new Semaphore(MOST_AT_ONCE);
+    private final Listening receiving = new Listening();
+    private final Listening accepting = new Listening();
 
     private NameServer(DatagramSocket datagrams, ServerSocket streams,
             CompletableFuture<Resolution> resolution) {
@@ -58,8 +60,8 @@ public final class NameServer implements AutoCloseable {
             throw e;
         }
         NameServer server = new NameServer(datagrams, streams, resolution);
-        Thread.ofVirtual().name("names-datagrams").start(server::receive);
-        Thread.ofVirtual().name("names-streams").start(server::accept);
+        server.receiving.start("names-datagrams", server::receive);
+        server.accepting.start("names-streams", server::accept);
         return server;
     }
 
@@ -76,6 +78,8 @@ public final class NameServer implements AutoCloseable {
         } catch (IOException e) {
             log.debug("the name server did not close cleanly", e);
         }
+        receiving.awaitEnd();
+        accepting.awaitEnd();
     }
 
     private void receive() {

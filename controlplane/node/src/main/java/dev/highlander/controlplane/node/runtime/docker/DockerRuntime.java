@@ -27,6 +27,7 @@ import dev.highlander.controlplane.node.runtime.ObservedPod;
 import dev.highlander.controlplane.node.runtime.PodFolders;
 import dev.highlander.controlplane.node.runtime.PodNetwork;
 import dev.highlander.controlplane.node.runtime.PodRecord;
+import dev.highlander.controlplane.node.runtime.PodSockets;
 import dev.highlander.controlplane.node.runtime.PodUid;
 import dev.highlander.controlplane.node.runtime.StartRefused;
 import dev.highlander.controlplane.node.runtime.Stats;
@@ -328,12 +329,7 @@ public final class DockerRuntime implements ContainerRuntime {
         if (holder.isEmpty()) {
             throw new IOException("pod " + pod + " has no network");
         }
-        try {
-            return PodSockets.connect(holder.get(), port);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("interrupted while connecting", e);
-        }
+        return PodSockets.connect(Path.of("/proc/" + holder.get() + "/ns/net"), port);
     }
 
     @Override

@@ -30,10 +30,12 @@ final class Launcher {
 
     private final Machine machine;
     private final PodDirectories directories;
+    private final OwnNetworks networks;
 
     Launcher(Machine machine, PodDirectories directories) {
         this.machine = machine;
         this.directories = directories;
+        this.networks = new OwnNetworks(directories.folders());
     }
 
     /** Makes the directory: under another name first, so that under its own it is always whole. */
@@ -81,6 +83,7 @@ final class Launcher {
         // A child of ours that outlives us. A detached one (setsid -f) would take our ear with it: Java stops reading from a process
         // when it ends, although others still hold its output.
         List<String> words = new ArrayList<>(List.of("setsid"));
+        words.addAll(networks.entrance(launch.attempt().pod()));
         words.addAll(isolation(launch).unshare());
         words.addAll(List.of("sh", directory.file("init").toString(), directory.path().toString()));
         ProcessBuilder builder = builder(words);
@@ -117,6 +120,7 @@ final class Launcher {
         }
         script.append("exec setsid -w \"$@\"");
         List<String> words = new ArrayList<>(List.of("sh", "-c", script.toString(), directory.path().toString()));
+        words.addAll(networks.entrance(directory.attempt().pod()));
         words.addAll(privateProcesses(directory)
                 ? machine.isolation().enter(pid)
                 : machine.isolation().sharingProcesses().enter(pid));

@@ -4,6 +4,7 @@ import dev.highlander.controlplane.node.files.FileTree;
 import dev.highlander.controlplane.node.logs.LogOptions;
 import dev.highlander.controlplane.node.logs.LogSource;
 import dev.highlander.controlplane.node.logs.LogStream;
+import dev.highlander.controlplane.node.runtime.AddressRange;
 import dev.highlander.controlplane.node.runtime.Attempt;
 import dev.highlander.controlplane.node.runtime.Console;
 import dev.highlander.controlplane.node.runtime.ContainerHistory;
@@ -14,13 +15,16 @@ import dev.highlander.controlplane.node.runtime.Lack;
 import dev.highlander.controlplane.node.runtime.Launch;
 import dev.highlander.controlplane.node.runtime.Limits;
 import dev.highlander.controlplane.node.runtime.ObservedPod;
+import dev.highlander.controlplane.node.runtime.PodNetwork;
 import dev.highlander.controlplane.node.runtime.PodRecord;
+import dev.highlander.controlplane.node.runtime.PodSockets;
 import dev.highlander.controlplane.node.runtime.PodUid;
 import dev.highlander.controlplane.node.runtime.Program;
 import dev.highlander.controlplane.node.runtime.StartRefused;
 import dev.highlander.controlplane.node.runtime.Stats;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -65,15 +69,20 @@ public final class ProcessRuntime implements ContainerRuntime {
     private final Supervision supervision;
     private final AttemptWatch watch;
     private final Launcher launcher;
+    private final OwnNetworks networks;
+    private final Optional<AddressRange> podRange;
     private final List<Consumer<PodUid>> listeners = new CopyOnWriteArrayList<>();
 
-    private ProcessRuntime(Path directory, Machine machine, InstantSource clock) throws IOException {
+    private ProcessRuntime(Path directory, Machine machine, InstantSource clock, Optional<AddressRange> podRange)
+            throws IOException {
         this.machine = machine;
         this.clock = clock;
         this.directories = new PodDirectories(directory);
         this.supervision = new Supervision(machine, clock, this::onSettled);
         this.watch = new AttemptWatch(directories.folders().pods().getFileSystem().newWatchService(), supervision);
         this.launcher = new Launcher(machine, directories);
+        this.networks = new OwnNetworks(directories.folders());
+        this.podRange = podRange;
     }
 
     /**
@@ -87,9 +96,31 @@ public final class ProcessRuntime implements ContainerRuntime {
         return open(directory, clock, Machine.detect());
     }
 
+    /**
+     * As {@link #open(Path, InstantSource)}, and each pod that does not ask for the machine's network gets its own, loopback included.
+     *
+     * @param podRange the pods' addresses, which have passed {@link #check}; all nodes of a machine may have the same
+     */
+    public static ProcessRuntime open(Path directory, InstantSource clock, AddressRange podRange)
+            throws IOException, InterruptedException {
+        return begin(new ProcessRuntime(directory, Machine.detect(), clock, Optional.of(podRange)));
+    }
+
     static ProcessRuntime open(Path directory, InstantSource clock, Machine machine)
             throws IOException, InterruptedException {
-        ProcessRuntime runtime = new ProcessRuntime(directory, machine, clock);
+        return begin(new ProcessRuntime(directory, machine, clock, Optional.empty()));
+    }
+
+    /**
+     * Tries whether pods can have networks of their own here, with addresses of a range.
+     *
+     * @throws IOException if the machine uses the range or refuses, saying which
+     */
+    public static void check(AddressRange podRange) throws IOException, InterruptedException {
+        OwnNetworks.check(podRange);
+    }
+
+    private static ProcessRuntime begin(ProcessRuntime runtime) throws IOException, InterruptedException {
         runtime.adopt();
         runtime.watch.start();
         return runtime;
@@ -150,6 +181,25 @@ public final class ProcessRuntime implements ContainerRuntime {
     @Override
     public Optional<Path> files(PodUid pod, String container) {
         return Optional.of(directories.container(pod, container));
+    }
+
+    @Override
+    public void openNetwork(PodUid pod, PodNetwork network) throws IOException, InterruptedException {
+        // A pod that was adopted on the machine's network stays there: its containers must find each other.
+        if (podRange.isPresent() && !network.ofMachine() && isIdle(pod)) {
+            networks.open(pod, podRange.get());
+        }
+    }
+
+    @Override
+    public Optional<String> address(PodUid pod) {
+        return networks.address(pod);
+    }
+
+    @Override
+    public Socket connect(PodUid pod, int port) throws IOException {
+        Optional<NetworkNamespace> own = networks.of(pod);
+        return own.isPresent() ? PodSockets.connect(own.get().file(), port) : ContainerRuntime.super.connect(pod, port);
     }
 
     @Override
@@ -322,6 +372,7 @@ public final class ProcessRuntime implements ContainerRuntime {
             }
         }
         machine.cgroups().removeAll(pod);
+        networks.release(pod);
         directories.folders().delete(pod);
     }
 
@@ -334,9 +385,20 @@ public final class ProcessRuntime implements ContainerRuntime {
     public void close() {
         try {
             watch.close();
+            for (PodUid pod : directories.folders().list()) {
+                if (isIdle(pod)) {
+                    networks.release(pod);
+                }
+            }
         } catch (IOException e) {
-            log.warn("the watch over processes did not close cleanly: {}", e.toString());
+            log.warn("the process runtime did not close cleanly: {}", e.toString());
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
         }
+    }
+
+    private boolean isIdle(PodUid pod) throws IOException {
+        return directories.attempts(pod).values().stream().allMatch(attempts -> attempts.getLast().ended());
     }
 
     private void onSettled(Attempt attempt) {

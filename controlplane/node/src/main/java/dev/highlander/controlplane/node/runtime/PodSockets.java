@@ -1,4 +1,4 @@
-package dev.highlander.controlplane.node.runtime.docker;
+package dev.highlander.controlplane.node.runtime;
 
 import static java.util.Objects.requireNonNullElse;
 
@@ -11,6 +11,7 @@ import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 
@@ -18,20 +19,21 @@ import java.util.concurrent.ExecutionException;
  * Connections within another network: a thread of its own enters it by {@code setns}, see setns(2), and makes the socket there. A socket
  * keeps the network in which it was made, whoever uses it later.
  */
-final class PodSockets {
+public final class PodSockets {
     private PodSockets() {}
 
     /**
-     * Connects to a port on loopback in the network of a process.
+     * Connects to a port on loopback in a network.
      *
+     * @param namespace a file that stands for the network, such as {@code /proc/PID/ns/net}
      * @throws IOException when nothing listens there, or we may not enter the network
      */
-    static Socket connect(long pid, int port) throws IOException, InterruptedException {
+    public static Socket connect(Path namespace, int port) throws IOException {
         CompletableFuture<Socket> socket = new CompletableFuture<>();
         // The thread stays in that network, so it must not do anything else afterwards.
         Thread.ofPlatform().daemon().name("node-pod-socket").start(() -> {
             try {
-                enter("/proc/" + pid + "/ns/net");
+                enter(namespace.toString());
                 socket.complete(new Socket(InetAddress.getLoopbackAddress(), port));
             } catch (IOException e) {
                 socket.completeExceptionally(e);
@@ -39,6 +41,9 @@ final class PodSockets {
         });
         try {
             return socket.get();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("interrupted while connecting", e);
         } catch (ExecutionException e) {
             throw new IOException(requireNonNullElse(e.getCause(), e).getMessage(), e);
         }
