@@ -93,7 +93,8 @@ final class DecisionTrial {
     private double decision() {
         ShardConfigSpec config = Configs.spec(Configs.plain("consistent-hash", 2));
         List<Shard> shards = shards(ring(config), workers + 1);
-        Situation situation = new Situation(config, 1, TERM + workers, shards, true, Instant.EPOCH);
+        Situation situation = new Situation(config, Strategy.of(config), 1, TERM + workers, shards, true,
+                Instant.EPOCH);
         if (Orchestrator.next(situation).writes().isEmpty()) {
             throw new IllegalStateException("a worker has joined and nothing is to move");
         }

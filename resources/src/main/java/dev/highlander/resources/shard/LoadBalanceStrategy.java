@@ -4,7 +4,7 @@ package dev.highlander.resources.shard;
 public enum LoadBalanceStrategy {
     /** A ring with virtual nodes: who comes or goes moves only the keys that it gains or had. */
     CONSISTENT_HASH("consistent-hash"),
-    /** The same ring, and no shard gets more than {@code maxLoadFactor} times the mean. */
+    /** The same ring, and no shard gets more than {@code maxLoadFactor} times the mean; keys stay where they are while the bounds allow. */
     BOUNDED_HASH("bounded-hash"),
     /** Equal numbers for all, dealt in turn. */
     ROUND_ROBIN("round-robin"),

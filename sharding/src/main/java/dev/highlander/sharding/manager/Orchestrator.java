@@ -48,18 +48,18 @@ public final class Orchestrator {
     /** The next turn; without writes if all is as it is to be, or nothing can be done before a worker reports. */
     public static Turn next(Situation situation) {
         Orchestrator orchestrator = new Orchestrator(situation);
-        if (!orchestrator.claim()) {
-            orchestrator.appoint();
-            orchestrator.move();
+        if (orchestrator.claim()) {
+            return orchestrator.turn(Ring.EMPTY);
         }
-        return orchestrator.turn();
+        orchestrator.appoint();
+        return orchestrator.turn(orchestrator.move());
     }
 
-    private Turn turn() {
+    private Turn turn(Ring target) {
         Epochs epochs = new Epochs(situation.term(), situation.lastEpoch());
         List<Turn.Write> writes = drafts.values().stream().filter(Draft::isChanged)
                 .map(draft -> draft.write(epochs.next(), situation.now())).toList();
-        return new Turn(writes, epochs.last());
+        return new Turn(writes, epochs.last(), target);
     }
 
     /** Rule 1 of the protocol: nothing is decided before every shard bears an epoch of this term. */
@@ -93,12 +93,13 @@ public final class Orchestrator {
         }
     }
 
-    private void move() {
+    /** Returns where all is to be in the end. */
+    private Ring move() {
         List<Member> members = members(false);
         if (members.isEmpty()) {
-            return;
+            return Ring.EMPTY;
         }
-        Strategy strategy = Strategy.of(situation.config());
+        Strategy strategy = situation.strategy();
         Ring planned = planned();
         Ring target = strategy.assign(planned, members);
         List<Member> ready = members(true);
@@ -108,13 +109,16 @@ public final class Orchestrator {
         giveWhatIsFree(now);
         prepareAndTransfer(target);
         setOut(target);
+        return target;
     }
 
     /** Who is to have something; or, of these, who can get more now. */
     private List<Member> members(boolean ready) {
+        double usual = situation.shards().stream().mapToInt(shard -> shard.status().capacity()).filter(told -> told > 0)
+                .average().orElse(1);
         return drafts.values().stream()
                 .filter(draft -> !draft.isVacant() && (ready ? draft.shard.isReady() : draft.shard.isMember()))
-                .map(draft -> draft.shard.member()).toList();
+                .map(draft -> draft.shard.member(usual)).toList();
     }
 
     /** Who owns what when all that is under way has arrived. */

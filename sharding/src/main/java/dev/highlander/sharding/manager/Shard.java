@@ -95,15 +95,15 @@ public record Shard(ShardInstanceSpec spec, ShardInstanceStatus status, Health h
      * @param byLoad whether the load is a part of it
      */
     Essence essence(boolean byLoad) {
-        Member member = member();
+        Member member = member(1);
         return new Essence(spec, health, unwanted, overdue, Optional.ofNullable(status.holder()),
                 Optional.ofNullable(status.candidate()), status.epoch(),
-                byLoad ? member : new Member(member.name(), member.capacity(), 0, member.zone()));
+                byLoad ? member : member.withoutLoad());
     }
 
-    /** As strategies see it. */
-    Member member() {
-        return new Member(name(), Math.max(1, status.capacity()), status.load(),
+    /** As strategies see it; until its worker has said what it can do, it is taken to do what is usual. */
+    Member member(double usualCapacity) {
+        return new Member(name(), status.capacity() > 0 ? status.capacity() : usualCapacity, status.load(),
                 worker().map(WorkerProcess::zone).orElse(""));
     }
 }

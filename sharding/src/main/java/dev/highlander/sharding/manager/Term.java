@@ -1,6 +1,5 @@
 package dev.highlander.sharding.manager;
 
-import dev.highlander.resources.shard.LoadBalanceStrategy;
 import dev.highlander.resources.shard.ShardConfigSpec;
 import dev.highlander.resources.shard.ShardInstance;
 import dev.highlander.sharding.ShardStore;
@@ -24,6 +23,7 @@ public final class Term {
     private final Picture picture = new Picture();
     private final Instances instances;
     private final Chronicle chronicle;
+    private final Rounds rounds;
     private long lastEpoch;
     private boolean superseded;
     /** On what nothing was decided last; on the same nothing would be again. */
@@ -48,6 +48,7 @@ public final class Term {
         this.clock = clock;
         this.instances = new Instances(store, picture, atOnce, listener);
         this.chronicle = new Chronicle(number == 1, lease, listener, time.getAsLong());
+        this.rounds = new Rounds(time.getAsLong());
     }
 
     /** Its number. */
@@ -103,14 +104,17 @@ public final class Term {
         List<Shard> shards = chronicle.judge(picture.list(), wanted.config(), wanted.surplus(), now);
         boolean free = !wanted.ending()
                 && chronicle.unownedAreFree(shards, wanted.expected(), wanted.gathering(), now);
+        boolean byLoad = rounds.isDue(wanted.config(), shards, now);
         Basis basis = new Basis(wanted.config(), free, shards.stream()
-                .map(shard -> shard.essence(wanted.config().loadBalanceStrategy() == LoadBalanceStrategy.LEAST_LOADED))
+                .map(shard -> shard.essence(byLoad))
                 .toList());
         if (quiet.filter(basis::equals).isPresent()) {
             return new Done(shards, false);
         }
         Turn turn = Orchestrator
-                .next(new Situation(wanted.config(), number, lastEpoch, shards, free, clock.instant()));
+                .next(new Situation(wanted.config(), rounds.strategy(wanted.config(), byLoad), number, lastEpoch,
+                        shards, free, clock.instant()));
+        rounds.follow(turn, now);
         quiet = turn.writes().isEmpty() ? Optional.of(basis) : Optional.empty();
         lastEpoch = turn.lastEpoch();
         doubtful |= turn.writes().stream().anyMatch(write -> write.spec().hashRanges().isEmpty()

@@ -1,6 +1,7 @@
 package dev.highlander.sharding.manager;
 
 import dev.highlander.resources.shard.ShardInstanceSpec;
+import dev.highlander.sharding.ring.Ring;
 import java.util.List;
 
 /**
@@ -8,8 +9,9 @@ import java.util.List;
  *
  * @param writes new specs, at most one for each shard
  * @param lastEpoch the highest epoch given up to now
+ * @param target who is to own what in the end; empty if that was not asked, or nobody is there
  */
-public record Turn(List<Write> writes, long lastEpoch) {
+public record Turn(List<Write> writes, long lastEpoch, Ring target) {
     /**
      * A new spec for a shard.
      *

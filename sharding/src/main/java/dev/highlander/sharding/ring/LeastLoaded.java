@@ -8,7 +8,8 @@ import java.util.stream.IntStream;
 
 /**
  * From the busiest shards to the idlest, a little at a time: at most {@value #PART_PER_ROUND} of the ring in one round, as Google's Slicer does (Adya and
- * others, 2016), and nothing while loads differ by less than {@value #BEARABLE}. So a measured load that lags behind is not chased.
+ * others, 2016), and nothing while loads differ by less than {@value #BEARABLE}. When workers come or go, only their parts move, and the others keep the
+ * balance that earlier rounds have found. The loads must have been measured on the ring that is given.
  */
 record LeastLoaded() implements Strategy {
     /** The most that one round moves for balance, of the whole ring. */
@@ -27,11 +28,13 @@ record LeastLoaded() implements Strategy {
                 .toArray();
         double busiest = sorted.stream().mapToDouble(Member::load).max().orElseThrow();
         double idlest = sorted.stream().mapToDouble(Member::load).min().orElseThrow();
-        int free = SlotSet.SLOTS - IntStream.of(counts).sum();
-        if (free > 0 || busiest - idlest >= BEARABLE || IntStream.of(counts).anyMatch(count -> count == 0)) {
+        if (IntStream.of(counts).sum() < SlotSet.SLOTS || IntStream.of(counts).anyMatch(count -> count == 0)) {
+            return new Shares(_ -> regrouped(sorted, counts)).assign(present, sorted);
+        }
+        if (busiest - idlest >= BEARABLE) {
             int[] wanted = wanted(sorted, counts);
             int given = give(sorted, wanted, counts);
-            take(wanted, counts, free + given);
+            take(wanted, counts, given);
         }
         Map<String, Integer> result = new TreeMap<>();
         for (int i = 0; i < counts.length; i++) {
@@ -40,16 +43,36 @@ record LeastLoaded() implements Strategy {
         return Shares.deal(present, result);
     }
 
-    /** How many slots would give each the mean load: by what a slot costs it now, or as if all cost the same where nothing is known. */
+    /** Who has nothing is to have as much as it can do; what that leaves over or takes widens no difference between the others' loads. */
+    private static Map<String, Double> regrouped(List<Member> members, int[] counts) {
+        double settled = IntStream.range(0, counts.length).filter(i -> counts[i] > 0)
+                .mapToDouble(i -> members.get(i).capacity()).sum();
+        int held = IntStream.of(counts).sum();
+        double slotsPerCapacity = SlotSet.SLOTS / members.stream().mapToDouble(Member::capacity).sum();
+        double spare = settled * slotsPerCapacity - held;
+        Map<String, Double> shares = new TreeMap<>();
+        for (int i = 0; i < counts.length; i++) {
+            Member member = members.get(i);
+            if (counts[i] == 0) {
+                shares.put(member.name(), member.capacity() * slotsPerCapacity);
+            } else {
+                double part = spare > 0 ? member.capacity() / settled : (double) counts[i] / held;
+                shares.put(member.name(), counts[i] + spare * part);
+            }
+        }
+        return shares;
+    }
+
+    /** How many slots would give each the mean load, by what a slot costs it now; at least one, or it would be taken for new. */
     private static int[] wanted(List<Member> members, int[] counts) {
         double capacity = members.stream().mapToDouble(Member::capacity).sum();
         double mean = members.stream().mapToDouble(member -> member.load() * member.capacity()).sum() / capacity;
         int[] wanted = new int[counts.length];
         for (int i = 0; i < counts.length; i++) {
             Member member = members.get(i);
-            boolean known = counts[i] > 0 && member.load() > 0;
-            wanted[i] = (int) Math.round(
-                    known ? counts[i] * mean / member.load() : SlotSet.SLOTS * member.capacity() / capacity);
+            wanted[i] = member.load() > 0
+                    ? Math.clamp(Math.round(counts[i] * mean / member.load()), 1, SlotSet.SLOTS)
+                    : SlotSet.SLOTS;
         }
         return wanted;
     }

@@ -20,4 +20,9 @@ public record Member(String name, double capacity, double load, String zone) {
     public static Member of(String name) {
         return new Member(name, 1, 0, "");
     }
+
+    /** The same with nothing known of its load. */
+    public Member withoutLoad() {
+        return new Member(name, capacity, 0, zone);
+    }
 }

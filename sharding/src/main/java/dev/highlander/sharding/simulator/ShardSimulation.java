@@ -1,5 +1,6 @@
 package dev.highlander.sharding.simulator;
 
+import dev.highlander.resources.shard.LoadBalanceStrategy;
 import dev.highlander.resources.shard.ShardConfigSpec;
 import dev.highlander.resources.shard.ShardInstance;
 import dev.highlander.sharding.manager.Shard;
@@ -11,10 +12,12 @@ import java.util.Random;
 
 /**
  * One run: workers come, go, die, stand still and are cut off, managers replace each other and do not always hear of it, writes arrive late; then all is calm,
- * and everything must have exactly one owner again, soon, and stay with it.
+ * and everything must have exactly one owner again, soon, and stay with it. At last one worker joins and one leaves, and no more may move than must.
  */
 public final class ShardSimulation {
     private static final int MOST_WORKERS = 8;
+    /** How many moves there may be for each that cannot be avoided. */
+    private static final double MOST_MOVES = 1.1;
 
     private final Events events = new Events();
     private final Server server = new Server();
@@ -158,7 +161,7 @@ public final class ShardSimulation {
         workers.forEach(worker -> worker.machine.stray(0));
         managers.forEach(manager -> manager.machine.stray(0));
         workers.removeIf(worker -> worker.machine.isDead());
-        if (workers.stream().allMatch(SimulatedWorker::isEnding)) {
+        if (workers.stream().filter(this::isUnrivalled).allMatch(SimulatedWorker::isEnding)) {
             join();
         }
         long begin = events.now();
@@ -175,7 +178,9 @@ public final class ShardSimulation {
             witness.violate("only " + witness.served() + " are served " + bound + " after all went well; "
                     + managers.getLast().shards());
         }
-        pass(config.healthCheckInterval().multipliedBy(6), true);
+        // By load a tenth of the ring moves in a round, which takes a lease of measuring and up to two of preparing.
+        boolean inRounds = config.loadBalanceStrategy() == LoadBalanceStrategy.LEAST_LOADED;
+        pass(config.healthCheckInterval().multipliedBy(inRounds ? 30 : 6), true);
         List<Long> epochs = epochs();
         pass(config.healthCheckInterval().multipliedBy(4), true);
         if (!epochs.equals(epochs())) {
@@ -185,8 +190,41 @@ public final class ShardSimulation {
         if (!moving.isEmpty()) {
             witness.violate("hand-overs do not end: " + moving);
         }
+        joinAndLeave();
         return new Result(seed, witness.violations(), witness.effects(), witness.refused(), recovered,
                 server.revision());
+    }
+
+    /** What a newcomer has in the end must move, and what somebody had who leaves; all else, and every detour, is needless. */
+    private void joinAndLeave() {
+        join();
+        long moves = movesUntilRest();
+        judge("joins", moves, workers.getLast().tenure.owned().size());
+
+        // Not one for whose place another process waits: that would be a leave and a join.
+        SimulatedWorker eldest = workers.stream().filter(Witness::acts)
+                .filter(this::isUnrivalled)
+                .findFirst().orElseThrow();
+        int had = eldest.tenure.owned().size();
+        eldest.end();
+        judge("leaves", movesUntilRest(), had);
+    }
+
+    /** Whether no other process wants its shard. */
+    private boolean isUnrivalled(SimulatedWorker worker) {
+        return workers.stream().filter(other -> other.name.equals(worker.name)).count() == 1;
+    }
+
+    private long movesUntilRest() {
+        long before = witness.moves();
+        pass(config.healthCheckInterval().multipliedBy(6), true);
+        return witness.moves() - before;
+    }
+
+    private void judge(String change, long moves, int fewest) {
+        if (fewest == 0 || moves < fewest || moves > fewest * MOST_MOVES) {
+            witness.violate("a worker " + change + " with " + fewest + " slots, and " + moves + " move");
+        }
     }
 
     private List<Long> epochs() {

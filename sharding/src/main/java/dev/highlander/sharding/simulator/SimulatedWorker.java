@@ -157,15 +157,16 @@ final class SimulatedWorker {
             SlotSet gained = owned.minus(told);
             told = owned;
             if (!gained.isEmpty()) {
+                witness.gains(gained);
                 IntStream.range(0, BUSY_SLOTS).filter(busy -> gained.contains(slot(busy)))
                         .forEach(SimulatedWorker.this::begin);
             }
         }
 
-        /** Nobody looks at them. */
+        /** The whole ring is as much as one worker can do. */
         @Override
         public Membership.Figures figures() {
-            return new Membership.Figures(0.5, 16, 0, 0, List.of(), 0, 0, List.of());
+            return new Membership.Figures((double) told.size() / SlotSet.SLOTS, 16, 0, 0, List.of(), 0, 0, List.of());
         }
     }
 }

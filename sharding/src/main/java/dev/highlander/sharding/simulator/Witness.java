@@ -22,6 +22,7 @@ final class Witness {
     private final String[] shown = new String[SlotSet.SLOTS];
     private long effects;
     private long refused;
+    private long moves;
 
     Witness(Events events, Collection<SimulatedWorker> workers) {
         this.events = events;
@@ -50,7 +51,7 @@ final class Witness {
     }
 
     /** One that stands still does nothing; when it goes on it looks at its clock first. */
-    private static boolean acts(SimulatedWorker worker) {
+    static boolean acts(SimulatedWorker worker) {
         return !worker.machine.isDead() && worker.tenure.remaining().isPositive();
     }
 
@@ -75,6 +76,16 @@ final class Witness {
             highest[slot] = epoch;
             shown[slot] = token;
         }
+    }
+
+    /** A worker has come to own slots. */
+    void gains(SlotSet slots) {
+        moves += slots.size();
+    }
+
+    /** How often a slot has got a new owner. */
+    long moves() {
+        return moves;
     }
 
     void violate(String what) {

@@ -1,6 +1,7 @@
 package dev.highlander.sharding.ring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.withinPercentage;
 
 import java.util.ArrayList;
 import java.util.Collections;
@@ -12,6 +13,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Balance, few moves, and the same answer everywhere. Members come and go by seeded chance; a failure names the strategy and the step. */
 class StrategyTest {
@@ -27,12 +29,12 @@ class StrategyTest {
 
     static Stream<Promise> promises() {
         return Stream.of(new Promise("consistent-hash", new ConsistentHash(100), 1.6, 0),
-                new Promise("bounded-hash 1.1", new BoundedHash(100, 1.1), 1.11, 0.35),
-                new Promise("bounded-hash 1.25", new BoundedHash(100, 1.25), 1.26, 0.15),
+                new Promise("bounded-hash 1.1", new BoundedHash(100, 1.1), 1.11, 0.002),
+                new Promise("bounded-hash 1.25", new BoundedHash(100, 1.25), 1.26, 0.002),
                 new Promise("round-robin", new Shares(Shares::equal), 1.01, 0),
                 new Promise("weighted", new Shares(Shares::byCapacity), 1.01, 0),
                 new Promise("zone-aware", new Shares(Shares::byZone), Double.MAX_VALUE, 0.1),
-                new Promise("least-loaded", new LeastLoaded(), Double.MAX_VALUE, 0.1));
+                new Promise("least-loaded", new LeastLoaded(), Double.MAX_VALUE, 0.002));
     }
 
     @ParameterizedTest
@@ -124,6 +126,18 @@ class StrategyTest {
         Ring moved = strategy.assign(even, List.of(loaded("shard-0", 0.9), loaded("shard-1", 0.1)));
         assertThat(moved.slotsOf("shard-1").size() - even.slotsOf("shard-1").size())
                 .isEqualTo((int) (LeastLoaded.PART_PER_ROUND * SlotSet.SLOTS));
+    }
+
+    @ParameterizedTest
+    @ValueSource(doubles = {1, 1.05, 1.1, 1.25, 2})
+    void amongAHundredBoundedShardsOneThatJoinsOrGoesMovesOnlyItsPart(double factor) {
+        Strategy strategy = new BoundedHash(100, factor);
+        Ring hundred = strategy.assign(Ring.EMPTY, members(100));
+
+        assertThat(hundred.difference(strategy.assign(hundred, members(101)))).isCloseTo(SlotSet.SLOTS / 101,
+                withinPercentage(10));
+        assertThat(hundred.difference(strategy.assign(hundred, members(99))))
+                .isCloseTo(hundred.slotsOf("shard-99").size(), withinPercentage(10));
     }
 
     @Test

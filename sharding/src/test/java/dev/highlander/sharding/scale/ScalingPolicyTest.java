@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.resources.document.Problems;
+import dev.highlander.resources.shard.LoadBalanceStrategy;
 import dev.highlander.resources.shard.ShardConfig;
 import dev.highlander.resources.shard.ShardConfigSpec;
 import dev.highlander.sharding.ring.Member;
@@ -19,6 +20,8 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class ScalingPolicyTest {
     private final ScalingPolicy policy = new ScalingPolicy();
@@ -76,13 +79,14 @@ class ScalingPolicyTest {
     }
 
     /** Days with a quiet night, a busy noon, noise, and every few hours a rush of some minutes. */
-    @Test
-    void overDaysWorkersFollowTheSunAndNoMoreKeysMoveThanMust() {
+    @ParameterizedTest
+    @EnumSource
+    void overDaysWorkersFollowTheSunAndNoMoreKeysMoveThanMust(LoadBalanceStrategy rule) {
         ShardConfigSpec config = config(
-                "{\"minShards\":2,\"maxShards\":20,\"loadBalanceStrategy\":\"round-robin\"}");
+                "{\"minShards\":2,\"maxShards\":20,\"loadBalanceStrategy\":\"" + rule + "\"}");
         Strategy strategy = Strategy.of(config);
         Random chance = new Random(7);
-        Ring ring = strategy.assign(Ring.EMPTY, members());
+        Ring ring = strategy.assign(Ring.EMPTY, members(Ring.EMPTY, 0));
         int moved = 0;
         double least = 0;
         for (int minute = 0; minute < 5 * 24 * 60; minute++) {
@@ -91,10 +95,13 @@ class ScalingPolicyTest {
             int before = shards;
             run(config, 60, sun * rush * (0.95 + chance.nextDouble() / 10));
             if (shards != before) {
-                Ring next = strategy.assign(ring, members());
-                moved += next.difference(ring);
+                // Round after round, as a manager does: a strategy that goes by load moves a little at a time.
+                for (int round = 0; round < 10; round++) {
+                    Ring next = strategy.assign(ring, members(ring, sun));
+                    moved += next.difference(ring);
+                    ring = next;
+                }
                 least += (double) SlotSet.SLOTS * Math.abs(shards - before) / Math.max(shards, before);
-                ring = next;
             }
         }
         assertThat(turns).as("up in the morning, down in the evening, and at most a rush a day that is worth it")
@@ -102,8 +109,10 @@ class ScalingPolicyTest {
         assertThat(moved / least).isLessThan(1.1);
     }
 
-    private List<Member> members() {
-        return IntStream.range(0, shards).mapToObj(i -> Member.of("shard-" + i)).toList();
+    private List<Member> members(Ring ring, double work) {
+        return IntStream.range(0, shards).mapToObj(i -> "shard-" + i)
+                .map(name -> new Member(name, 1, Math.min(1, work * ring.slotsOf(name).size() / SlotSet.SLOTS), ""))
+                .toList();
     }
 
     @Test

@@ -92,7 +92,7 @@ public record Explanation(String config, long position, int slot, String lease, 
         return switch (spec.loadBalanceStrategy()) {
             case CONSISTENT_HASH -> "consistent-hash: " + owner + " has the next point of the ring from there on";
             case BOUNDED_HASH -> "bounded-hash: " + owner
-                    + " has the next point of the ring from there on that is not full";
+                    + " had it or was the next on the ring with room, and is within its bounds";
             case ROUND_ROBIN -> "round-robin: it was dealt to " + owner + ", which has no more than its equal part";
             case WEIGHTED -> "weighted: it was dealt to " + owner + ", which has no more than it can do";
             case ZONE_AWARE -> "zone-aware: it was dealt to " + owner + ", which has no more than its zone's part";

@@ -124,7 +124,8 @@ public record Plan(LoadBalanceStrategy strategy, int before, int after, List<Mov
             return switch (spec.loadBalanceStrategy()) {
                 case LEAST_LOADED -> String.format(Locale.ROOT, "load: %.0f %% there, %.0f %% here",
                         100 * loads.getOrDefault(from, 0.0), 100 * loads.getOrDefault(to, 0.0));
-                case CONSISTENT_HASH, BOUNDED_HASH -> "its place on the ring";
+                case CONSISTENT_HASH -> "its place on the ring";
+                case BOUNDED_HASH -> from + " has too much or " + to + " too little";
                 case ROUND_ROBIN, WEIGHTED, ZONE_AWARE -> from + " has more than its part";
             };
         }
