@@ -75,6 +75,9 @@ final class RatisSettings {
         // Else a follower answers that it has entries which it has not: where two messages that begin with the same entry are under way, the longer
         // one is not written, and answered as if it were (ServerImplUtils.NavigableIndices.append, 3.3.0). So a write could be lost.
         RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, false);
+        // Else a leader notes each commit in an entry of its own: twice the messages, and one more entry after it has told its successor to stand,
+        // who then loses the election for its shorter log. A node that starts learns what is committed from the leader, as in Raft's paper.
+        RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, false);
         RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SEGMENT);
         RaftServerConfigKeys.Log.setPreallocatedSize(properties, PREALLOCATED);
         RaftServerConfigKeys.Log.setWriteBufferSize(properties, WRITE_BUFFER);

@@ -174,6 +174,22 @@ class RaftNodeTest {
         }
     }
 
+    /** An entry that follows each commit would also follow the last one before a transfer, and cost the successor its election. */
+    @Test
+    void aCommitBringsNoEntryOfItsOwn() throws Exception {
+        try (SystemTime time = new SystemTime("test-time"); TestGroup group = new TestGroup(folder, time, 1)) {
+            RaftReplica leader = group.leader();
+            long before = leader.status().committed();
+
+            for (int i = 0; i < 40; i++) {
+                get(leader.map().put("key", Integer.toString(i)));
+            }
+
+            assertThat(leader.status().committed() - before).as("the writes, and what a new group tells of itself")
+                    .isBetween(40L, 50L);
+        }
+    }
+
     @Test
     void whoHasAForeignOrAnOutdatedCertificateIsNotLetIn() throws Exception {
         try (SystemTime time = new SystemTime("test-time"); TestGroup group = new TestGroup(folder, time, 3)) {
