@@ -52,6 +52,11 @@ final class Applier {
         this.settings = settings;
     }
 
+    /** Has a client learn how objects like this one are written and read, which takes a tenth of a second the first time. Nothing is sent. */
+    static void rehearse(KubernetesClient client, HasMetadata object) {
+        client.getKubernetesSerialization().clone(object);
+    }
+
     long epoch() {
         return authority.epoch();
     }

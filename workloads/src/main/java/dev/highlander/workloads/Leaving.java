@@ -22,10 +22,24 @@ final class Leaving {
     private final Set<WorkloadKey> keys = ConcurrentHashMap.newKeySet();
     /** From one that leaves to those who wait for it. */
     private final ConcurrentHashMap<WorkloadKey, Set<WorkloadKey>> waiting = new ConcurrentHashMap<>();
+    /** Guarded by this. */
+    private boolean behind;
 
     Leaving(WorkloadView view, Wishes wishes) {
         this.view = view;
         this.wishes = wishes;
+    }
+
+    /** Nobody has taken note for a while. That is made up for when a new workload first asks: those that run need not wait for it. */
+    synchronized void missedSome() {
+        behind = true;
+    }
+
+    private synchronized void catchUp() {
+        if (behind) {
+            view.present().forEach(this::note);
+            behind = false;
+        }
     }
 
     /** Takes note of keys that something has happened to. */
@@ -71,6 +85,7 @@ final class Leaving {
     }
 
     private Optional<WorkloadKey> former(WorkloadKey key, HasMetadata wanted) {
+        catchUp();
         if (keys.isEmpty()) {
             return Optional.empty();
         }
@@ -90,7 +105,8 @@ final class Leaving {
     }
 
     /** Forgets everything. */
-    void clear() {
+    synchronized void clear() {
+        behind = false;
         keys.clear();
         waiting.clear();
     }

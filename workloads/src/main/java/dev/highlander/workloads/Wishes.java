@@ -11,8 +11,10 @@ import dev.highlander.resources.document.Problem;
 import dev.highlander.resources.document.Problems;
 import io.fabric8.kubernetes.api.model.ObjectReference;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -54,7 +56,7 @@ final class Wishes {
 
     /** Takes a new set of configured workloads. Returns every key that may be concerned: the old and the new ones. */
     synchronized Set<WorkloadKey> configure(List<Workload> workloads) {
-        Map<WorkloadKey, Workload> next = new HashMap<>();
+        Map<WorkloadKey, Workload> next = new LinkedHashMap<>();
         Map<WorkloadKey, Set<WorkloadKey>> refer = new HashMap<>();
         for (Workload workload : workloads) {
             next.put(workload.key(), workload);
@@ -64,7 +66,7 @@ final class Wishes {
         }
         Set<WorkloadKey> concerned = new TreeSet<>(configured.keySet());
         concerned.addAll(next.keySet());
-        configured = Map.copyOf(next);
+        configured = Collections.unmodifiableMap(next);
         referrers = Map.copyOf(refer);
         return concerned;
     }
@@ -75,9 +77,13 @@ final class Wishes {
 
     /** Every key under which something is wanted. */
     Set<WorkloadKey> keys() {
-        Set<WorkloadKey> keys = new TreeSet<>(configured.keySet());
-        view.resources().filter(view::isOurs).forEach(resource -> keys.add(resource.key()));
-        return keys;
+        return unsortedKeys().collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /** The same for who cannot wait for all of them; some may come twice. */
+    Stream<WorkloadKey> unsortedKeys() {
+        return Stream.concat(configured.keySet().stream(),
+                view.resources().filter(view::isOurs).map(WorkloadResource::key));
     }
 
     /** From now on nothing is wanted here, because workloads run in another cluster; or what is configured again. */

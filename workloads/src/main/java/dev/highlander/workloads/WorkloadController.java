@@ -5,6 +5,7 @@ import dev.highlander.reconcile.Controller;
 import dev.highlander.reconcile.Events;
 import dev.highlander.resources.Workload;
 import dev.highlander.resources.WorkloadKey;
+import dev.highlander.resources.WorkloadKind;
 import dev.highlander.workloads.render.Marks;
 import io.fabric8.kubernetes.api.model.ObjectReference;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -12,10 +13,12 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -96,11 +99,16 @@ public final class WorkloadController implements AutoCloseable {
             while (!view.awaitSync(SYNC_PATIENCE)) {
                 log.debug("looks on when the first lists are here");
             }
+            Set<WorkloadKind> rehearsed = EnumSet.noneOf(WorkloadKind.class);
             for (WorkloadKey key : wishes.keys()) {
                 if (acting.get() != null || Thread.interrupted()) {
                     return;
                 }
                 outlook.report(key);
+                if (rehearsed.add(key.kind())) {
+                    Stream.concat(view.mainOf(key), view.resource(key).stream())
+                            .forEach(object -> Applier.rehearse(client, object));
+                }
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt(); // closed
@@ -280,12 +288,10 @@ public final class WorkloadController implements AutoCloseable {
                             "epoch={} waits for the first lists of custom resources, pods, what makes them, and what operators have told; are the definitions installed, and may it list?",
                             epoch);
                 }
-                Set<WorkloadKey> all = new TreeSet<>(wishes.keys());
-                view.present().forEach(all::add);
-                leaving.note(all);
-                log.info("epoch={} leads tenant={} workloads={}", epoch, settings.identity().tenant(), all.size());
+                leaving.missedSome();
+                log.info("epoch={} leads tenant={}", epoch, settings.identity().tenant());
                 controller.start();
-                begin(all);
+                verify();
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt(); // the term ended before it began
             } catch (IllegalStateException e) {
@@ -295,26 +301,30 @@ public final class WorkloadController implements AutoCloseable {
 
         /**
          * Gives everybody a turn, and first those who need more than the new epoch: what has failed while nobody led must not wait behind thousands that run
-         * well.
+         * well. Nothing that grows with their number comes before the first turn.
          */
-        private void begin(Set<WorkloadKey> all) {
+        private void verify() {
             long began = time.nanos();
+            Set<WorkloadKey> all = new HashSet<>();
             List<WorkloadKey> calm = new ArrayList<>();
-            int troubled = 0;
-            for (WorkloadKey key : all) {
-                boolean well = isCalm(key);
-                troubled += well ? 0 : 1;
-                if (well && controller.metrics().ready() > 0) {
+            List<WorkloadKey> troubled = new ArrayList<>();
+            Consumer<WorkloadKey> look = key -> {
+                if (!isCalm(key)) {
+                    troubled.add(key);
+                    controller.enqueue(key);
+                } else if (controller.metrics().ready() > 0) {
                     calm.add(key);
                 } else {
                     controller.enqueue(key);
                 }
-            }
+            };
+            wishes.unsortedKeys().filter(all::add).forEach(look);
+            view.present().filter(all::add).forEach(look);
             calm.forEach(controller::enqueue);
             Duration took = time.since(began);
             log.info("epoch={} has looked at workloads={} in {} ms, not as wanted={}", epoch, all.size(),
-                    took.toMillis(), troubled);
-            listener.verified(all.size(), troubled, took);
+                    took.toMillis(), troubled.size());
+            listener.verified(all.size(), troubled.size(), took);
         }
 
         private boolean isCalm(WorkloadKey key) {

@@ -110,6 +110,22 @@ class WorkloadControllerTest {
     }
 
     @Test
+    void aProcessThatWasRenamedWhileNobodyLedHasEndedUnderItsOldNameFirst() {
+        Running first = lead(1, List.of(ONE));
+        settles("1", 1);
+        first.stop();
+        cluster.holdEnds(true);
+
+        Running next = lead(2, List.of(Workloads.process("{name: q, image: busybox, command: [sleep, '1']}")));
+        await().until(() -> next.controller.reports().getFirst().status().phase() == Phase.Replacing
+                && pod().at("/metadata/deletionTimestamp").isTextual());
+        assertThat(cluster.keys("pods")).containsExactly("pods/default/p-pod");
+
+        cluster.holdEnds(false);
+        await().until(() -> cluster.keys("pods").equals(List.of("pods/default/q-pod")));
+    }
+
+    @Test
     void aStandbySeesWhatTheOwnerSees() {
         lead(1, List.of(ONE));
         settles("1", 1);
