@@ -11,6 +11,7 @@ public final class Main {
 
     /** Runs a command and exits with its code. */
     public static void main(String[] arguments) {
+        HeadStart.give(arguments);
         HeapLimit.watch();
         System.exit(run(arguments));
     }

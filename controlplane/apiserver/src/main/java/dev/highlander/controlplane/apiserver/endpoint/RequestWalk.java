@@ -16,6 +16,7 @@ import dev.highlander.controlplane.apiserver.identity.User;
 import dev.highlander.controlplane.apiserver.kinds.Registry;
 import dev.highlander.controlplane.apiserver.metrics.RequestMetrics;
 import dev.highlander.controlplane.apiserver.objects.Consistency;
+import dev.highlander.controlplane.apiserver.objects.Uids;
 import dev.highlander.controlplane.apiserver.present.ObjectPresenter;
 import dev.highlander.controlplane.apiserver.present.Representation;
 import dev.highlander.controlplane.apiserver.present.Representation.Form;
@@ -26,7 +27,6 @@ import dev.highlander.controlplane.apiserver.status.ApiStatus;
 import dev.highlander.controlplane.apiserver.status.StatusException;
 import java.io.IOException;
 import java.util.Set;
-import java.util.UUID;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,6 +49,7 @@ public final class RequestWalk implements Handler {
     private final RequestMetrics metrics;
     private final TimeLimit limit;
     private final RemoteApis others;
+    private final Uids auditIds = new Uids();
 
     RequestWalk(Registry registry, Authenticator authenticator, FlowControl flow, Authorizer authorizer,
             LeaseFence fence, ShardFence shards, Consistency consistency, ResourceEndpoint resources,
@@ -71,7 +72,7 @@ public final class RequestWalk implements Handler {
 
     @Override
     public void handle(Exchange exchange) throws IOException {
-        Answer answer = new Answer(exchange, UUID.randomUUID().toString());
+        Answer answer = new Answer(exchange, auditIds.next());
         RequestMetrics.Timer timer = metrics.begin();
         try {
             walk(exchange, answer, timer);

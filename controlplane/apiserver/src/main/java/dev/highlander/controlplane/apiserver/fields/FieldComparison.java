@@ -1,6 +1,8 @@
 package dev.highlander.controlplane.apiserver.fields;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ContainerNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.controlplane.apiserver.schema.Schema;
 import java.util.ArrayList;
@@ -42,6 +44,34 @@ final class FieldComparison {
         comparison.fields(before, after, schema, comparison.root);
         return new Result(comparison.root.set(Change.ADDED), comparison.root.set(Change.MODIFIED),
                 comparison.root.set(Change.REMOVED));
+    }
+
+    /**
+    * Notes all that a comparison with an empty object looks at: forms, names, keys of items, and whether a value is the empty one.
+    *
+    * @param empty what an empty object has at this place, which is never a list with items
+    */
+    static void outline(@Nullable JsonNode empty, JsonNode value, @Nullable Schema schema, List<Object> marks) {
+        marks.add(value.getNodeType());
+        if (!(value instanceof ContainerNode<?>) || Ownable.of(schema, value) == Ownable.WHOLE) {
+            if (empty != null) {
+                marks.add(empty.equals(value));
+            }
+            return;
+        }
+        marks.add(value.size());
+        for (Map.Entry<String, JsonNode> field : value.properties()) {
+            String name = field.getKey();
+            marks.add(name);
+            outline(empty == null ? null : empty.get(name), field.getValue(),
+                    field.getValue() instanceof ContainerNode<?> ? Ownable.field(schema, name) : null, marks);
+        }
+        if (value instanceof ArrayNode items && schema != null) {
+            for (int i = 0; i < items.size(); i++) {
+                marks.add(PathElements.item(schema, items.get(i), i));
+                outline(null, items.get(i), schema.items(), marks);
+            }
+        }
     }
 
     private enum Change {

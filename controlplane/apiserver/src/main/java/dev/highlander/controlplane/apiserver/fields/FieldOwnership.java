@@ -6,8 +6,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.controlplane.apiserver.schema.Normalizer;
 import dev.highlander.controlplane.apiserver.schema.Schema;
 import dev.highlander.controlplane.apiserver.status.StatusException;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,18 +27,10 @@ public final class FieldOwnership {
 
     private static final String METADATA = "metadata";
     private static final String MANAGED_FIELDS = "managedFields";
+    private static final int USUAL_OUTLINE = 128;
 
     private final Schema schema;
     private final FieldSet reset;
-    /** Objects come in series: the next one mostly has the fields of the last. */
-    private volatile Written last = new Written(FieldSet.EMPTY, FieldSet.EMPTY.toJson());
-
-    /**
-     * The fields of a new object.
-     *
-     * @param json the same as {@code fieldsV1}; shared by all objects that have them, and never changed
-     */
-    private record Written(FieldSet fields, ObjectNode json) {}
 
     /**
      * For objects of one kind, through one door.
@@ -91,16 +83,16 @@ public final class FieldOwnership {
         }
         record(managed, changes, owner, time);
         managed.capUpdaters();
-        write(metadata, managed, live == null ? this::json : FieldSet::toJson);
+        write(metadata, managed);
     }
 
-    private ObjectNode json(FieldSet fields) {
-        Written known = last;
-        if (!known.fields.equals(fields)) {
-            known = new Written(fields, fields.toJson());
-            last = known;
-        }
-        return known.json;
+    /** All that the owned fields of a new object depend on: objects with equal outlines have the same. */
+    List<Object> outline(ObjectNode created) {
+        List<Object> marks = new ArrayList<>(USUAL_OUTLINE);
+        marks.add(schema);
+        marks.add(reset);
+        FieldComparison.outline(Normalizer.zero(schema), created, schema, marks);
+        return marks;
     }
 
     private void record(ManagedFields managed, FieldComparison.Result changes, Owner owner, String time) {
@@ -294,14 +286,11 @@ public final class FieldOwnership {
     }
 
     private static void write(ObjectNode metadata, ManagedFields managed) {
-        write(metadata, managed, FieldSet::toJson);
-    }
 
-    private static void write(ObjectNode metadata, ManagedFields managed, Function<FieldSet, ObjectNode> writer) {
         if (managed.entries().isEmpty()) {
             metadata.remove(MANAGED_FIELDS);
         } else {
-            metadata.set(MANAGED_FIELDS, managed.toJson(writer));
+            metadata.set(MANAGED_FIELDS, managed.toJson());
         }
     }
 }

@@ -9,7 +9,6 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -123,12 +122,8 @@ final class ManagedFields {
         }
     }
 
-    /**
-     * As {@code managedFields}: appliers first, then by time and name.
-     *
-     * @param writer makes the {@code fieldsV1} of an entry
-     */
-    ArrayNode toJson(Function<FieldSet, ObjectNode> writer) {
+    /** As {@code managedFields}: appliers first, then by time and name. */
+    ArrayNode toJson() {
         List<Entry> sorted = new ArrayList<>(entries);
         sorted.sort(Comparator.comparing((Entry entry) -> entry.owner().operation())
                 .thenComparing(Entry::time)
@@ -136,21 +131,21 @@ final class ManagedFields {
                 .thenComparing(entry -> entry.owner().apiVersion())
                 .thenComparing(entry -> entry.owner().subresource()));
         ArrayNode list = JsonNodeFactory.instance.arrayNode(sorted.size());
-        sorted.forEach(entry -> list.add(json(entry, writer)));
+        sorted.forEach(entry -> list.add(json(entry.owner(), entry.time(), entry.fields().toJson())));
         return list;
     }
 
-    private static ObjectNode json(Entry entry, Function<FieldSet, ObjectNode> writer) {
+    /** One entry as it is written. */
+    static ObjectNode json(Owner owner, String time, ObjectNode fields) {
         ObjectNode json = JsonNodeFactory.instance.objectNode();
-        Owner owner = entry.owner();
         json.put("manager", owner.name());
         json.put("operation", owner.operation().word());
         json.put("apiVersion", owner.apiVersion());
-        if (!entry.time().isEmpty()) {
-            json.put("time", entry.time());
+        if (!time.isEmpty()) {
+            json.put("time", time);
         }
         json.put("fieldsType", "FieldsV1");
-        json.set("fieldsV1", writer.apply(entry.fields()));
+        json.set("fieldsV1", fields);
         if (!owner.subresource().isEmpty()) {
             json.put("subresource", owner.subresource());
         }

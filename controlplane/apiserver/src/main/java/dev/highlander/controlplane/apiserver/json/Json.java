@@ -96,6 +96,14 @@ public final class Json {
 
     /** Writes a tree; a plain walk, much cheaper than the mapper's general machinery. */
     static void write(JsonNode node, JsonGenerator generator) throws IOException {
+        if (node instanceof FrozenObject frozen) {
+            generator.writeRawValue(frozen.encoded());
+        } else {
+            writeByType(node, generator);
+        }
+    }
+
+    private static void writeByType(JsonNode node, JsonGenerator generator) throws IOException {
         switch (node.getNodeType()) {
             case OBJECT -> {
                 generator.writeStartObject();

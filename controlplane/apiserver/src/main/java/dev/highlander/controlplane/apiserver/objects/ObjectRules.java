@@ -7,6 +7,7 @@ import dev.highlander.controlplane.apiserver.admission.AdmissionRequest;
 import dev.highlander.controlplane.apiserver.admission.AdmissionRequest.Operation;
 import dev.highlander.controlplane.apiserver.fields.FieldOwnership;
 import dev.highlander.controlplane.apiserver.fields.FieldSet;
+import dev.highlander.controlplane.apiserver.fields.FirstOwners;
 import dev.highlander.controlplane.apiserver.fields.Owner;
 import dev.highlander.controlplane.apiserver.json.Json;
 import dev.highlander.controlplane.apiserver.json.Metadata;
@@ -24,7 +25,6 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +38,11 @@ final class ObjectRules {
 
     private final AdmissionChain admission;
     private final InstantSource clock;
+    private final FirstOwners firstOwners = new FirstOwners();
+    private final Uids uids = new Uids();
+    private volatile Stamp lastStamp = new Stamp(Instant.EPOCH, Instant.EPOCH.toString());
+
+    private record Stamp(Instant second, String text) {}
 
     ObjectRules(AdmissionChain admission, InstantSource clock) {
         this.admission = admission;
@@ -49,6 +54,17 @@ final class ObjectRules {
         return clock.instant().truncatedTo(ChronoUnit.SECONDS);
     }
 
+    /** Now as it is written, which is the same for thousands of writes. */
+    private String stamp() {
+        Instant now = now();
+        Stamp stamp = lastStamp;
+        if (!stamp.second.equals(now)) {
+            stamp = new Stamp(now, now.toString());
+            lastStamp = stamp;
+        }
+        return stamp.text;
+    }
+
     /** Makes a decoded object one that may come into being. */
     void create(WriteRequest request, ObjectNode object) {
         Kind kind = request.kind();
@@ -57,8 +73,8 @@ final class ObjectRules {
         metadata.node().remove("deletionGracePeriodSeconds");
         metadata.node().remove("selfLink");
         metadata.node().remove("generation");
-        metadata.node().put("uid", UUID.randomUUID().toString());
-        metadata.node().put("creationTimestamp", now().toString());
+        metadata.node().put("uid", uids.next());
+        metadata.node().put("creationTimestamp", stamp());
         if (kind.hasStatus() && !kind.strategy().keepsStatusOnCreate()) {
             object.remove("status");
         }
@@ -163,12 +179,16 @@ final class ObjectRules {
         if (request.subresource().equals(Subresource.SCALE) && kind.scale() != null && old != null) {
             List<String> replicas = List.of(kind.scale().specReplicas().substring(1).split("/", -1));
             if (apply) {
-                FieldOwnership.applyScale(old, object, replicas, owner, request.options().force(), now().toString());
+                FieldOwnership.applyScale(old, object, replicas, owner, request.options().force(), stamp());
             } else {
                 FieldOwnership.scale(old, object, replicas, owner);
             }
         } else if (!apply && !OWNERLESS.contains(request.subresource())) {
-            ownership(request).update(old, object, owner, now().toString());
+            if (old == null) {
+                firstOwners.record(ownership(request), object, owner, stamp());
+            } else {
+                ownership(request).update(old, object, owner, stamp());
+            }
         }
     }
 

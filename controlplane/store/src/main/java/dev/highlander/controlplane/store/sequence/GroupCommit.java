@@ -42,6 +42,14 @@ public final class GroupCommit implements Sequencer {
      * batches, which costs the writers less; when nothing waits they are woken at once.
      */
     private static final long LONGEST_SILENCE = 1_000_000;
+    /**
+     * With so many writers at once it pays to wait for company, as PostgreSQL's {@code commit_siblings} has it: a fast disk is otherwise
+     * flushed for every second or third change, which takes the processor from those who bring them. Fewer writers never wait.
+     */
+    private static final int CROWD = 4;
+    /** Measured with 16 writers on two processors: a fifth more changes than without waiting; waiting for all 16 leaves processors idle. */
+    private static final int COMPANY = 8;
+    private static final Duration LONGEST_WAIT_FOR_COMPANY = Duration.ofMillis(1);
 
     private final Timeline timeline;
     private final Log log;
@@ -108,20 +116,31 @@ public final class GroupCommit implements Sequencer {
                 // Whatever it was: it is not known what has been kept, so nothing may be acknowledged from here on.
                 fail(batch, e);
             }
-            batch = next();
+            batch = next(batch.size());
         }
     }
 
-    private List<Pending> next() {
+    private List<Pending> next(int answered) {
+        int writers = answered + inbox.size();
+        boolean onDisk = bytes.sum() > 0;
+        if (onDisk && writers >= CROWD && inbox.size() < COMPANY) {
+            wakeFollowers();
+            inbox.await(Math.min(writers, COMPANY), LONGEST_WAIT_FOR_COMPANY);
+            return inbox.take();
+        }
         List<Pending> waiting = inbox.poll();
         long now = options.clock().getAsLong();
         if (!waiting.isEmpty() && now - woken < LONGEST_SILENCE && unheard < options.keepEvents() / 8) {
             return waiting;
         }
-        timeline.wakeFollowers();
-        woken = now;
-        unheard = 0;
+        wakeFollowers();
         return waiting.isEmpty() ? inbox.take() : waiting;
+    }
+
+    private void wakeFollowers() {
+        timeline.wakeFollowers();
+        woken = options.clock().getAsLong();
+        unheard = 0;
     }
 
     private void commit(List<Pending> batch) throws IOException {

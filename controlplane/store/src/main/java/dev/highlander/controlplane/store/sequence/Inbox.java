@@ -1,6 +1,7 @@
 package dev.highlander.controlplane.store.sequence;
 
 import dev.highlander.controlplane.store.StoreException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.Condition;
@@ -23,6 +24,7 @@ public final class Inbox {
     // Guarded by lock.
     private List<Pending> waiting = new ArrayList<>();
     private long bytes;
+    private int awaited = 1;
     private @Nullable StoreException closed;
 
     /**
@@ -52,13 +54,30 @@ public final class Inbox {
             }
             waiting.add(pending);
             bytes += pending.size();
-            if (waiting.size() == 1) {
+            if (waiting.size() == awaited) {
                 filled.signal();
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new StoreException("interrupted before the change of " + pending.change().key() + " was begun", e);
         } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Returns when so many changes wait, the time has passed, or it is closed; for the one thread that takes. */
+    void await(int changes, Duration longest) {
+        lock.lock();
+        try {
+            awaited = changes;
+            long left = longest.toNanos();
+            while (closed == null && waiting.size() < changes && left > 0) {
+                left = filled.awaitNanos(left);
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        } finally {
+            awaited = 1;
             lock.unlock();
         }
     }

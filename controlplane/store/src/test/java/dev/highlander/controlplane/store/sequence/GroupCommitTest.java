@@ -95,6 +95,24 @@ class GroupCommitTest {
     }
 
     @Test
+    void afterACrowdNeitherItsFollowersNorALoneWriterWaitForCompanyThatDoesNotCome() throws Exception {
+        CompletableFuture<Outcome> last = create("first");
+        log.arrived.acquire();
+        for (int i = 0; i < 5; i++) {
+            last = create("n" + i);
+        }
+        try (Watch watch = store.watch(ALL, Revision.ZERO)) {
+            log.allowed.release();
+            assertThat(watch.poll(Duration.ofSeconds(10), 10)).hasSize(1);
+            log.allowed.release(2);
+            assertThat(watch.poll(Duration.ofSeconds(10), 10)).hasSize(5);
+        }
+        assertThat(last.get(10, SECONDS)).isInstanceOf(Outcome.Committed.class);
+        assertThat(create("alone").get(10, SECONDS)).isInstanceOf(Outcome.Committed.class);
+        assertThat(log.batches).containsExactly(1, 5, 1);
+    }
+
+    @Test
     void whatArrivesMeanwhileIsOneBatch() throws Exception {
         List<CompletableFuture<Outcome>> answers = new ArrayList<>();
         answers.add(create("first"));
