@@ -11,7 +11,6 @@ public final class Main {
 
     /** Runs a command and exits with its code. */
     public static void main(String[] arguments) {
-        HeadStart.give(arguments);
         HeapLimit.watch();
         System.exit(run(arguments));
     }
