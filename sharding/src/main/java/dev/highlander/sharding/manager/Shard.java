@@ -95,7 +95,7 @@ public record Shard(ShardInstanceSpec spec, ShardInstanceStatus status, Health h
      * @param byLoad whether the load is a part of it
      */
     Essence essence(boolean byLoad) {
-        Member member = member(1);
+        Member member = member(1); // what is usual follows from the essences of the others
         return new Essence(spec, health, unwanted, overdue, Optional.ofNullable(status.holder()),
                 Optional.ofNullable(status.candidate()), status.epoch(),
                 byLoad ? member : member.withoutLoad());

@@ -23,7 +23,7 @@ public final class Term {
     private final Picture picture = new Picture();
     private final Instances instances;
     private final Chronicle chronicle;
-    private final Rounds rounds;
+    private final LoadRounds rounds;
     private long lastEpoch;
     private boolean superseded;
     /** On what nothing was decided last; on the same nothing would be again. */
@@ -48,7 +48,7 @@ public final class Term {
         this.clock = clock;
         this.instances = new Instances(store, picture, atOnce, listener);
         this.chronicle = new Chronicle(number == 1, lease, listener, time.getAsLong());
-        this.rounds = new Rounds(time.getAsLong());
+        this.rounds = new LoadRounds(time.getAsLong());
     }
 
     /** Its number. */

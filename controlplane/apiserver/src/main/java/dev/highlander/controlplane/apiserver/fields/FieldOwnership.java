@@ -286,7 +286,6 @@ public final class FieldOwnership {
     }
 
     private static void write(ObjectNode metadata, ManagedFields managed) {
-
         if (managed.entries().isEmpty()) {
             metadata.remove(MANAGED_FIELDS);
         } else {

@@ -7,7 +7,7 @@ import dev.highlander.controlplane.apiserver.admission.AdmissionRequest;
 import dev.highlander.controlplane.apiserver.admission.AdmissionRequest.Operation;
 import dev.highlander.controlplane.apiserver.fields.FieldOwnership;
 import dev.highlander.controlplane.apiserver.fields.FieldSet;
-import dev.highlander.controlplane.apiserver.fields.FirstOwners;
+import dev.highlander.controlplane.apiserver.fields.ManagedFieldsCache;
 import dev.highlander.controlplane.apiserver.fields.Owner;
 import dev.highlander.controlplane.apiserver.json.Json;
 import dev.highlander.controlplane.apiserver.json.Metadata;
@@ -38,7 +38,7 @@ final class ObjectRules {
 
     private final AdmissionChain admission;
     private final InstantSource clock;
-    private final FirstOwners firstOwners = new FirstOwners();
+    private final ManagedFieldsCache managedFields = new ManagedFieldsCache();
     private final Uids uids = new Uids();
     private volatile Stamp lastStamp = new Stamp(Instant.EPOCH, Instant.EPOCH.toString());
 
@@ -185,7 +185,7 @@ final class ObjectRules {
             }
         } else if (!apply && !OWNERLESS.contains(request.subresource())) {
             if (old == null) {
-                firstOwners.record(ownership(request), object, owner, stamp());
+                managedFields.record(ownership(request), object, owner, stamp());
             } else {
                 ownership(request).update(old, object, owner, stamp());
             }

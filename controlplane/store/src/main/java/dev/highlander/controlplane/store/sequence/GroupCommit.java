@@ -46,10 +46,10 @@ public final class GroupCommit implements Sequencer {
      * With so many writers at once it pays to wait for company, as PostgreSQL's {@code commit_siblings} has it: a fast disk is otherwise
      * flushed for every second or third change, which takes the processor from those who bring them. Fewer writers never wait.
      */
-    private static final int CROWD = 4;
+    private static final int COMMIT_SIBLINGS = 4;
     /** Measured with 16 writers on two processors: a fifth more changes than without waiting; waiting for all 16 leaves processors idle. */
-    private static final int COMPANY = 8;
-    private static final Duration LONGEST_WAIT_FOR_COMPANY = Duration.ofMillis(1);
+    private static final int WANTED_BATCH = 8;
+    private static final Duration COMMIT_DELAY = Duration.ofMillis(1);
 
     private final Timeline timeline;
     private final Log log;
@@ -121,11 +121,12 @@ public final class GroupCommit implements Sequencer {
     }
 
     private List<Pending> next(int answered) {
-        int writers = answered + inbox.size();
+        int queued = inbox.size();
+        int writers = answered + queued;
         boolean onDisk = bytes.sum() > 0;
-        if (onDisk && writers >= CROWD && inbox.size() < COMPANY) {
+        if (onDisk && writers >= COMMIT_SIBLINGS && queued < WANTED_BATCH) {
             wakeFollowers();
-            inbox.await(Math.min(writers, COMPANY), LONGEST_WAIT_FOR_COMPANY);
+            inbox.await(Math.min(writers, WANTED_BATCH), COMMIT_DELAY);
             return inbox.take();
         }
         List<Pending> waiting = inbox.poll();

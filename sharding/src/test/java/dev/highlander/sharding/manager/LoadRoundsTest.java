@@ -14,15 +14,15 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class RoundsTest {
+class LoadRoundsTest {
     private static final long LEASE = Duration.ofSeconds(6).toNanos();
     private static final List<Member> UNEVEN = List.of(new Member("busy", 1, 0.9, ""), new Member("idle", 1, 0.1, ""));
 
-    private final Rounds rounds = new Rounds(0);
+    private final LoadRounds rounds = new LoadRounds(0);
     private final ShardConfigSpec config;
     private final Ring even;
 
-    RoundsTest() {
+    LoadRoundsTest() {
         ShardConfig written = new ShardConfig();
         written.setSpec(JsonNodeFactory.instance.objectNode().put("healthCheckInterval", "6s")
                 .put("loadBalanceStrategy", "least-loaded"));

@@ -12,12 +12,12 @@ import java.util.List;
  * turn moves far too much, and then back, for ever. So loads are heeded once, the course that they gave is held until it is reached, and the next
  * round begins when everybody has measured again. Not for several threads.
  */
-final class Rounds {
+final class LoadRounds {
     private Ring course = Ring.EMPTY;
     private long lastMove;
 
     /** What moved before this instant is not known. All instants are nanoseconds of a monotonic clock. */
-    Rounds(long now) {
+    LoadRounds(long now) {
         this.lastMove = now;
     }
 

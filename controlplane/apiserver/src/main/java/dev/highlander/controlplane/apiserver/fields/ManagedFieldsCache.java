@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * Records who owns the fields of new objects. These come in series, such as the pods of a set, which differ in values and not in their outline:
  * what {@link FieldOwnership} has worked out for an outline that comes again is kept. Thread-safe.
  */
-public final class FirstOwners {
+public final class ManagedFieldsCache {
     /** A power of two. An outline takes the place of another with the same last bits of its hash. */
     private static final int KEPT = 64;
     /** Marks of an outline, about three for a field: larger objects are rare, and not worth their memory. */

@@ -14,11 +14,11 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-class FirstOwnersTest {
+class ManagedFieldsCacheTest {
     private static final String NOW = "2026-01-01T00:00:00Z";
     private static final Owner OWNER = new Owner("one", Owner.Operation.UPDATE, "v1", "");
 
-    private final FirstOwners owners = new FirstOwners();
+    private final ManagedFieldsCache owners = new ManagedFieldsCache();
 
     /** Each recorded object is made known, and then comes with one value changed, emptied or left out: every value in turn. */
     @Test
