@@ -119,12 +119,12 @@ public final class Child implements AutoCloseable {
         return jvm(flags, System.getProperty("java.class.path"), main.getName(), arguments);
     }
 
-    /** The command of a JVM with this one's class path and these flags only. */
-    public static List<String> bareJvm(List<String> flags, Class<?> main, List<String> arguments) {
+    /** The command of a JVM with this class path and these flags only. */
+    public static List<String> bareJvm(List<String> flags, String classPath, Class<?> main, List<String> arguments) {
         List<String> line = new ArrayList<>();
         line.add(java());
         line.addAll(flags);
-        line.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName()));
+        line.addAll(List.of("-cp", classPath, main.getName()));
         line.addAll(arguments);
         return line;
     }

@@ -64,7 +64,7 @@ public final class RaftNodeProgram {
     public static void main(String[] arguments) throws IOException {
         PrintStream out = System.out;
         // Logs and whatever else is printed must not come between the answers.
-        System.setOut(System.err);
+        NodeLog.begin();
         RaftNodeOptions options = RaftNodeOptions.parse(arguments);
         SystemTime time = new SystemTime("node-timer");
         ShiftedWall wall = new ShiftedWall(InstantSource.system());

@@ -56,9 +56,8 @@ public final class RaftProcess implements AutoCloseable {
         List<NodeEvent> events = new ArrayList<>();
         List<String> line = new ArrayList<>(launch.before());
         List<String> flags = new ArrayList<>(launch.flags());
-        flags.add("-Dlogback.configurationFile=dev/highlander/bench/raft/node/logback.xml");
-        flags.add("-Draft.node.log=" + launch.logLevel());
-        line.addAll(Child.bareJvm(flags, RaftNodeProgram.class, options.arguments()));
+        flags.add("-D" + NodeLog.LEVEL + "=" + launch.logLevel());
+        line.addAll(Child.bareJvm(flags, NodeFlags.classPath(), RaftNodeProgram.class, options.arguments()));
         Child child = Child.start("raft-" + options.id(), line, launch.environment(),
                 launch.folder().resolve(options.id() + ".log"), said -> {
                     NodeAnswer.parse(said).ifPresent(numbered -> {

@@ -27,23 +27,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
-import org.apache.ratis.client.RaftClient;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.server.GrpcServices;
-import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
-import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
-import org.apache.ratis.protocol.exceptions.NotLeaderException;
-import org.apache.ratis.retry.RetryPolicies;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.util.ExitUtils;
-import org.apache.ratis.util.TimeDuration;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -61,14 +54,10 @@ import org.slf4j.LoggerFactory;
  */
 public final class RaftNode implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RaftNode.class);
-    /** Times that a command which found another leader than expected follows it. */
-    private static final int FORWARDS = 3;
     /** The lease that a group's leader owns. */
     public static final String LEADER = "leader";
     /** Between two looks at connections that are all open. */
     private static final Duration WHILE_CONNECTED = Duration.ofMillis(500);
-    private static final TimeDuration BETWEEN_FORWARDS = TimeDuration.valueOf(20, TimeUnit.MILLISECONDS);
-
     static {
         // Where Ratis would end the process, it throws: whoever embeds a node decides for himself.
         ExitUtils.disableSystemExit();
@@ -81,11 +70,12 @@ public final class RaftNode implements AutoCloseable {
     private final List<GroupKeeper> keepers;
     private final PromptElections elections;
     private final PromptChannels channels;
+    private final LeaderRoute route;
     private final Map<String, Elector> electors = new ConcurrentHashMap<>();
     private volatile boolean closed;
 
     private RaftNode(RaftConfig config, TimeSource time, RaftServer server, Map<String, RaftReplica> replicas,
-            List<GroupKeeper> keepers, PromptElections elections, PromptChannels channels) {
+            List<GroupKeeper> keepers, PromptElections elections, PromptChannels channels, LeaderRoute route) {
         this.config = config;
         this.time = time;
         this.server = server;
@@ -93,6 +83,7 @@ public final class RaftNode implements AutoCloseable {
         this.keepers = List.copyOf(keepers);
         this.elections = elections;
         this.channels = channels;
+        this.route = route;
     }
 
     /**
@@ -120,8 +111,9 @@ public final class RaftNode implements AutoCloseable {
         }
         Map<RaftGroupId, LeadershipSigns> signs = new HashMap<>();
         machines.forEach((id, machine) -> signs.put(id, machine.signs()));
-        GrpcConfigKeys.Server.setServicesCustomizer(parameters, new SignsFromOthers(
-                tls == null ? GrpcServices.Customizer.getDefaultInstance() : tls.server(), signs, time));
+        GrpcServices.Customizer secured = tls == null ? GrpcServices.Customizer.getDefaultInstance() : tls.server();
+        GrpcConfigKeys.Server.setServicesCustomizer(parameters, (builder, types) -> secured.customize(builder, types)
+                .intercept(new SignsFromOthers(signs, time)).intercept(new ReadAhead()));
         // Ratis would begin by itself whatever it finds; here each group is begun by its keeper, once that knows that it may.
         RaftServerConfigKeys.setStorageDir(properties, List.of(folder.resolve("none").toFile()));
         RaftServer server = RaftServer.newBuilder().setServerId(RaftPeerId.valueOf(config.id()))
@@ -131,15 +123,16 @@ public final class RaftNode implements AutoCloseable {
         PromptElections elections = new PromptElections(server, machines.keySet(), time,
                 config.electionMin().dividedBy(2), config.electionMax());
         PromptChannels channels = new PromptChannels(server, elections::disconnected);
+        LeaderRoute route = new LeaderRoute(server, channels::to, config.patience(), time);
         Map<String, RaftReplica> replicas = new LinkedHashMap<>();
         List<GroupKeeper> keepers = new ArrayList<>();
         for (String name : config.groups()) {
             RaftReplica replica = new RaftReplica(name, server, machine(machines, RatisSettings.groupId(name)),
-                    config.patience(), channels::isLost, elsewhere -> client(name, elsewhere, properties, parameters));
+                    config.patience(), route);
             replicas.put(name, replica);
             keepers.add(new GroupKeeper(replica, config, server, folder, parameters));
         }
-        RaftNode node = new RaftNode(config, time, server, replicas, keepers, elections, channels);
+        RaftNode node = new RaftNode(config, time, server, replicas, keepers, elections, channels, route);
         try {
             for (GroupKeeper keeper : keepers) {
                 keeper.resume();
@@ -155,15 +148,6 @@ public final class RaftNode implements AutoCloseable {
         keepers.forEach(GroupKeeper::start);
         node.keepPrompt();
         return node;
-    }
-
-    private static RaftClient client(String group, NotLeaderException elsewhere, RaftProperties properties,
-            Parameters parameters) {
-        // Nobody else is named: when the leader does not answer, connections to the others would not help, and they have an election to win.
-        RaftPeer leader = elsewhere.getSuggestedLeader();
-        return RaftClient.newBuilder().setProperties(properties).setParameters(parameters)
-                .setRaftGroup(RaftGroup.valueOf(RatisSettings.groupId(group), leader)).setLeaderId(leader.getId())
-                .setRetryPolicy(RetryPolicies.retryUpToMaximumCountWithFixedSleep(FORWARDS, BETWEEN_FORWARDS)).build();
     }
 
     /**
@@ -267,6 +251,7 @@ public final class RaftNode implements AutoCloseable {
         keepers.forEach(GroupKeeper::close);
         handOver();
         replicas.values().forEach(RaftReplica::close);
+        route.close();
         try {
             server.close();
         } catch (IOException e) {

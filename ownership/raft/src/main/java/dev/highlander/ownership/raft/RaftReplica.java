@@ -26,18 +26,15 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.stream.Collectors;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Predicate;
-import org.apache.ratis.client.RaftClient;
+import java.util.stream.Collectors;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupId;
-import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.SnapshotManagementRequest;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
@@ -63,29 +60,24 @@ public final class RaftReplica {
     private final RaftServer server;
     private final GroupMachine machine;
     private final Duration patience;
-    private final Predicate<RaftPeerId> lost;
-    private final Function<NotLeaderException, RaftClient> clients;
+    private final LeaderRoute route;
     private final ClientId self = ClientId.randomId();
-    // Guarded by this.
-    private @Nullable RaftClient forward;
+
     private volatile boolean closed;
 
     /**
      * A part in a group.
      *
      * @param patience how long an answer is waited for
-     * @param lost whether the connection to a node has ended, and there is no new one
-     * @param clients sends commands to the leader that is named
+     * @param route brings commands to the leader
      */
-    RaftReplica(String name, RaftServer server, GroupMachine machine, Duration patience, Predicate<RaftPeerId> lost,
-            Function<NotLeaderException, RaftClient> clients) {
+    RaftReplica(String name, RaftServer server, GroupMachine machine, Duration patience, LeaderRoute route) {
         this.name = name;
         this.id = RatisSettings.groupId(name);
         this.server = server;
         this.machine = machine;
         this.patience = patience;
-        this.lost = lost;
-        this.clients = clients;
+        this.route = route;
     }
 
     /** The group's name. */
@@ -335,16 +327,7 @@ public final class RaftReplica {
     }
 
     void close() {
-        RaftClient last;
-        synchronized (this) {
-            closed = true;
-            last = forward;
-            forward = null;
-        }
-        if (last != null) {
-            // Outside of the lock: what the client still had under way fails meanwhile, on other threads, and that takes the lock.
-            close(last);
-        }
+        closed = true;
     }
 
     private @Nullable RaftPeerId successor() {
@@ -364,34 +347,13 @@ public final class RaftReplica {
         }
         RaftClientRequest request = RaftClientRequest.newBuilder().setClientId(self).setServerId(server.getId())
                 .setGroupId(id).setCallId(CallId.getAndIncrement()).setMessage(message).setType(type).build();
-        try {
-            return bounded(server.submitClientRequestAsync(request).thenCompose(reply -> {
-                NotLeaderException elsewhere = reply.getNotLeaderException();
-                return elsewhere == null || type.isReadOnly()
-                        ? CompletableFuture.completedFuture(reply)
-                        : forward(message, elsewhere);
-            }));
-        } catch (IOException e) {
-            return CompletableFuture.failedFuture(failure(e));
-        }
-    }
-
-    private CompletableFuture<RaftClientReply> forward(Message message, NotLeaderException elsewhere) {
-        RaftPeer leader = elsewhere.getSuggestedLeader();
-        if (leader == null) {
-            return CompletableFuture.failedFuture(failure(leaderless()));
-        }
-        if (lost.test(leader.getId())) {
-            // Each try would cost a client with its connections, while this node and the others have to elect another.
-            return CompletableFuture
-                    .failedFuture(failure("its leader " + leader.getId() + " is gone, and no other elected yet"));
-        }
-        RaftClient used = client(leader.getId(), elsewhere);
-        return used.async().send(message).whenComplete((_, failure) -> {
-            if (failure != null) {
-                discard(used);
+        return bounded(route.ask(request).thenApply(reply -> {
+            NotLeaderException elsewhere = reply.getNotLeaderException();
+            if (elsewhere != null && elsewhere.getSuggestedLeader() == null) {
+                throw failure(leaderless());
             }
-        });
+            return reply;
+        }));
     }
 
     /** Names the voters: a node that was started with other members than before goes on with those that it remembers. */
@@ -402,36 +364,6 @@ public final class RaftReplica {
                 : "no leader; more than half of its voters must be there to elect one: " + division.getRaftConf()
                         .getAllPeers(RaftPeerRole.FOLLOWER).stream().map(peer -> peer.getId().toString()).sorted()
                         .collect(Collectors.joining(", "));
-    }
-
-    /** A client that has given up a command takes no other ones any more: what comes after it in order must not overtake it. */
-    private synchronized void discard(RaftClient broken) {
-        if (broken.equals(forward)) {
-            forward = null;
-            CompletableFuture<Void> _ = CompletableFuture.runAsync(() -> close(broken));
-        }
-    }
-
-    private synchronized RaftClient client(RaftPeerId leader, NotLeaderException elsewhere) {
-        if (closed) {
-            throw failure("closed");
-        }
-        if (forward == null || !leader.equals(forward.getLeaderId())) {
-            RaftClient old = forward;
-            forward = clients.apply(elsewhere);
-            if (old != null) {
-                CompletableFuture<Void> _ = CompletableFuture.runAsync(() -> close(old));
-            }
-        }
-        return forward;
-    }
-
-    private static void close(RaftClient client) {
-        try {
-            client.close();
-        } catch (IOException e) {
-            // Nothing depends on it any more.
-        }
     }
 
     private CompletableFuture<RaftClientReply> bounded(CompletableFuture<RaftClientReply> asked) {

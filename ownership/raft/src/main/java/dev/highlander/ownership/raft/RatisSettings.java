@@ -23,12 +23,15 @@ import org.jspecify.annotations.Nullable;
 /** Our configuration in Ratis' words. */
 final class RatisSettings {
     /** What the log holds is small: some bytes for each renewal. Ratis' own sizes are for logs of gigabytes. */
-    private static final SizeInBytes SEGMENT = SizeInBytes.valueOf("1MB");
+    private static final SizeInBytes SEGMENT = SizeInBytes.valueOf("256KB");
     private static final SizeInBytes PREALLOCATED = SizeInBytes.valueOf("64KB");
     /** Of one message between two nodes: some commands of the longest kind. */
     private static final SizeInBytes MESSAGE = SizeInBytes.valueOf("512KB");
-    private static final SizeInBytes WRITE_BUFFER = SizeInBytes.valueOf("1MB");
-    private static final SizeInBytes CACHED = SizeInBytes.valueOf("2MB");
+    /** The least that Ratis takes: a message, its length and its checksum. */
+    private static final SizeInBytes WRITE_BUFFER = SizeInBytes.valueOf(MESSAGE.getSize() + 8);
+
+    /** As entries are in the log; in the heap they take three times as much. */
+    private static final SizeInBytes CACHED = SizeInBytes.valueOf("512KB");
     /** Entries between two snapshots: a minute's at a hundred renewals a second, an hour's at two. */
     private static final long SNAPSHOT_EVERY = 8_192;
     /** Left for followers that were away for a moment, so that they need no snapshot. */

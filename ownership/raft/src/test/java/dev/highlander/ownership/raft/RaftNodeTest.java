@@ -10,11 +10,13 @@ import dev.highlander.ownership.LeaseName;
 import dev.highlander.ownership.Loss;
 import dev.highlander.ownership.Ownership;
 import dev.highlander.ownership.OwnershipListener;
+import dev.highlander.ownership.raft.election.PromptChannels;
 import dev.highlander.ownership.raft.state.Command;
 import dev.highlander.ownership.raft.state.CommandCodec;
 import dev.highlander.ownership.raft.state.MapEntry;
 import dev.highlander.ownership.raft.tls.TlsFiles;
 import dev.highlander.ownership.time.SystemTime;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -25,6 +27,12 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftClientReply;
+import org.apache.ratis.protocol.RaftClientRequest;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -55,16 +63,42 @@ class RaftNodeTest {
     }
 
     @Test
-    void noCommandIsSentToALeaderThatIsGone() throws Exception {
+    void aCommandForALeaderThatIsGoneFailsAndSaysSo() throws Exception {
         try (SystemTime time = new SystemTime("test-time"); TestGroup group = new TestGroup(folder, time, 2)) {
             RaftNode node = group.node(group.follower().status().node());
             GroupMachine machine = new GroupMachine("default", node.config().id(), CommandCodec.VERSION, time,
                     InstantSource.system());
-            RaftReplica cutOff = new RaftReplica("default", node.server(), machine, TTL, _ -> true, _ -> {
-                throw new AssertionError("it connects");
-            });
+            try (LeaderRoute route = new LeaderRoute(node.server(), leader -> {
+                throw new IOException(leader + " is gone");
+            }, TTL, time)) {
+                RaftReplica cutOff = new RaftReplica("default", node.server(), machine, TTL, route);
 
-            assertThatThrownBy(() -> get(cutOff.map().put("key", "value"))).hasMessageContaining("is gone");
+                assertThatThrownBy(() -> get(cutOff.map().put("key", "value"))).hasMessageContaining("is gone");
+            }
+        }
+    }
+
+    @Test
+    void aCommandThatTheFormerLeaderHadLoggedIsNotCarriedOutAgainByTheNext() throws Exception {
+        try (SystemTime time = new SystemTime("test-time"); TestGroup group = new TestGroup(folder, time, 2)) {
+            RaftReplica former = group.leader();
+            String next = group.follower().status().node();
+            RaftServer server = group.node(former.status().node()).server();
+            byte[] command = CommandCodec.encode(new Command.Announce(next, CommandCodec.VERSION), former.version());
+            RaftClientRequest request = RaftClientRequest.newBuilder().setClientId(ClientId.randomId()).setCallId(1)
+                    .setServerId(server.getId()).setGroupId(RatisSettings.groupId("default"))
+                    .setType(RaftClientRequest.writeRequestType())
+                    .setMessage(Message.valueOf(ByteString.copyFrom(command))).build();
+            try (LeaderRoute route = new LeaderRoute(server, new PromptChannels(server, _ -> {})::to, TTL, time)) {
+                long logged = get(route.ask(request)).getLogIndex();
+                get(former.transfer(next));
+                group.leader();
+
+                RaftClientReply again = get(route.ask(request));
+
+                assertThat(again.getServerId()).hasToString(next);
+                assertThat(again.getLogIndex()).isPositive().isEqualTo(logged);
+            }
         }
     }
 

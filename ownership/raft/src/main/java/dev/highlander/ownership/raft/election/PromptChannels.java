@@ -1,7 +1,8 @@
 package dev.highlander.ownership.raft.election;
 
 import java.io.IOException;
-import java.lang.reflect.Field;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.util.Collection;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -9,9 +10,9 @@ import java.util.function.Consumer;
 import org.apache.ratis.grpc.server.GrpcServicesImpl;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.thirdparty.io.grpc.Channel;
 import org.apache.ratis.thirdparty.io.grpc.ConnectivityState;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,16 +25,14 @@ import org.slf4j.LoggerFactory;
 public final class PromptChannels {
     private static final Logger LOG = LoggerFactory.getLogger(PromptChannels.class);
 
+    private static final VarHandle CHANNEL = channelOfClient();
+
     private final RaftServer server;
     private final Consumer<RaftPeerId> closed;
     /** The open connections whose end will be told. */
     private final Set<ManagedChannel> watched = ConcurrentHashMap.newKeySet();
     /** Whose open connection has ended, and no new one is open. */
     private final Set<RaftPeerId> lost = ConcurrentHashMap.newKeySet();
-    // Guarded by this.
-    private @Nullable Field field;
-    private boolean unable;
-
     /**
      * For one node.
      *
@@ -50,25 +49,17 @@ public final class PromptChannels {
      * @return whether all were open
      */
     public synchronized boolean open(Collection<RaftPeerId> peers) {
-        if (unable || !(server.getServerRpc() instanceof GrpcServicesImpl rpc)) {
-            return true;
-        }
         boolean open = true;
         for (RaftPeerId peer : peers) {
             try {
-                if (channel(rpc.getProxies().getProxy(peer)) instanceof ManagedChannel channel) {
-                    channel.resetConnectBackoff();
-                    boolean ready = channel.getState(true) == ConnectivityState.READY;
-                    if (ready) {
-                        lost.remove(peer);
-                        watch(channel, peer);
-                    }
-                    open &= ready;
+                ManagedChannel channel = channel(peer);
+                channel.resetConnectBackoff();
+                boolean ready = channel.getState(true) == ConnectivityState.READY;
+                if (ready) {
+                    lost.remove(peer);
+                    watch(channel, peer);
                 }
-            } catch (NoSuchFieldException | IllegalAccessException e) {
-                unable = true;
-                LOG.warn("event=raft-channels-not-prompt reason=\"{}\"", e.toString());
-                return true;
+                open &= ready;
             } catch (IOException e) {
                 // Closing, or a peer that has just left.
                 LOG.debug("event=raft-channel-not-open peer={}", peer, e);
@@ -77,9 +68,17 @@ public final class PromptChannels {
         return open;
     }
 
-    /** Whether a connection to this node was open, has ended, and has not been opened again. */
-    public boolean isLost(RaftPeerId peer) {
-        return lost.contains(peer);
+    /**
+     * The connection to a leader, for commands.
+     *
+     * @throws IOException if it was open, has ended, and has not been opened again: tries would only hold up the election of another
+     */
+    public Channel to(RaftPeerId leader) throws IOException {
+        ManagedChannel channel = channel(leader);
+        if (lost.contains(leader) && channel.getState(false) != ConnectivityState.READY) {
+            throw new IOException("its leader " + leader + " is gone, and no other elected yet");
+        }
+        return channel;
     }
 
     private void watch(ManagedChannel channel, RaftPeerId peer) {
@@ -92,13 +91,18 @@ public final class PromptChannels {
         }
     }
 
-    private @Nullable Object channel(Object client) throws NoSuchFieldException, IllegalAccessException {
-        Field known = field;
-        if (known == null) {
-            known = client.getClass().getDeclaredField("channel");
-            known.setAccessible(true);
-            field = known;
+    private ManagedChannel channel(RaftPeerId peer) throws IOException {
+        Object client = ((GrpcServicesImpl) server.getServerRpc()).getProxies().getProxy(peer);
+        return (ManagedChannel) CHANNEL.get(client);
+    }
+
+    private static VarHandle channelOfClient() {
+        try {
+            Class<?> client = Class.forName("org.apache.ratis.grpc.server.GrpcServerProtocolClient");
+            return MethodHandles.privateLookupIn(client, MethodHandles.lookup()).findVarHandle(client, "channel",
+                    ManagedChannel.class);
+        } catch (ReflectiveOperationException e) {
+            throw new LinkageError("Ratis keeps its connections elsewhere; expected ratis-grpc 3.3", e);
         }
-        return known.get(client);
     }
 }

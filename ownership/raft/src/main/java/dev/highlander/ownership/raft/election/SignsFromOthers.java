@@ -1,9 +1,7 @@
 package dev.highlander.ownership.raft.election;
 
 import dev.highlander.ownership.time.TimeSource;
-import java.util.EnumSet;
 import java.util.Map;
-import org.apache.ratis.grpc.server.GrpcServices;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
@@ -14,32 +12,22 @@ import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.ServerCall;
 import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
 import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
-import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 import org.jspecify.annotations.Nullable;
 
 /** Looks at what the others send, before Ratis does, and tells each group's {@link LeadershipSigns}: Ratis itself tells nobody why it elects. */
-public final class SignsFromOthers implements GrpcServices.Customizer, ServerInterceptor {
-    private final GrpcServices.Customizer first;
+public final class SignsFromOthers implements ServerInterceptor {
     private final Map<RaftGroupId, LeadershipSigns> signs;
     private final TimeSource time;
 
     /**
      * For one node.
      *
-     * @param first applied before
      * @param signs of each group, by its id
      * @param time whose readings the signs are given
      */
-    public SignsFromOthers(GrpcServices.Customizer first, Map<RaftGroupId, LeadershipSigns> signs, TimeSource time) {
-        this.first = first;
+    public SignsFromOthers(Map<RaftGroupId, LeadershipSigns> signs, TimeSource time) {
         this.signs = signs;
         this.time = time;
-    }
-
-    @Override
-    public NettyServerBuilder customize(NettyServerBuilder builder, EnumSet<GrpcServices.Type> types) {
-        NettyServerBuilder customized = first.customize(builder, types);
-        return types.contains(GrpcServices.Type.SERVER) ? customized.intercept(this) : customized;
     }
 
     @Override
