@@ -55,8 +55,12 @@ public final class Expectations<K> {
 
     /** Notes a creation or an update made for {@code key}; {@code answer} is the object as the API server returned it. */
     public void written(K key, HasMetadata answer) {
-        add(key, new Awaited.Written(NamespacedName.of(answer), version(answer.getMetadata().getResourceVersion()),
-                time.nanos()));
+        written(key, NamespacedName.of(answer), answer.getMetadata().getResourceVersion());
+    }
+
+    /** Likewise, where no more than the name and the resourceVersion were read of the answer. */
+    public void written(K key, NamespacedName object, String resourceVersion) {
+        add(key, new Awaited.Written(object, version(resourceVersion), time.nanos()));
     }
 
     /** Notes that the deletion of {@code object} was asked for. */

@@ -54,7 +54,8 @@ final class Frames<T extends HasMetadata> {
     /** As fabric8 sets up its own, but for the module that keeps values of the wrong type: objects from a server have none. */
     private static ObjectMapper mapper(Omissions omissions) {
         ObjectMapper mapper = new ObjectMapper(new JsonFactoryBuilder().recyclerPool(BUFFERS).build())
-                .registerModules(new JavaTimeModule(), new GoCompatibilityModule(), new LeanObjects())
+                .registerModules(new JavaTimeModule(), new GoCompatibilityModule(), new LeanObjects(),
+                        new DeferredReaders())
                 // A type's reader takes milliseconds to make, and of many kinds a cluster has no object.
                 .disable(DeserializationFeature.EAGER_DESERIALIZER_FETCH)
                 .disable(DeserializationFeature.FAIL_ON_INVALID_SUBTYPE)
@@ -99,13 +100,7 @@ final class Frames<T extends HasMetadata> {
      * @throws IOException it tells another error, or is none
      */
     ListWatch.Change<T> event(byte[] bytes, int offset, int length) throws IOException {
-        ListWatch.Change<T> known = SharedEvents.find(form, bytes, offset, length);
-        if (known != null) {
-            return known;
-        }
-        ListWatch.Change<T> change = decode(bytes, offset, length);
-        SharedEvents.keep(form, bytes, offset, length, change);
-        return change;
+        return SharedEvents.read(form, bytes, offset, length, this::decode);
     }
 
     private ListWatch.Change<T> decode(byte[] bytes, int offset, int length) throws IOException {

@@ -114,8 +114,14 @@ public final class Informer<T extends HasMetadata> {
 
         @Override
         public void onUpdate(T before, T after) {
-            LinkedHashSet<K> concerned = new LinkedHashSet<>(keys.apply(before));
-            concerned.addAll(keys.apply(after));
+            Collection<? extends K> former = keys.apply(before);
+            Collection<? extends K> present = keys.apply(after);
+            if (present.size() <= 1 && present.containsAll(former)) {
+                present.forEach(sink);
+                return;
+            }
+            LinkedHashSet<K> concerned = new LinkedHashSet<>(former);
+            concerned.addAll(present);
             concerned.forEach(sink);
         }
 

@@ -45,6 +45,10 @@ final class LeanObjects extends SimpleModule {
         });
     }
 
+    static boolean isModel(Class<?> type) {
+        return type.getName().startsWith("io.fabric8.kubernetes.api.model.");
+    }
+
     /** A field that holds a list or a map. */
     private record Container(VarHandle field, Object empty) {
         static List<Container> of(Class<?> type) {
@@ -58,10 +62,6 @@ final class LeanObjects extends SimpleModule {
                 }
             }
             return List.copyOf(containers);
-        }
-
-        private static boolean isModel(Class<?> type) {
-            return type.getName().startsWith("io.fabric8.kubernetes.api.model.");
         }
 
         private static @Nullable Object empty(Field field) {

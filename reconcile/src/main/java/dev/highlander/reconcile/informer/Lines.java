@@ -2,12 +2,18 @@ package dev.highlander.reconcile.informer;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 
 /** Cuts a stream of bytes into its lines; a line that comes in one piece is not copied. */
 final class Lines {
     /** No object is as large by far; what is larger is no watch. */
     private static final int LIMIT = 64 << 20;
+
+    private static final VarHandle WORDS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.nativeOrder());
+    private static final long ONES = 0x0101_0101_0101_0101L;
 
     /** Takes a line, without its end. */
     @FunctionalInterface
@@ -35,11 +41,9 @@ final class Lines {
             from = 0;
         }
         int end = from + piece.remaining();
-        for (int i = from; i < end; i++) {
-            if (bytes[i] == '\n') {
-                line(bytes, from, i - from);
-                from = i + 1;
-            }
+        for (int i = lineEnd(bytes, from, end); i < end; i = lineEnd(bytes, from, end)) {
+            line(bytes, from, i - from);
+            from = i + 1;
         }
         if (begun.size() + end - from > LIMIT) {
             throw new IOException("a line of more than " + LIMIT + " bytes");
@@ -56,5 +60,20 @@ final class Lines {
         byte[] whole = begun.toByteArray();
         begun.reset();
         sink.line(whole, 0, whole.length);
+    }
+
+    /** The place of the next line feed, or the end. Passes eight bytes at a time (Warren, Hacker's Delight, 6-1). */
+    private static int lineEnd(byte[] bytes, int from, int end) {
+        int i = from;
+        for (; i + Long.BYTES <= end; i += Long.BYTES) {
+            long word = (long) WORDS.get(bytes, i) ^ (ONES * '\n');
+            if (((word - ONES) & ~word & (ONES << 7)) != 0) {
+                break;
+            }
+        }
+        while (i < end && bytes[i] != '\n') {
+            i++;
+        }
+        return i;
     }
 }

@@ -1,9 +1,12 @@
 package dev.highlander.reconcile.informer;
 
+import java.io.IOException;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Stream;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,7 +15,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class SharedEvents {
     /** Informers are rarely further apart than this. A power of two. */
-    private static final int KEPT = 128;
+    private static final int KEPT = 1024;
+
+    /** Events of more bytes have the first places only, so that a thousand large ones are never kept. */
+    private static final int LARGE = 8 << 10;
+
+    private static final int LARGE_KEPT = 64;
 
     /** What bytes are read as. */
     record Form<T>(Class<T> type, Omissions omissions) {
@@ -29,31 +37,48 @@ final class SharedEvents {
     @SuppressWarnings("ArrayRecordComponent")
     private record Known(Form<?> form, byte[] bytes, ListWatch.Change<?> change) {}
 
-    private static final AtomicReferenceArray<Known> RECENT = new AtomicReferenceArray<>(KEPT);
+    /** Reads an event that is not known. */
+    interface Decoder<T> {
+        ListWatch.Change<T> decode(byte[] bytes, int offset, int length) throws IOException;
+    }
+
+    /** Locked while its event is read: who follows another informer is faster, catches up, and would from then on read all a second time. */
+    private static final class Slot {
+        final ReentrantLock lock = new ReentrantLock();
+
+        @Nullable
+        Known known;
+    }
+
+    private static final Slot[] RECENT = Stream.generate(Slot::new).limit(KEPT).toArray(Slot[]::new);
 
     private SharedEvents() {}
 
-    /** The event that was read from such bytes, if it is still known. */
+    /** The event that was read from such bytes, if it is still known; else what the decoder makes of them. */
     @SuppressWarnings({"unchecked", "ReferenceEquality"})
-    static <T> ListWatch.@Nullable Change<T> find(Form<T> form, byte[] bytes, int offset, int length) {
-        Known known = RECENT.get(slot(bytes, offset, length));
-        boolean same = known != null && known.form() == form
-                && Arrays.equals(known.bytes(), 0, known.bytes().length, bytes, offset, offset + length);
-        return same ? (ListWatch.Change<T>) known.change() : null;
-    }
-
-    /** Remembers what was read. */
-    static <T> void keep(Form<T> form, byte[] bytes, int offset, int length, ListWatch.Change<T> change) {
-        RECENT.set(slot(bytes, offset, length),
-                new Known(form, Arrays.copyOfRange(bytes, offset, offset + length), change));
-    }
-
-    /** From the length and some bytes all over: names, revisions and uids stand at different places, and a clash costs little. */
-    private static int slot(byte[] bytes, int offset, int length) {
-        int hash = length;
-        for (int i = offset; i < offset + length; i += 13) {
-            hash = 31 * hash + bytes[i];
+    static <T> ListWatch.Change<T> read(Form<T> form, byte[] bytes, int offset, int length, Decoder<T> decoder)
+            throws IOException {
+        Slot slot = slot(form, bytes, offset, length);
+        slot.lock.lock();
+        try {
+            Known known = slot.known;
+            if (known != null && known.form() == form
+                    && Arrays.equals(known.bytes(), 0, known.bytes().length, bytes, offset, offset + length)) {
+                return (ListWatch.Change<T>) known.change();
+            }
+            ListWatch.Change<T> change = decoder.decode(bytes, offset, length);
+            slot.known = new Known(form, Arrays.copyOfRange(bytes, offset, offset + length), change);
+            return change;
+        } finally {
+            slot.lock.unlock();
         }
-        return (hash ^ (hash >>> 15)) & (KEPT - 1);
+    }
+
+    /** By the form, too: informers that read the same bytes differently would take each other's place. */
+    private static Slot slot(Form<?> form, byte[] bytes, int offset, int length) {
+        CRC32C sum = new CRC32C();
+        sum.update(bytes, offset, length);
+        int hash = (int) sum.getValue() + System.identityHashCode(form);
+        return RECENT[hash & ((length > LARGE ? LARGE_KEPT : KEPT) - 1)];
     }
 }

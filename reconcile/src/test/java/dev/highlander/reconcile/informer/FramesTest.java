@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -220,5 +221,21 @@ class FramesTest {
                 "http://local/apis/apps/v1/deployments?limit=1&continue=a%3D");
         assertThat(pods.accept()).isEqualTo("application/json");
         assertThat(pods.withMetadataOnly().accept()).contains("PartialObjectMetadata").endsWith("application/json");
+    }
+
+    @Test
+    void aLineEndIsFoundAtEveryPlaceOfAWordAndAmongBytesThatDifferFromItInOneBit() throws IOException {
+        for (int place = 0; place < 24; place++) {
+            for (int bit = 0; bit < Byte.SIZE; bit++) {
+                byte[] bytes = new byte[27];
+                Arrays.fill(bytes, (byte) ('\n' ^ (1 << bit)));
+                bytes[place] = '\n';
+                List<Integer> lengths = new ArrayList<>();
+
+                new Lines((_, _, length) -> lengths.add(length)).take(ByteBuffer.wrap(bytes));
+
+                assertThat(lengths).containsExactly(place);
+            }
+        }
     }
 }

@@ -1,6 +1,5 @@
 package dev.highlander.controlplane.client;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.highlander.controlplane.apiserver.http.Exchange.TrustedUser;
 import dev.highlander.controlplane.apiserver.http.Handler;
 import io.fabric8.kubernetes.client.Config;
@@ -25,11 +24,17 @@ public final class LocalClients {
     private static final int UNLIMITED = 1_000_000;
 
     private final Handler handler;
-    private final KubernetesSerialization serialization = new KubernetesSerialization(new ObjectMapper(), true);
+    private final KubernetesSerialization serialization;
 
     /** Clients of that handler. */
     public LocalClients(Handler handler) {
+        this(handler, new KubernetesSerialization());
+    }
+
+    /** Likewise, which read and write objects with this. */
+    public LocalClients(Handler handler, KubernetesSerialization serialization) {
         this.handler = handler;
+        this.serialization = serialization;
     }
 
     /** One client by itself. */

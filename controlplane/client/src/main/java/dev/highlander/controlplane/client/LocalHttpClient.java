@@ -1,6 +1,7 @@
 package dev.highlander.controlplane.client;
 
 import io.fabric8.kubernetes.client.http.AsyncBody;
+import io.fabric8.kubernetes.client.http.HttpRequest;
 import io.fabric8.kubernetes.client.http.HttpResponse;
 import io.fabric8.kubernetes.client.http.StandardHttpClient;
 import io.fabric8.kubernetes.client.http.StandardHttpRequest;
@@ -8,14 +9,19 @@ import io.fabric8.kubernetes.client.http.StandardWebSocketBuilder;
 import io.fabric8.kubernetes.client.http.WebSocket;
 import io.fabric8.kubernetes.client.http.WebSocketResponse;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** fabric8's side of the transport. */
 final class LocalHttpClient
         extends
             StandardHttpClient<LocalHttpClient, LocalHttpClientFactory, LocalHttpClientBuilder> {
+    /** After which the API server itself ends a write. */
+    private static final Duration SERVERS_LIMIT = Duration.ofMinutes(1);
+
     private final LocalTransport transport;
 
     LocalHttpClient(LocalHttpClientBuilder builder, LocalTransport transport, AtomicBoolean closed) {
@@ -25,6 +31,16 @@ final class LocalHttpClient
 
     LocalTransport transport() {
         return transport;
+    }
+
+    /** Without a timer that the server's would come before: to set and cancel one, fabric8 wakes a thread and fills two stack traces. */
+    @Override
+    public CompletableFuture<HttpResponse<AsyncBody>> consumeBytes(HttpRequest request,
+            AsyncBody.Consumer<List<ByteBuffer>> consumer) {
+        StandardHttpRequest asked = (StandardHttpRequest) request;
+        boolean needless = !asked.method().equals("GET") && asked.getTimeout() != null
+                && asked.getTimeout().compareTo(SERVERS_LIMIT) > 0;
+        return super.consumeBytes(needless ? asked.newBuilder().timeout(0, TimeUnit.SECONDS).build() : asked, consumer);
     }
 
     @Override

@@ -4,9 +4,8 @@ import static java.util.Objects.requireNonNullElse;
 
 import dev.highlander.controlplane.scheduler.model.PodFacts;
 import dev.highlander.ownership.time.TimeSource;
+import dev.highlander.reconcile.ApiRequests;
 import dev.highlander.reconcile.Events;
-import io.fabric8.kubernetes.api.model.Binding;
-import io.fabric8.kubernetes.api.model.BindingBuilder;
 import io.fabric8.kubernetes.api.model.ObjectReference;
 import io.fabric8.kubernetes.api.model.ObjectReferenceBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -35,11 +34,13 @@ final class Outbox implements AutoCloseable {
     private static final int CONFLICT = 409;
 
     private final KubernetesClient client;
+    private final ApiRequests api;
     private final InstantSource clock;
     private final Map<String, Events> events = new HashMap<>();
 
     Outbox(KubernetesClient client, Set<String> schedulerNames, TimeSource time, InstantSource clock) {
         this.client = client;
+        this.api = new ApiRequests(client);
         this.clock = clock;
         schedulerNames.forEach(name -> events.put(name, new Events(client, name, null, clock, time)));
     }
@@ -50,13 +51,14 @@ final class Outbox implements AutoCloseable {
         String namespace = pod.name().namespace();
         String name = pod.name().name();
         // The uid lets the API server refuse a younger pod of the same name.
-        Binding binding = new BindingBuilder().withNewMetadata().withNamespace(namespace).withName(name)
-                .withUid(pod.uid())
-                .endMetadata().withNewTarget().withApiVersion("v1").withKind("Node").withName(node).endTarget().build();
+        Map<String, Object> binding = Map.of("apiVersion", "v1", "kind", "Binding",
+                "metadata", Map.of("namespace", namespace, "name", name, "uid", pod.uid()),
+                "target", Map.of("apiVersion", "v1", "kind", "Node", "name", node));
         try {
-            client.raw("/api/v1/namespaces/" + namespace + "/pods/" + name + "/binding", "POST", binding);
+            api.post("/api/v1/namespaces/" + namespace + "/pods/" + name + "/binding", binding);
         } catch (KubernetesClientException e) {
-            return e;
+            // That a pod is gone, its event tells.
+            return e.getCode() == NOT_FOUND ? null : e;
         }
         tell(pod, pod.schedulerName(), Events.Type.NORMAL, "Scheduled",
                 "Successfully assigned " + namespace + "/" + name + " to " + node);

@@ -27,7 +27,7 @@ interface RequestedPatch {
             case JSON -> JsonPatch.parse(body)::apply;
             case MERGE -> {
                 ObjectNode patch = PatchBody.object(body);
-                yield old -> MergePatch.apply(old, patch);
+                yield old -> MergePatch.into(old, patch);
             }
             case STRATEGIC -> {
                 ObjectNode patch = PatchBody.object(body);

@@ -34,7 +34,7 @@ public record SplitObject(byte[] head, byte[] tail) {
     /** Encodes an object; a resourceVersion in the tree is ignored. */
     public static SplitObject encode(ObjectNode object) {
         Buffer out = new Buffer();
-        int split;
+        byte[] head;
         try (JsonGenerator generator = Json.generator(out)) {
             generator.writeStartObject();
             generator.writeStringField("kind", object.path("kind").textValue());
@@ -52,7 +52,7 @@ public record SplitObject(byte[] head, byte[] tail) {
             generator.writeFieldName(VERSION);
             generator.writeRawValue("\"");
             generator.flush();
-            split = out.size();
+            head = out.take();
             generator.writeRaw('"');
             writeOthers(metadata, generator);
             generator.writeEndObject();
@@ -61,20 +61,24 @@ public record SplitObject(byte[] head, byte[] tail) {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return new SplitObject(out.part(0, split), out.part(split, out.size()));
+        return new SplitObject(head, out.take());
     }
 
-    /** Bytes of which parts are wanted. */
+    /** A generator has a buffer of its own, so most pieces come in one write: then they are copied once, into an array of their size. */
     private static final class Buffer extends ByteArrayOutputStream {
-        /** Most objects are smaller. */
-        private static final int FIRST_SIZE = 4096;
+
+        private static final byte[] NOTHING = {};
 
         Buffer() {
-            super(FIRST_SIZE);
+            super(0);
         }
 
-        byte[] part(int from, int to) {
-            return Arrays.copyOfRange(buf, from, to);
+        /** What was written since the last time. */
+        byte[] take() {
+            byte[] piece = count == buf.length ? buf : Arrays.copyOf(buf, count);
+            buf = NOTHING;
+            count = 0;
+            return piece;
         }
     }
 

@@ -230,7 +230,10 @@ final class ObjectRules {
         JsonNode metadata = object.get("metadata");
         object.removeAll();
         for (Map.Entry<String, JsonNode> field : old.properties()) {
-            object.set(field.getKey(), field.getValue().deepCopy());
+            boolean replaced = field.getKey().equals("status")
+                    || (field.getKey().equals("metadata") && !kind.custom() && metadata instanceof ObjectNode);
+            // What is replaced below only keeps its place in the order.
+            object.set(field.getKey(), replaced ? object.nullNode() : field.getValue().deepCopy());
         }
         if (status == null) {
             object.remove("status");
@@ -243,7 +246,6 @@ final class ObjectRules {
                 Metadata.of(object).node().set("managedFields", managed);
             }
         } else if (metadata instanceof ObjectNode changed) {
-            Metadata.of(object).node().remove("ownerReferences");
             new Metadata(changed).keepField("ownerReferences", Metadata.of(old));
             object.set("metadata", changed);
         }

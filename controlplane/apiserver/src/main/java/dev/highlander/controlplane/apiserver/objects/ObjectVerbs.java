@@ -154,17 +154,7 @@ public final class ObjectVerbs {
      */
     public Listing deleteCollection(WriteRequest request, ListOptions which, DeleteOptions options) {
         Listing listing = reading.list(request.kind(), request.namespace(), which);
-        for (Entry entry : listing.items()) {
-            WriteRequest one = new WriteRequest(request.registry(), request.kind(), entry.key().namespace(),
-                    entry.key().name(), "", request.user(), request.options(), request.warnings());
-            try {
-                deletion.delete(one, options);
-            } catch (StatusException e) {
-                if (e.status().code() != 404) {
-                    throw e;
-                }
-            }
-        }
+        CollectionDeletion.run(request, listing.items(), one -> deletion.delete(one, options));
         return listing;
     }
 

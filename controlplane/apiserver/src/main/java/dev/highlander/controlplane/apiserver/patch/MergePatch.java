@@ -11,7 +11,11 @@ public final class MergePatch {
 
     /** The patched document; neither argument is changed, nor shared with the answer. */
     public static ObjectNode apply(ObjectNode original, ObjectNode patch) {
-        ObjectNode target = original.deepCopy();
+        return into(original.deepCopy(), patch);
+    }
+
+    /** Patches a document in place, and returns it; the patch is neither changed nor shared with it. */
+    public static ObjectNode into(ObjectNode target, ObjectNode patch) {
         merge(target, patch);
         return target;
     }

@@ -20,6 +20,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Executors;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import javax.net.ssl.SSLContext;
 import org.slf4j.Logger;
@@ -36,16 +37,22 @@ public final class HttpProxy {
             "proxy-authorization", "te", "trailer", "transfer-encoding", "upgrade", "authorization", "host",
             "content-length", "expect", "http2-settings");
 
-    private final SSLContext security;
+    private final Supplier<SSLContext> security;
     private final String serverName;
-    private final HttpClient client;
+    private final Supplier<HttpClient> client;
 
-    /** A proxy to servers for which nobody vouches; its connections end when nobody holds it any more. */
+    /** A proxy to servers for which nobody vouches. */
     public HttpProxy() {
-        this.security = ClientContext.ofAnybody(null);
+        this.security = () -> ToAnybody.SECURITY;
         this.serverName = "";
-        this.client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1)
-                .followRedirects(HttpClient.Redirect.NEVER).connectTimeout(CONNECT).sslContext(security)
+        this.client = () -> ToAnybody.CLIENT;
+    }
+
+    /** Made at the first request, which most clusters never get. */
+    private static final class ToAnybody {
+        static final SSLContext SECURITY = ClientContext.ofAnybody(null);
+        static final HttpClient CLIENT = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1)
+                .followRedirects(HttpClient.Redirect.NEVER).connectTimeout(CONNECT).sslContext(SECURITY)
                 .executor(Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("proxy-", 0).factory())).build();
     }
 
@@ -57,8 +64,8 @@ public final class HttpProxy {
      * @param serverName the name that the server's certificate must have; empty if any will do
      */
     public HttpProxy(HttpClient client, SSLContext security, String serverName) {
-        this.client = client;
-        this.security = security;
+        this.client = () -> client;
+        this.security = () -> security;
         this.serverName = serverName;
     }
 
@@ -89,7 +96,7 @@ public final class HttpProxy {
             return;
         }
         if (exchange.header("Upgrade") != null && exchange.wants(String.valueOf(exchange.header("Upgrade")))) {
-            UpgradeProxy.forward(upstream, path, exchange, headers, security, serverName);
+            UpgradeProxy.forward(upstream, path, exchange, headers, security.get(), serverName);
             return;
         }
         HttpResponse<InputStream> response = ask(request(upstream, path, exchange, headers), upstream);
@@ -141,7 +148,7 @@ public final class HttpProxy {
 
     private HttpResponse<InputStream> ask(HttpRequest request, Upstream upstream) throws IOException {
         try {
-            return client.send(request, HttpResponse.BodyHandlers.ofInputStream());
+            return client.get().send(request, HttpResponse.BodyHandlers.ofInputStream());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw (IOException) new InterruptedIOException("interrupted while proxying").initCause(e);

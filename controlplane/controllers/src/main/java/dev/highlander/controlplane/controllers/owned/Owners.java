@@ -55,8 +55,12 @@ public final class Owners {
             if (ClusterView.controllerOf(object) != null) {
                 return nameOf(kind, object);
             }
+            List<O> owners = view.inNamespace(type, requireNonNullElse(object.getMetadata().getNamespace(), ""));
+            if (owners.isEmpty()) {
+                return List.of();
+            }
             Map<String, String> labels = requireNonNullElse(object.getMetadata().getLabels(), Map.of());
-            return view.inNamespace(type, requireNonNullElse(object.getMetadata().getNamespace(), "")).stream()
+            return owners.stream()
                     .filter(owner -> selector.apply(owner).matches(labels)).map(NamespacedName::of).toList();
         };
     }

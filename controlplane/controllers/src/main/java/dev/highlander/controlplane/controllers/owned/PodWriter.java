@@ -3,6 +3,7 @@ package dev.highlander.controlplane.controllers.owned;
 import static java.util.Objects.requireNonNullElse;
 
 import dev.highlander.controlplane.controllers.loop.ClusterView;
+import dev.highlander.reconcile.ApiRequests;
 import dev.highlander.reconcile.Events;
 import dev.highlander.reconcile.Expectations;
 import dev.highlander.reconcile.NamespacedName;
@@ -31,6 +32,7 @@ public final class PodWriter {
     public static final Duration PATIENCE = Duration.ofMinutes(5);
 
     private final KubernetesClient client;
+    private final ApiRequests api;
     private final Events events;
     private final Wording wording;
     private final Expectations<NamespacedName> expectations;
@@ -88,6 +90,7 @@ public final class PodWriter {
      */
     public PodWriter(ClusterView view, Events events, Wording wording) {
         this.client = view.client();
+        this.api = new ApiRequests(client);
         this.events = events;
         this.wording = wording;
         Informer<Pod> pods = view.all(Pod.class);
@@ -125,10 +128,15 @@ public final class PodWriter {
      *
      * @throws KubernetesClientException it was refused; an event on the owner says why
      */
-    public Pod create(HasMetadata owner, Pod pod) {
-        Pod created;
+    public void create(HasMetadata owner, Pod pod) {
+        create(owner, pod, client.getKubernetesSerialization().asJson(pod));
+    }
+
+    private void create(HasMetadata owner, Pod pod, String json) {
+        String namespace = pod.getMetadata().getNamespace();
+        ApiRequests.Created created;
         try {
-            created = client.pods().inNamespace(pod.getMetadata().getNamespace()).resource(pod).create();
+            created = api.createOrFail("/api/v1/namespaces/" + namespace + "/pods", json);
         } catch (KubernetesClientException e) {
             // A name that is taken (409) may be one of ours that the copy does not show yet.
             if (!isLeaving(e) && e.getCode() != 409) {
@@ -137,9 +145,9 @@ public final class PodWriter {
             }
             throw e;
         }
-        expectations.written(NamespacedName.of(owner), created);
-        events.normal(owner, "SuccessfulCreate", wording.done("create", owner, created.getMetadata().getName()));
-        return created;
+        expectations.written(NamespacedName.of(owner), NamespacedName.of(namespace, created.name()),
+                created.resourceVersion());
+        events.normal(owner, "SuccessfulCreate", wording.done("create", owner, created.name()));
     }
 
     /**
@@ -150,6 +158,12 @@ public final class PodWriter {
      */
     public void createAll(HasMetadata owner, int count, IntFunction<Pod> pod) throws InterruptedException {
         SlowStart.run(count, number -> create(owner, pod.apply(number)));
+    }
+
+    /** Likewise, of pods that differ only in the names which the API server gives them. */
+    public void createAlike(HasMetadata owner, int count, Pod pod) throws InterruptedException {
+        String json = client.getKubernetesSerialization().asJson(pod);
+        SlowStart.run(count, _ -> create(owner, pod, json));
     }
 
     /** Deletes a pod, and no later one of its name, within its own grace; one that is gone already is no fault. */

@@ -130,7 +130,7 @@ public final class ReplicaController<T extends HasMetadata> implements ControlLo
                 }
                 case Step.Create(int count) -> {
                     Pod pod = PodWriter.from(wanted.template(), wanted.owner());
-                    pods.createAll(wanted.owner(), count, _ -> pod);
+                    pods.createAlike(wanted.owner(), count, pod);
                 }
                 case Step.Delete(List<Pod> surplus) -> pods.deleteAll(wanted.owner(), surplus);
             }

@@ -1,5 +1,6 @@
 package dev.highlander.controlplane.node.fleet;
 
+import dev.highlander.reconcile.ApiRequests;
 import dev.highlander.reconcile.Outcome;
 import dev.highlander.reconcile.Reconciler;
 import io.fabric8.kubernetes.api.model.Node;
@@ -9,7 +10,6 @@ import io.fabric8.kubernetes.api.model.NodeCondition;
 import io.fabric8.kubernetes.api.model.NodeConditionBuilder;
 import io.fabric8.kubernetes.api.model.NodeSystemInfo;
 import io.fabric8.kubernetes.api.model.NodeSystemInfoBuilder;
-import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -123,7 +123,7 @@ final class FleetNodes implements Reconciler<String> {
 
     /** One step towards a node that lives. What it writes comes back as a change and brings the next step. */
     @Override
-    public Outcome reconcile(String name) throws IOException, InterruptedException {
+    public Outcome reconcile(String name) {
         Simulated node = nodes.get(name);
         Node object = shown.apply(name);
         if (node == null) {
@@ -158,7 +158,7 @@ final class FleetNodes implements Reconciler<String> {
         return Outcome.again(Duration.between(now, node.renewal));
     }
 
-    private void renew(String name, Node object, Simulated node, Instant now) throws IOException, InterruptedException {
+    private void renew(String name, Node object, Simulated node, Instant now) {
         Map<String, ?> renewal = Map.of("spec", Map.of("renewTime", MICROS.format(now)));
         if (node.leased) {
             node.leased = api.merge(LEASES + "/" + name, renewal) != ApiRequests.NOT_FOUND;
@@ -224,7 +224,7 @@ final class FleetNodes implements Reconciler<String> {
     }
 
     /** Tells the node's conditions anew; false when somebody changed the node meanwhile. */
-    private boolean report(String name, Node node) throws IOException, InterruptedException {
+    private boolean report(String name, Node node) {
         List<NodeCondition> conditions = new ArrayList<>(conditions());
         for (NodeCondition before : node.getStatus() == null
                 ? List.<NodeCondition>of()

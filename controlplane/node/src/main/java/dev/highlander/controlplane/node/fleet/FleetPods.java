@@ -5,12 +5,12 @@ import dev.highlander.controlplane.node.plan.PodPlan;
 import dev.highlander.controlplane.node.plan.PodView;
 import dev.highlander.controlplane.node.plan.Refusal;
 import dev.highlander.controlplane.node.runtime.PodUid;
+import dev.highlander.reconcile.ApiRequests;
 import dev.highlander.reconcile.NamespacedName;
 import dev.highlander.reconcile.Outcome;
 import dev.highlander.reconcile.Reconciler;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodStatus;
-import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -67,7 +67,7 @@ final class FleetPods implements Reconciler<NamespacedName> {
     }
 
     @Override
-    public Outcome reconcile(NamespacedName name) throws IOException, InterruptedException {
+    public Outcome reconcile(NamespacedName name) {
         Pod pod = pods.apply(name);
         Simulated known = simulated.get(name);
         if (known != null && (pod == null || !known.pod.uid().value().equals(pod.getMetadata().getUid()))) {
@@ -93,8 +93,7 @@ final class FleetPods implements Reconciler<NamespacedName> {
         return turn(name, pod, known, address.get());
     }
 
-    private Outcome turn(NamespacedName name, Pod pod, Simulated known, String node)
-            throws IOException, InterruptedException {
+    private Outcome turn(NamespacedName name, Pod pod, Simulated known, String node) {
         Instant now = clock.instant();
         PodPlan plan = PodPlan.decide(view(pod, known, node, now));
         for (int round = 1; round < ROUNDS && perform(plan, known.pod, now); round++) {
@@ -172,7 +171,7 @@ final class FleetPods implements Reconciler<NamespacedName> {
     }
 
     /** Writes the status on the condition that nobody changed the pod meanwhile; false when somebody did, or it is gone. */
-    private boolean report(NamespacedName name, Pod pod, PodStatus status) throws IOException, InterruptedException {
+    private boolean report(NamespacedName name, Pod pod, PodStatus status) {
         return api.merge(path(name) + "/status", Map.of("metadata", Map.of("uid", pod.getMetadata().getUid(),
                 "resourceVersion", pod.getMetadata().getResourceVersion()), "status", status)) < 300;
     }

@@ -1,6 +1,7 @@
 package dev.highlander.controlplane.node.fleet;
 
 import dev.highlander.ownership.time.TimeSource;
+import dev.highlander.reconcile.ApiRequests;
 import dev.highlander.reconcile.Controller;
 import dev.highlander.reconcile.NamespacedName;
 import dev.highlander.reconcile.informer.Informer;

@@ -3,7 +3,6 @@ package dev.highlander.controlplane.node.plan;
 import dev.highlander.controlplane.node.pressure.Evictions;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.PodCondition;
-import io.fabric8.kubernetes.api.model.PodConditionBuilder;
 import io.fabric8.kubernetes.api.model.PodReadinessGate;
 import java.util.ArrayList;
 import java.util.List;
@@ -108,12 +107,22 @@ final class ConditionsOf {
         String since = old.filter(condition -> status.equals(condition.getStatus()))
                 .map(PodCondition::getLastTransitionTime)
                 .orElseGet(() -> StatusOf.time(view.now()));
-        return new PodConditionBuilder().withType(type).withStatus(status).withReason(verdict.reason())
-                .withMessage(verdict.message()).withLastTransitionTime(since).build();
+        PodCondition condition = new PodCondition();
+        condition.setType(type);
+        condition.setStatus(status);
+        condition.setReason(verdict.reason());
+        condition.setMessage(verdict.message());
+        condition.setLastTransitionTime(since);
+        return condition;
     }
 
     private Optional<PodCondition> find(String type) {
-        return before.stream().filter(condition -> Objects.equals(type, condition.getType())).findFirst();
+        for (PodCondition condition : before) {
+            if (Objects.equals(type, condition.getType())) {
+                return Optional.of(condition);
+            }
+        }
+        return Optional.empty();
     }
 
     private static String names(List<ContainerStatus> statuses) {

@@ -4,19 +4,20 @@ import dev.highlander.controlplane.node.runtime.ContainerHistory;
 import dev.highlander.controlplane.node.runtime.ContainerState;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerStateBuilder;
+import io.fabric8.kubernetes.api.model.ContainerStateRunning;
 import io.fabric8.kubernetes.api.model.ContainerStateTerminatedBuilder;
+import io.fabric8.kubernetes.api.model.ContainerStateWaiting;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.ContainerStatusBuilder;
 import io.fabric8.kubernetes.api.model.HostIP;
 import io.fabric8.kubernetes.api.model.PodIP;
 import io.fabric8.kubernetes.api.model.PodStatus;
-import io.fabric8.kubernetes.api.model.PodStatusBuilder;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 
-/** A pod's status, as a kubelet words it. */
+/** A pod's status, as a kubelet words it. Made without the model's builders where each pod comes by: they copy all below them, twice. */
 final class StatusOf {
     private final PodView view;
     private final Lifecycle lifecycle;
@@ -32,19 +33,40 @@ final class StatusOf {
         List<ContainerStatus> inits = lifecycle.inits().stream().map(init -> statusOf(init, true)).toList();
         List<ContainerStatus> mains = lifecycle.mains().stream().map(main -> statusOf(main, false)).toList();
         String phase = phase();
-        PodStatusBuilder status = new PodStatusBuilder(before).withPhase(phase)
-                .withStartTime(before.getStartTime() == null ? time(view.startTime()) : before.getStartTime())
-                .withHostIP(view.address()).withHostIPs(new HostIP(view.address()))
-                .withInitContainerStatuses(inits).withContainerStatuses(mains);
+        PodStatus status = copyOfBefore();
+        status.setPhase(phase);
+        status.setStartTime(before.getStartTime() == null ? time(view.startTime()) : before.getStartTime());
+        status.setHostIP(view.address());
+        status.setHostIPs(List.of(new HostIP(view.address())));
+        status.setInitContainerStatuses(inits);
+        status.setContainerStatuses(mains);
         if (!lifecycle.ephemerals().isEmpty()) {
-            status.withEphemeralContainerStatuses(
-                    lifecycle.ephemerals().stream().map(this::statusOfEphemeral).toList());
+            status.setEphemeralContainerStatuses(lifecycle.ephemerals().stream().map(this::statusOfEphemeral).toList());
         }
         if ((view.prepared() && !beingCreated()) || before.getPodIP() != null) {
-            status.withPodIP(view.podAddress()).withPodIPs(new PodIP(view.podAddress()));
+            status.setPodIP(view.podAddress());
+            status.setPodIPs(List.of(new PodIP(view.podAddress())));
         }
-        reason(phase).ifPresent(why -> status.withReason(why.reason()).withMessage(why.message()));
-        return status.withConditions(new ConditionsOf(view, lifecycle).conditions(phase, inits, mains)).build();
+        reason(phase).ifPresent(why -> {
+            status.setReason(why.reason());
+            status.setMessage(why.message());
+        });
+        status.setConditions(new ConditionsOf(view, lifecycle).conditions(phase, inits, mains));
+        return status;
+    }
+
+    /** Shares all parts with it; they are replaced, never changed. */
+    private PodStatus copyOfBefore() {
+        PodStatus copy = new PodStatus(before.getAllocatedResources(), before.getConditions(),
+                before.getContainerStatuses(), before.getEphemeralContainerStatuses(),
+                before.getExtendedResourceClaimStatus(), before.getHostIP(), before.getHostIPs(),
+                before.getInitContainerStatuses(), before.getMessage(),
+                before.getNodeAllocatableResourceClaimStatuses(), before.getNominatedNodeName(),
+                before.getObservedGeneration(), before.getPhase(), before.getPodIP(), before.getPodIPs(),
+                before.getQosClass(), before.getReason(), before.getResize(), before.getResourceClaimStatuses(),
+                before.getResources(), before.getStartTime());
+        copy.setAdditionalProperties(before.getAdditionalProperties());
+        return copy;
     }
 
     /** As long as nothing of a pod has ever run it can't be reached: a simulated one that is stuck never can. */
@@ -116,37 +138,49 @@ final class StatusOf {
 
     private ContainerStatus statusOf(Container container, boolean init) {
         ContainerHistory history = view.containers().get(container.getName());
-        ContainerStatusBuilder status = new ContainerStatusBuilder().withName(container.getName())
-                .withImage(container.getImage() == null ? "" : container.getImage()).withImageID("").withReady(false)
-                .withStarted(false).withRestartCount(history == null ? 0 : history.current().attempt().number())
-                .withState(new io.fabric8.kubernetes.api.model.ContainerState())
-                .withLastState(new io.fabric8.kubernetes.api.model.ContainerState());
+        ContainerStatus status = new ContainerStatus();
+        status.setName(container.getName());
+        status.setImage(container.getImage() == null ? "" : container.getImage());
+        status.setImageID("");
+        status.setReady(false);
+        status.setStarted(false);
+        status.setRestartCount(history == null ? 0 : history.current().attempt().number());
+        status.setLastState(new io.fabric8.kubernetes.api.model.ContainerState());
         if (history == null) {
-            return status.withState(waiting(container)).build();
+            status.setState(waiting(container));
+        } else {
+            tell(status, container, history, init);
         }
-        history.previous()
-                .ifPresent(previous -> status.withLastState(terminated(previous)).withContainerID(id(previous.id())));
+        return status;
+    }
+
+    private void tell(ContainerStatus status, Container container, ContainerHistory history, boolean init) {
+        history.previous().ifPresent(previous -> {
+            status.setLastState(terminated(previous));
+            status.setContainerID(id(previous.id()));
+        });
         boolean sidecar = init && Lifecycle.sidecar(container);
         switch (history.current()) {
-            case ContainerState.Creating _ -> status.withState(waiting(container));
+            case ContainerState.Creating _ -> status.setState(waiting(container));
             case ContainerState.Running running -> {
                 Health health = lifecycle.health(container);
-                status.withContainerID(id(running.id())).withStarted(health.started())
-                        .withReady((!init || sidecar) && health.started() && health.ready())
-                        .withState(new ContainerStateBuilder().withNewRunning().withStartedAt(time(running.startedAt()))
-                                .endRunning()
-                                .build());
+                status.setContainerID(id(running.id()));
+                status.setStarted(health.started());
+                status.setReady((!init || sidecar) && health.started() && health.ready());
+                status.setState(new io.fabric8.kubernetes.api.model.ContainerState(
+                        new ContainerStateRunning(time(running.startedAt())), null, null));
             }
             case ContainerState.Exited exited -> {
-                status.withContainerID(id(exited.id())).withReady(init && !sidecar && exited.exitCode() == 0);
+                status.setContainerID(id(exited.id()));
+                status.setReady(init && !sidecar && exited.exitCode() == 0);
                 if (lifecycle.waiting().containsKey(container.getName())) {
-                    status.withState(waiting(container)).withLastState(terminated(exited));
+                    status.setState(waiting(container));
+                    status.setLastState(terminated(exited));
                 } else {
-                    status.withState(terminated(exited));
+                    status.setState(terminated(exited));
                 }
             }
         }
-        return status.build();
     }
 
     /** Nobody asks whether it is ready or has started. */
@@ -156,15 +190,15 @@ final class StatusOf {
 
     private io.fabric8.kubernetes.api.model.ContainerState waiting(Container container) {
         Obstacle obstacle = lifecycle.waiting().get(container.getName());
+        ContainerStateWaiting waiting = new ContainerStateWaiting();
         if (obstacle == null) {
             boolean waitsForInit = !lifecycle.inits().isEmpty() && !lifecycle.initialized();
-            return new ContainerStateBuilder().withNewWaiting()
-                    .withReason(waitsForInit ? "PodInitializing" : "ContainerCreating")
-                    .endWaiting().build();
+            waiting.setReason(waitsForInit ? "PodInitializing" : "ContainerCreating");
+        } else {
+            waiting.setReason(obstacle.reason());
+            waiting.setMessage(obstacle.message().isEmpty() ? null : obstacle.message());
         }
-        return new ContainerStateBuilder().withNewWaiting().withReason(obstacle.reason())
-                .withMessage(obstacle.message().isEmpty() ? null : obstacle.message())
-                .endWaiting().build();
+        return new io.fabric8.kubernetes.api.model.ContainerState(null, null, waiting);
     }
 
     private io.fabric8.kubernetes.api.model.ContainerState terminated(ContainerState.Exited exited) {

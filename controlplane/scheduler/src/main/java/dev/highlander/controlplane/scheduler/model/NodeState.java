@@ -19,6 +19,9 @@ public final class NodeState {
     private long assumedMilliCpu;
     private long assumedMemory;
 
+    /** Asked of hundreds of nodes for each pod: here it costs no further line of the processor's cache. */
+    private int podCount;
+
     NodeState(String name) {
         this.name = name;
     }
@@ -67,7 +70,7 @@ public final class NodeState {
 
     /** How many pods stand on it. */
     public int podCount() {
-        return pods.size();
+        return podCount;
     }
 
     /** The pods on it; a view. */
@@ -104,6 +107,7 @@ public final class NodeState {
             throw new IllegalStateException(
                     "pod " + pod.name() + " uid=" + pod.uid() + " stands on node " + name + " already");
         }
+        podCount++;
         requested = requested.plus(pod.demands().requests());
         assumedMilliCpu += pod.demands().assumed().milliCpu();
         assumedMemory += pod.demands().assumed().memory();
@@ -115,6 +119,7 @@ public final class NodeState {
         if (pod == null) {
             throw new IllegalStateException("pod uid=" + uid + " does not stand on node " + name);
         }
+        podCount--;
         requested = requested.minus(pod.demands().requests());
         assumedMilliCpu -= pod.demands().assumed().milliCpu();
         assumedMemory -= pod.demands().assumed().memory();

@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 /** Reads the frames of a file one after the other. */
 final class FrameReader {
     private static final int WINDOW = 256 * 1024;
+    private static final byte[] ZEROS = new byte[WINDOW];
 
     private final Volume.OpenFile file;
     private final FileHeader header;
@@ -60,10 +61,8 @@ final class FrameReader {
     private boolean isZeroFrom(long position) throws IOException {
         for (long at = position; at < size; at += WINDOW) {
             ByteBuffer bytes = bytes(at, (int) Math.min(WINDOW, size - at));
-            while (bytes.hasRemaining()) {
-                if (bytes.get() != 0) {
-                    return false;
-                }
+            if (!bytes.equals(ByteBuffer.wrap(ZEROS, 0, bytes.remaining()))) {
+                return false;
             }
         }
         return true;
