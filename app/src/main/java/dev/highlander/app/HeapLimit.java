@@ -11,9 +11,9 @@ import java.time.Duration;
  */
 public final class HeapLimit {
     /** Enough for ten thousand pods: below that nobody asks to collect. In bytes. */
-    public static final long USUAL = 280L << 20;
+    public static final long USUAL = 288L << 20;
     /** Objects of which it is not known yet whether they stay. */
-    private static final long YOUNG = 24L << 20;
+    private static final long YOUNG = 32L << 20;
     private static final Duration LOOK_EVERY = Duration.ofMillis(200);
 
     private HeapLimit() {}

@@ -11,6 +11,6 @@ class HeapLimitTest {
     void aSmallHeapIsLeftAloneAndACrowdedOneMayDouble() {
         assertThat(HeapLimit.after(0)).isEqualTo(256 * MEBI);
         assertThat(HeapLimit.after(100 * MEBI)).isEqualTo(256 * MEBI);
-        assertThat(HeapLimit.after(500 * MEBI)).isEqualTo(1_024 * MEBI);
+        assertThat(HeapLimit.after(500 * MEBI)).isEqualTo(1_032 * MEBI);
     }
 }

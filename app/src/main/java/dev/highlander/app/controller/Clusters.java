@@ -2,6 +2,7 @@ package dev.highlander.app.controller;
 
 import dev.highlander.app.UserError;
 import dev.highlander.app.lifecycle.Supervised;
+import dev.highlander.reconcile.informer.DeferredReaders;
 import dev.highlander.resources.config.HighlanderConfig;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.ConfigBuilder;
@@ -38,7 +39,8 @@ public final class Clusters {
      * @throws UserError if there is no way to it, or it does not answer
      */
     public static KubernetesClient connect(Optional<Path> kubeconfig) {
-        KubernetesClient client = new KubernetesClientBuilder().withConfig(config(kubeconfig)).build();
+        KubernetesClient client = new KubernetesClientBuilder()
+                .withKubernetesSerialization(DeferredReaders.serialization()).withConfig(config(kubeconfig)).build();
         for (int tries = 1;; tries++) {
             try {
                 client.getKubernetesVersion();

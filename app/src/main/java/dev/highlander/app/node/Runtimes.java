@@ -88,11 +88,7 @@ public final class Runtimes {
     private ContainerRuntime start(RuntimeKind kind, Optional<AddressRange> podRange)
             throws IOException, InterruptedException {
         return switch (kind) {
-            case PROCESS,
-                    AUTO ->
-                podRange.isPresent()
-                        ? ProcessRuntime.open(directory, clock, podRange.get())
-                        : ProcessRuntime.open(directory, clock);
+            case PROCESS, AUTO -> processes(podRange);
             case SIMULATED -> new SimulatedRuntime(clock);
             case DOCKER -> {
                 Path engine = engine().orElseThrow(() -> new UserError(
@@ -139,5 +135,11 @@ public final class Runtimes {
 
     private static String name(RuntimeKind kind) {
         return kind.name().toLowerCase(Locale.ROOT);
+    }
+
+    private ContainerRuntime processes(Optional<AddressRange> podRange) throws IOException, InterruptedException {
+        return podRange.isPresent()
+                ? ProcessRuntime.open(directory, clock, podRange.get())
+                : ProcessRuntime.open(directory, clock);
     }
 }

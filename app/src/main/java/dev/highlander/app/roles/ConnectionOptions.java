@@ -2,6 +2,7 @@ package dev.highlander.app.roles;
 
 import dev.highlander.app.UserError;
 import dev.highlander.app.lifecycle.Supervised;
+import dev.highlander.reconcile.informer.DeferredReaders;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.ConfigBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -36,7 +37,8 @@ final class ConnectionOptions {
 
     /** A client that is known to reach the API server; the caller closes it. */
     static KubernetesClient connect(Config config) {
-        KubernetesClient client = new KubernetesClientBuilder().withConfig(config).build();
+        KubernetesClient client = new KubernetesClientBuilder()
+                .withKubernetesSerialization(DeferredReaders.serialization()).withConfig(config).build();
         while (true) {
             try {
                 client.getKubernetesVersion();

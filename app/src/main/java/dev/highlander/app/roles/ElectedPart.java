@@ -5,6 +5,7 @@ import dev.highlander.ownership.Ownerships;
 import dev.highlander.ownership.kubernetes.KubernetesLeaseOptions;
 import dev.highlander.ownership.kubernetes.KubernetesLeaseStore;
 import dev.highlander.ownership.time.TimeSource;
+import dev.highlander.reconcile.informer.DeferredReaders;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.ConfigBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -72,7 +73,8 @@ public final class ElectedPart implements AutoCloseable {
     }
 
     private static KubernetesClient acting(Config config, Map<String, String> headers) {
-        return new KubernetesClientBuilder().withConfig(new ConfigBuilder(config).withCustomHeaders(headers).build())
+        return new KubernetesClientBuilder().withKubernetesSerialization(DeferredReaders.serialization())
+                .withConfig(new ConfigBuilder(config).withCustomHeaders(headers).build())
                 .build();
     }
 

@@ -1,9 +1,7 @@
 package dev.highlander.app.up;
 
-import dev.highlander.app.HeapLimit;
-import dev.highlander.resources.shard.ShardNames;
-import dev.highlander.resources.custom.CustomResources;
 import dev.highlander.app.Configuration;
+import dev.highlander.app.HeapLimit;
 import dev.highlander.app.Main;
 import dev.highlander.app.UserError;
 import dev.highlander.app.Version;
@@ -41,6 +39,9 @@ import dev.highlander.controlplane.store.Store;
 import dev.highlander.controlplane.store.StoreException;
 import dev.highlander.controlplane.store.StoreOptions;
 import dev.highlander.ownership.time.TimeSource;
+import dev.highlander.reconcile.informer.DeferredReaders;
+import dev.highlander.resources.custom.CustomResources;
+import dev.highlander.resources.shard.ShardNames;
 import dev.highlander.sharding.manager.ManagerSettings;
 import dev.highlander.sharding.manager.ShardManager;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -163,7 +164,7 @@ final class EmbeddedCluster implements AutoCloseable {
             Path kubeconfig = directory.resolve("kubeconfig");
             closing.add("certificates", Certificates.keep(pki, server, kubeconfig, time));
 
-            LocalClients clients = new LocalClients(api.handler());
+            LocalClients clients = new LocalClients(api.handler(), DeferredReaders.serialization());
             ways.findBy(component(closing, clients, "system:apiserver"));
             // Before the many who follow something: all wait for these, and would have them wait for a processor.
             try (KubernetesClient client = clients.client(component("system:highlander"))) {

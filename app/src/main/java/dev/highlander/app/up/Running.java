@@ -194,6 +194,7 @@ final class Running implements AutoCloseable {
         }
         try (SystemTime time = new SystemTime("exercise-timer")) {
             Exercise.run(cluster.kubeconfig(), time, EXERCISE);
+            Exercise.deploy(cluster.kubeconfig(), time);
             ElectionExercise.run(cluster.kubeconfig(), time);
         } catch (LoadException | ElectionException e) {
             throw new IOException("the exercise failed: " + e.getMessage(), e);

@@ -1,14 +1,15 @@
 package dev.highlander.bench.api;
 
+import dev.highlander.bench.load.Arrivals;
+import dev.highlander.bench.load.BodySink;
+import dev.highlander.bench.load.KubeconfigFile;
+import dev.highlander.bench.load.LoadException;
+import dev.highlander.ownership.time.TimeSource;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-
-import dev.highlander.bench.load.KubeconfigFile;
-import dev.highlander.bench.load.LoadException;
-import dev.highlander.ownership.time.TimeSource;
 
 /**
  * Takes a server through all phases, unmeasured: what is recorded meanwhile, such as a start-up cache (JEP 514), then holds all that
@@ -18,6 +19,7 @@ public final class Exercise {
     private static final int MOST_REQUESTS = 2_000;
     private static final int OBJECTS = 200;
     private static final int WATCHERS = 16;
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
 
     private Exercise() {}
 
@@ -39,6 +41,29 @@ public final class Exercise {
                     work.round(options.warmUp());
                 }
             }
+        }
+    }
+
+    /**
+     * Takes a cluster's controllers through a Deployment, which most people make first. Its pods fit no node, so nothing is run.
+     *
+     * @param kubeconfig the way to it, as an administrator
+     * @throws LoadException if the pods are not made within a minute
+     */
+    public static void deploy(Path kubeconfig, TimeSource time)
+            throws IOException, LoadException, InterruptedException {
+        Target target = new Target(KubeconfigFile.read(kubeconfig, null), "deployed", time, Optional::empty);
+        String deployments = "/apis/apps/v1/namespaces/" + target.namespace() + "/deployments";
+        try (Home _ = Home.make(target);
+                Arrivals counted = Arrivals.open(target.endpoint(), deployments + "?watch=true",
+                        "\"updatedReplicas\":3",
+                        target.time())) {
+            target.demand(BodySink.NOTHING, "POST", deployments, Shape
+                    .ascii("""
+                            {"apiVersion":"apps/v1","kind":"Deployment","metadata":{"name":"web"},"spec":{"replicas":3,\
+                            "selector":{"matchLabels":{"app":"web"}},"template":{"metadata":{"labels":{"app":"web"}},\
+                            "spec":{"nodeSelector":{"exercise":"nowhere"},"containers":[{"name":"main","image":"none"}]}}}}"""));
+            counted.await(1, PATIENCE);
         }
     }
 }

@@ -68,7 +68,8 @@ class ShardedOperatorTest {
                 Child.bareJvm(
                         List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xmx128m",
                                 "--sun-misc-unsafe-memory-access=allow"),
-                        System.getProperty("java.class.path"), RoundsOperator.class, List.of(cluster.kubeconfig().toString(), here, name)),
+                        System.getProperty("java.class.path"), RoundsOperator.class,
+                        List.of(cluster.kubeconfig().toString(), here, name)),
                 folder.resolve(name + ".log"), line -> {
                     witness.hear(line);
                     Effect.parse(line).ifPresent(effect -> active.add(effect.replica()));

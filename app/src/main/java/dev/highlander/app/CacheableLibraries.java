@@ -1,0 +1,66 @@
+package dev.highlander.app;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.lang.classfile.ClassFile;
+import java.lang.classfile.ClassFileVersion;
+import java.lang.classfile.ClassModel;
+import java.lang.classfile.ClassTransform;
+import java.lang.classfile.CodeTransform;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.jar.JarFile;
+import java.util.jar.Manifest;
+import java.util.stream.Stream;
+
+/**
+ * Rewrites the launcher's own copies of libraries whose classes the start-up cache (JEP 483) would leave out, so that they would be read and
+ * verified at every start: those that are signed, and those compiled for Java 5, which have no stack maps. What the code does stays as it is.
+ */
+public final class CacheableLibraries {
+
+    private CacheableLibraries() {}
+
+    /** Rewrites the jars that are named, in place; they and what they need must be on the class path. */
+    public static void main(String[] jars) throws IOException {
+        for (String jar : jars) {
+            rewrite(Path.of(jar));
+        }
+    }
+
+    static void rewrite(Path jar) throws IOException {
+        try (FileSystem zip = FileSystems.newFileSystem(jar); Stream<Path> files = Files.walk(zip.getPath("/"))) {
+            for (Path file : files.toList()) {
+                String name = file.toString();
+                if (name.endsWith(".class")) {
+                    addStackMaps(file);
+                } else if (name.matches("/META-INF/[^/]*\\.(SF|RSA|DSA|EC)")) {
+                    Files.delete(file);
+                }
+            }
+            dropDigests(zip.getPath(JarFile.MANIFEST_NAME));
+        }
+    }
+
+    private static void addStackMaps(Path file) throws IOException {
+        ClassModel old = ClassFile.of().parse(Files.readAllBytes(file));
+        if (old.majorVersion() < ClassFile.JAVA_6_VERSION) {
+            ClassTransform newer = (builder, part) -> builder
+                    .with(part instanceof ClassFileVersion ? ClassFileVersion.of(ClassFile.JAVA_7_VERSION, 0) : part);
+            Files.write(file, ClassFile.of(ClassFile.StackMapsOption.GENERATE_STACK_MAPS).transformClass(old,
+                    newer.andThen(ClassTransform.transformingMethodBodies(CodeTransform.ACCEPT_ALL))));
+        }
+    }
+
+    /** Maven has checked the library as a whole. */
+    private static void dropDigests(Path file) throws IOException {
+        Manifest manifest = new Manifest(new ByteArrayInputStream(Files.readAllBytes(file)));
+        manifest.getEntries().clear();
+        try (OutputStream out = Files.newOutputStream(file)) {
+            manifest.write(out);
+        }
+    }
+}
