@@ -36,7 +36,9 @@ class DeferredReadersTest {
     void readsWhatTheClientReadsWithoutIt(String json) {
         KubernetesResource usual = new KubernetesSerialization().unmarshal(json, KubernetesResource.class);
 
-        assertThat(DeferredReaders.serialization().unmarshal(json, KubernetesResource.class)).isEqualTo(usual);
+        // By their texts, which name every field and class: a list of the model equals only itself.
+        assertThat(DeferredReaders.serialization().unmarshal(json, KubernetesResource.class))
+                .hasToString(usual.toString());
     }
 
     @Test

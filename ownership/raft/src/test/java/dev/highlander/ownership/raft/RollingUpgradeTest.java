@@ -80,9 +80,8 @@ class RollingUpgradeTest {
         group.reads(NEW);
         group.start(old);
         assertThat(TestGroup.await(old + " has caught up", () -> {
-            Optional<MapEntry> read = group.replica(old).leader() == null
-                    ? Optional.empty()
-                    : get(group.replica(old).map().get("key"));
+            // Who joins knows its leader a moment before it answers.
+            Optional<MapEntry> read = get(group.replica(old).map().get("key").exceptionally(_ -> Optional.empty()));
             return read.orElse(null);
         }).value()).isEqualTo("newest");
     }
