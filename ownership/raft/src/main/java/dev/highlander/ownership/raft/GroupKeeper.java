@@ -248,6 +248,11 @@ final class GroupKeeper implements AutoCloseable {
             waitFor(replica.tooNew());
         } else if (!replica.isOpen()) {
             reconsider();
+        } else if (replica.isMemberButNotBegun() && origin != null) {
+            LOG.info("group={} event=raft-begins-again node={} reason=\"its log has caught up with its admission\"",
+                    group, config.id());
+            end();
+            begin(origin);
         } else if (replica.leader() != null) {
             heard = true;
             lonely = now;

@@ -151,6 +151,16 @@ public final class RaftReplica {
         return info != null && !info.getLifeCycleState().isClosingOrClosed();
     }
 
+    /**
+     * Whether it was started with a log that ended before its admission, and has got that since. Ratis lets it neither vote nor answer until the
+     * leader says that it has caught up, which no leader says of one that it has let in as a listener (LeaderStateImpl.checkStaging, 3.3.0).
+     */
+    boolean isMemberButNotBegun() {
+        RaftServer.Division division = division();
+        return division != null && division.getInfo().getLifeCycleState() == LifeCycle.State.STARTING
+                && division.getRaftConf().getPeer(server.getId(), RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER) != null;
+    }
+
     /** The others that vote or learn, as this node knows them. */
     Collection<RaftPeerId> others() {
         RaftServer.Division division = division();

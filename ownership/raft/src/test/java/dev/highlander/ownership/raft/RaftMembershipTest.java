@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.highlander.ownership.raft.membership.Discovery;
 import dev.highlander.ownership.raft.membership.Founding;
+import dev.highlander.ownership.raft.membership.Origin;
 import dev.highlander.ownership.raft.state.MapEntry;
 import dev.highlander.ownership.time.SystemTime;
 import java.io.IOException;
@@ -14,6 +15,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -25,6 +27,36 @@ class RaftMembershipTest {
     @TempDir
     @SuppressWarnings("NullAway.Init") // filled by JUnit
     Path folder;
+
+    @Test
+    void whoWasRestartedBeforeItsLogToldOfItsAdmissionVotesAndAnswersAllTheSame() throws Exception {
+        try (SystemTime time = new SystemTime("test-time");
+                TestGroup group = new TestGroup(folder, time, 2, List.of("default"));
+                RaftAdmin admin = group.admin(time)) {
+            group.limit(1);
+            group.start("n0");
+            get(group.leader().map().put("key", "value"));
+            // What a learner has that ended while it caught up: the beginning of the leader's log.
+            UUID id = RatisSettings.groupId("default").getUuid();
+            Path log = Files.createDirectories(folder.resolve("n1/" + id + "/current"));
+            try (Stream<Path> files = Files.list(folder.resolve("n0/" + id + "/current"))) {
+                for (Path file : files.toList()) {
+                    Files.copy(file, log.resolve(file.getFileName()));
+                }
+            }
+            Origin.joined("default").write(folder.resolve("n1"), id);
+            group.limit(2);
+            RaftReplica late = group.start("n1").replica("default");
+            assertThat(late.role()).isEqualTo(RaftStatus.Role.STARTING);
+
+            admin.add(group.members().getLast());
+
+            TestGroup.await("n1 votes", () -> late.role() == RaftStatus.Role.FOLLOWER ? late.leader() : null);
+            assertThat(TestGroup.await("n1 answers",
+                    () -> get(late.map().get("key").exceptionally(_ -> Optional.empty())).orElse(null)).value())
+                    .isEqualTo("value");
+        }
+    }
 
     @Test
     void whoHasLostItsLogIsTakenOutAndJoinsAgain() throws Exception {

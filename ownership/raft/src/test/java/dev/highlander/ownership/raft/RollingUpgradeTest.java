@@ -80,7 +80,7 @@ class RollingUpgradeTest {
         group.reads(NEW);
         group.start(old);
         assertThat(TestGroup.await(old + " has caught up", () -> {
-            // Who joins knows its leader a moment before it answers.
+            // Where its log ends before it was let in, it answers only once it has begun again.
             Optional<MapEntry> read = get(group.replica(old).map().get("key").exceptionally(_ -> Optional.empty()));
             return read.orElse(null);
         }).value()).isEqualTo("newest");
