@@ -58,7 +58,7 @@ public final class Comparison {
             throws LoadException, IOException, InterruptedException {
         Machine machine = Machine.look();
         var began = clock.instant();
-        // Else the first start would be charged with the first handshake of this process, which takes half as long as a start.
+        // Else the first start would be charged with the first handshake of this process, whose code is still cold.
         bare.start(time).close();
         try (RunningServer first = start(subject); RunningServer second = start(bare)) {
             Side a = side(subject, first);

@@ -5,7 +5,7 @@ import ch.qos.logback.classic.LoggerContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A node's log, on its standard error. Set up in code: to read a file of XML, Logback loads 500 classes, which take 3 MiB for as long as it runs. */
+/** A node's log, on its standard error. Set up in code: to read a file of XML, Logback loads hundreds of classes, which stay for as long as it runs. */
 final class NodeLog {
 
     /** The system property with what is logged: ERROR, WARN, INFO or DEBUG. */

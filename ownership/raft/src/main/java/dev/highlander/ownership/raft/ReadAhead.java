@@ -8,8 +8,8 @@ import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
 import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 
 /**
- * Asks for a leader's messages many at a time. gRPC asks for the next one after each, and wakes the connection's thread for that: a third of its
- * wake-ups in an idle follower. What waits to be handled is bounded by the leader, which has eight messages with entries under way at most.
+ * Asks for a leader's messages many at a time. gRPC asks for the next one after each, and wakes the connection's thread for that: once more for each
+ * heartbeat in an idle follower. What waits to be handled is bounded by the leader, which has eight messages with entries under way at most.
  */
 final class ReadAhead implements ServerInterceptor {
 

@@ -63,7 +63,7 @@ class RaftNodeTest {
     }
 
     @Test
-    void aCommandForALeaderThatIsGoneFailsAndSaysSo() throws Exception {
+    void aCommandFailsWithTheReasonWhyThereIsNoConnectionToTheLeader() throws Exception {
         try (SystemTime time = new SystemTime("test-time"); TestGroup group = new TestGroup(folder, time, 2)) {
             RaftNode node = group.node(group.follower().status().node());
             GroupMachine machine = new GroupMachine("default", node.config().id(), CommandCodec.VERSION, time,
