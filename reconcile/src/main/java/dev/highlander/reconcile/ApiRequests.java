@@ -65,7 +65,7 @@ public final class ApiRequests {
     /** Creates an object; every refusal is thrown. */
     public Created createOrFail(String collection, Object object) {
         byte[] answer = post(collection, object);
-        return new Created(text(answer, "name"), text(answer, "resourceVersion"));
+        return new Created(metadataField(answer, "name"), metadataField(answer, "resourceVersion"));
     }
 
     /** Posts to a collection or a subresource, and returns the answer's body; every refusal is thrown. */
@@ -118,7 +118,7 @@ public final class ApiRequests {
     }
 
     /** A field of an object's metadata; what stands behind it is not read. */
-    private static String text(byte[] object, String field) {
+    private static String metadataField(byte[] object, String field) {
         try (JsonParser parser = new FilteringParserDelegate(PARSERS.createParser(object),
                 new JsonPointerBasedFilter("/metadata/" + field), TokenFilter.Inclusion.ONLY_INCLUDE_ALL, false)) {
             if (parser.nextToken() != JsonToken.VALUE_STRING) {

@@ -1,5 +1,7 @@
 package dev.highlander.controlplane.scheduler;
 
+import static dev.highlander.reconcile.ApiRequests.CONFLICT;
+import static dev.highlander.reconcile.ApiRequests.NOT_FOUND;
 import static java.util.Objects.requireNonNullElse;
 
 import dev.highlander.controlplane.scheduler.model.PodFacts;
@@ -30,8 +32,6 @@ import org.slf4j.LoggerFactory;
 final class Outbox implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Outbox.class);
     private static final String SCHEDULED = "PodScheduled";
-    private static final int NOT_FOUND = 404;
-    private static final int CONFLICT = 409;
 
     private final KubernetesClient client;
     private final ApiRequests api;

@@ -248,7 +248,7 @@ final class GroupKeeper implements AutoCloseable {
             waitFor(replica.tooNew());
         } else if (!replica.isOpen()) {
             reconsider();
-        } else if (replica.isMemberButNotBegun() && origin != null) {
+        } else if (replica.isAdmittedButStillStarting() && origin != null) {
             LOG.info("group={} event=raft-begins-again node={} reason=\"its log has caught up with its admission\"",
                     group, config.id());
             end();

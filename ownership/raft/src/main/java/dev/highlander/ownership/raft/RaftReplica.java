@@ -155,7 +155,7 @@ public final class RaftReplica {
      * Whether it was started with a log that ended before its admission, and has got that since. Ratis lets it neither vote nor answer until the
      * leader says that it has caught up, which no leader says of one that it has let in as a listener (LeaderStateImpl.checkStaging, 3.3.0).
      */
-    boolean isMemberButNotBegun() {
+    boolean isAdmittedButStillStarting() {
         RaftServer.Division division = division();
         return division != null && division.getInfo().getLifeCycleState() == LifeCycle.State.STARTING
                 && division.getRaftConf().getPeer(server.getId(), RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER) != null;

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class CollectionDeletion {
 
     /** Objects for which one more worker is begun. */
-    private static final int FOR_A_WORKER = 32;
+    private static final int OBJECTS_PER_WORKER = 32;
 
     private static final int MOST_WORKERS = 16;
 
@@ -42,7 +42,7 @@ final class CollectionDeletion {
     static void run(WriteRequest request, List<Entry> entries, Consumer<WriteRequest> delete) {
         CollectionDeletion all = new CollectionDeletion(request, entries, delete);
         try (ExecutorService others = Executors.newVirtualThreadPerTaskExecutor()) {
-            for (int i = 1; i < Math.min(entries.size() / FOR_A_WORKER, MOST_WORKERS); i++) {
+            for (int i = 1; i < Math.min(entries.size() / OBJECTS_PER_WORKER, MOST_WORKERS); i++) {
                 others.execute(all::work);
             }
             all.work();

@@ -33,7 +33,7 @@ final class StatusOf {
         List<ContainerStatus> inits = lifecycle.inits().stream().map(init -> statusOf(init, true)).toList();
         List<ContainerStatus> mains = lifecycle.mains().stream().map(main -> statusOf(main, false)).toList();
         String phase = phase();
-        PodStatus status = copyOfBefore();
+        PodStatus status = copyOfLastReported();
         status.setPhase(phase);
         status.setStartTime(before.getStartTime() == null ? time(view.startTime()) : before.getStartTime());
         status.setHostIP(view.address());
@@ -56,7 +56,7 @@ final class StatusOf {
     }
 
     /** Shares all parts with it; they are replaced, never changed. */
-    private PodStatus copyOfBefore() {
+    private PodStatus copyOfLastReported() {
         PodStatus copy = new PodStatus(before.getAllocatedResources(), before.getConditions(),
                 before.getContainerStatuses(), before.getEphemeralContainerStatuses(),
                 before.getExtendedResourceClaimStatus(), before.getHostIP(), before.getHostIPs(),
@@ -149,12 +149,12 @@ final class StatusOf {
         if (history == null) {
             status.setState(waiting(container));
         } else {
-            tell(status, container, history, init);
+            addHistory(status, container, history, init);
         }
         return status;
     }
 
-    private void tell(ContainerStatus status, Container container, ContainerHistory history, boolean init) {
+    private void addHistory(ContainerStatus status, Container container, ContainerHistory history, boolean init) {
         history.previous().ifPresent(previous -> {
             status.setLastState(terminated(previous));
             status.setContainerID(id(previous.id()));
