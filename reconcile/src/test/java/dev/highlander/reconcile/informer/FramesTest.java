@@ -15,8 +15,12 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.UUID;
+import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -57,6 +61,42 @@ class FramesTest {
                 .isEqualTo("u3");
         assertThat(read(new Frames<>(Pod.class, Omissions.NONE), EVENT.formatted("u2")).object())
                 .isInstanceOf(Pod.class);
+    }
+
+    @Test
+    void longEventsAreSharedTooButNotByTheirBeginningAlone() throws IOException {
+        String event = EVENT.formatted("u6").replace("größer", "x".repeat(1000) + "%s");
+        ConfigMap first = read(frames, event.formatted("one")).object();
+
+        assertThat(read(frames, event.formatted("one")).object()).isSameAs(first);
+        assertThat(read(frames, event.formatted("two")).object().getData().get("k")).endsWith("two");
+    }
+
+    @Test
+    void longEventsOfOneChecksumAreToldApartWhereTheirBeginningNamesNoVersion() throws IOException {
+        String event = """
+                {"type":"ADDED","object":{"data":{"k":"%s"},"metadata":{"uid":"%%s","resourceVersion":"12"}}}"""
+                .formatted("x".repeat(400));
+        List<String> uids = twoOfOneChecksum();
+
+        for (String uid : uids) {
+            assertThat(read(frames, event.formatted(uid)).object().getMetadata().getUid()).isEqualTo(uid);
+        }
+    }
+
+    /** Texts of one length and CRC give one CRC in any surroundings; among some 100,000 there are two. */
+    private static List<String> twoOfOneChecksum() {
+        Map<Long, String> bySum = new HashMap<>();
+        SplittableRandom random = new SplittableRandom(1);
+        while (true) {
+            String uid = new UUID(random.nextLong(), random.nextLong()).toString();
+            CRC32C sum = new CRC32C();
+            sum.update(uid.getBytes(StandardCharsets.UTF_8));
+            String other = bySum.put(sum.getValue(), uid);
+            if (other != null) {
+                return List.of(other, uid);
+            }
+        }
     }
 
     @Test

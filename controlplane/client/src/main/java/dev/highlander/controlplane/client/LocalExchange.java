@@ -78,6 +78,20 @@ final class LocalExchange implements Exchange {
     }
 
     @Override
+    public boolean hasHeaders(String beginning) {
+        for (String name : request.headers().keySet()) {
+            if (begins(name, beginning)) {
+                return true;
+            }
+        }
+        return request.getContentType() != null && begins(CONTENT_TYPE, beginning);
+    }
+
+    private static boolean begins(String name, String beginning) {
+        return name.regionMatches(true, 0, beginning, 0, beginning.length());
+    }
+
+    @Override
     public byte[] body(int limit) throws IOException {
         byte[] bytes = switch (request.body()) {
             case null -> NOTHING;

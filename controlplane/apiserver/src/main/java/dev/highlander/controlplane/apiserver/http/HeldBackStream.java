@@ -4,23 +4,30 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /** Gathers small pieces of an answer into one write. */
 final class HeldBackStream implements Exchange.Stream {
-    /** What is held back at most, in bytes; a TLS record holds 16 KiB. */
-    private static final int HELD_BYTES = 64 << 10;
-    private static final byte[] NOTHING = new byte[0];
+    /** So many bytes are sent at once: three TLS records, which leaves room for the last piece in the 64 KiB that Jetty pools. */
+    private static final int HELD_BYTES = 48 << 10;
 
     /** Sends bytes and waits until they are taken. */
     @FunctionalInterface
     interface Sink {
-        /** Sends the bytes, and returns once nobody needs them; {@code last}: and ends the answer. */
-        void write(boolean last, ByteBuffer bytes) throws IOException;
+        /** Sends the pieces as one, and returns once nobody needs them; {@code last}: and ends the answer. */
+        void write(boolean last, List<ByteBuffer> pieces) throws IOException;
+
+        /** How many bytes they have together. */
+        static int size(List<ByteBuffer> pieces) {
+            int size = 0;
+            for (ByteBuffer piece : pieces) {
+                size += piece.remaining();
+            }
+            return size;
+        }
     }
 
     private final Sink sink;
-    private final List<byte[]> held = new ArrayList<>(4);
+    private final List<ByteBuffer> held = new ArrayList<>(4);
     private int heldBytes;
     private boolean closed;
 
@@ -37,7 +44,7 @@ final class HeldBackStream implements Exchange.Stream {
         if (bytes.length == 0) {
             return;
         }
-        held.add(bytes);
+        held.add(ByteBuffer.wrap(bytes));
         heldBytes += bytes.length;
         if (heldBytes >= HELD_BYTES) {
             flush();
@@ -50,14 +57,13 @@ final class HeldBackStream implements Exchange.Stream {
             throw new IOException("the answer has ended");
         }
         flush();
-        sink.write(false, ByteBuffer.wrap(bytes, 0, length));
+        sink.write(false, List.of(ByteBuffer.wrap(bytes, 0, length)));
     }
 
     @Override
     public void flush() throws IOException {
-        byte[] together = takeHeld();
-        if (together != null) {
-            sink.write(false, ByteBuffer.wrap(together));
+        if (!held.isEmpty()) {
+            sendHeld(false);
         }
     }
 
@@ -67,26 +73,15 @@ final class HeldBackStream implements Exchange.Stream {
             return;
         }
         closed = true;
-        byte[] together = takeHeld();
-        sink.write(true, ByteBuffer.wrap(together == null ? NOTHING : together));
+        sendHeld(true);
     }
 
-    private byte @Nullable [] takeHeld() {
-        if (held.isEmpty()) {
-            return null;
+    private void sendHeld(boolean last) throws IOException {
+        try {
+            sink.write(last, held);
+        } finally {
+            held.clear();
+            heldBytes = 0;
         }
-        byte[] together = held.getFirst();
-        // One piece, the usual event of a watch, goes out as it is: a thousand watchers share its bytes.
-        if (held.size() > 1) {
-            together = new byte[heldBytes];
-            int position = 0;
-            for (byte[] piece : held) {
-                System.arraycopy(piece, 0, together, position, piece.length);
-                position += piece.length;
-            }
-        }
-        held.clear();
-        heldBytes = 0;
-        return together;
     }
 }

@@ -11,6 +11,7 @@ import org.eclipse.jetty.http.HttpFields;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.HttpVersion;
 import org.eclipse.jetty.io.AbstractEndPoint;
+import org.eclipse.jetty.io.RetainableByteBuffer;
 import org.eclipse.jetty.server.HttpStream;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
@@ -129,17 +130,17 @@ final class JettyExchange implements Exchange {
     @Override
     public Stream stream(int status, Map<String, String> headers) throws IOException {
         begin(status, headers);
-        return goOn(this::write);
+        return goOn(this::writeTogether);
     }
 
     @Override
     public Stream live(int status, Map<String, String> headers) throws IOException {
         begin(status, headers);
         if (request.getConnectionMetaData().getHttpVersion() != HttpVersion.HTTP_1_1 || method().equals("HEAD")) {
-            return goOn(this::write);
+            return goOn(this::writeTogether);
         }
         WholeChunks.announce(response.getHeaders());
-        return goOn(new WholeChunks(this::write));
+        return goOn(new WholeChunks(this::writeTogether));
     }
 
     private Stream goOn(HeldBackStream.Sink sink) throws IOException {
@@ -159,6 +160,20 @@ final class JettyExchange implements Exchange {
         response.setStatus(status);
         HttpFields.Mutable fields = response.getHeaders();
         headers.forEach(fields::put);
+    }
+
+    private void writeTogether(boolean last, List<ByteBuffer> pieces) throws IOException {
+        if (pieces.size() <= 1) {
+            write(last, pieces.isEmpty() ? ByteBuffer.wrap(NOTHING) : pieces.getFirst());
+            return;
+        }
+        RetainableByteBuffer pooled = request.getComponents().getByteBufferPool()
+                .acquire(HeldBackStream.Sink.size(pieces), false);
+        ByteBuffer together = pooled.getByteBuffer().clear();
+        pieces.forEach(together::put);
+        write(last, together.flip());
+        // Not after a failure: a write that took too long may still read it, and would send this client what is another's.
+        pooled.release();
     }
 
     private void write(boolean last, ByteBuffer bytes) throws IOException {

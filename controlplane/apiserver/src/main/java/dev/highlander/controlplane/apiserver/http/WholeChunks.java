@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import org.eclipse.jetty.http.HttpField;
 import org.eclipse.jetty.http.HttpFields;
 import org.eclipse.jetty.http.HttpHeader;
@@ -36,17 +38,17 @@ final class WholeChunks implements HeldBackStream.Sink {
     }
 
     @Override
-    public void write(boolean last, ByteBuffer bytes) throws IOException {
-        byte[] size = bytes.hasRemaining()
-                ? (Integer.toHexString(bytes.remaining()) + "\r\n").getBytes(US_ASCII)
-                : new byte[0];
-        ByteBuffer framed = ByteBuffer.allocate(size.length + bytes.remaining() + LINE_END.length + LAST.length);
-        if (bytes.hasRemaining()) {
-            framed.put(size).put(bytes).put(LINE_END);
+    public void write(boolean last, List<ByteBuffer> pieces) throws IOException {
+        List<ByteBuffer> framed = new ArrayList<>(pieces.size() + 3);
+        int size = HeldBackStream.Sink.size(pieces);
+        if (size > 0) {
+            framed.add(ByteBuffer.wrap((Integer.toHexString(size) + "\r\n").getBytes(US_ASCII)));
+            framed.addAll(pieces);
+            framed.add(ByteBuffer.wrap(LINE_END));
         }
         if (last) {
-            framed.put(LAST);
+            framed.add(ByteBuffer.wrap(LAST));
         }
-        connection.write(last, framed.flip());
+        connection.write(last, framed);
     }
 }

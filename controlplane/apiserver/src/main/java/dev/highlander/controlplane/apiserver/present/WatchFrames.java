@@ -2,19 +2,20 @@ package dev.highlander.controlplane.apiserver.present;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.controlplane.apiserver.json.Json;
+import dev.highlander.controlplane.apiserver.json.SplitObject;
 import dev.highlander.controlplane.apiserver.kinds.Kind;
 import dev.highlander.controlplane.apiserver.objects.ObjectCodec;
 import dev.highlander.controlplane.apiserver.objects.WatchEvent;
 import dev.highlander.controlplane.apiserver.present.ObjectPresenter.IncludeObject;
-import dev.highlander.controlplane.apiserver.json.SplitObject;
 import dev.highlander.controlplane.apiserver.present.Representation.Encoding;
 import dev.highlander.controlplane.apiserver.present.Representation.Form;
 import dev.highlander.controlplane.apiserver.request.Query;
 import dev.highlander.controlplane.apiserver.status.ApiStatus;
+import dev.highlander.controlplane.store.Document;
 import dev.highlander.controlplane.store.Entry;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.InstantSource;
-import java.util.Arrays;
 import java.util.Base64;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReferenceArray;
@@ -25,8 +26,9 @@ import org.jspecify.annotations.Nullable;
  * who watches it in that form: with a thousand watchers the bytes of an event exist once, and nothing is parsed.
  */
 public final class WatchFrames {
-    /** Recent frames; a watcher that comes too late for one makes it again. A power of two. */
-    private static final int REMEMBERED = 1024;
+    /** Recent frames; a watcher that comes too late for one makes it again. A power of two, and small: the collector copies them all. */
+    private static final int REMEMBERED = 16;
+    private static final byte[] FRAME_END = {'}', '\n'};
 
     private final AtomicReferenceArray<Shared> objects = new AtomicReferenceArray<>(REMEMBERED);
     private final AtomicReferenceArray<Shared> metadata = new AtomicReferenceArray<>(REMEMBERED);
@@ -100,15 +102,12 @@ public final class WatchFrames {
             }
             Entry entry = entry(event);
             byte[] head = ("{\"type\":\"" + event.type() + "\",\"object\":").getBytes(StandardCharsets.US_ASCII);
-            byte[] object = representation.form() == Form.METADATA
-                    ? SplitObject.metadataOnly(entry.document().head(), event.shownAt().toString(),
-                            entry.document().tail())
-                    : entry.bytesAt(event.shownAt());
-            byte[] frame = new byte[head.length + object.length + 2];
-            System.arraycopy(head, 0, frame, 0, head.length);
-            System.arraycopy(object, 0, frame, head.length, object.length);
-            frame[frame.length - 2] = '}';
-            frame[frame.length - 1] = '\n';
+            Document document = entry.document();
+            String revision = event.shownAt().toString();
+            byte[] frame = representation.form() == Form.METADATA
+                    ? joined(head, SplitObject.metadataOnly(document.head(), revision, document.tail()), FRAME_END)
+                    : joined(head, document.head(), revision.getBytes(StandardCharsets.US_ASCII), document.tail(),
+                            FRAME_END);
             recent.set(slot, new Shared(entry, event.shownAt().value(), event.type(), kind, frame));
             return frame;
         }
@@ -172,17 +171,21 @@ public final class WatchFrames {
         private byte[] encode(String type, ObjectNode object) {
             ObjectNode frame = Json.object().put("type", type);
             frame.set("object", object);
-            if (representation.encoding() == Encoding.YAML) {
-                byte[] yaml = Yaml.bytes(frame);
-                byte[] document = new byte[yaml.length + 4];
-                System.arraycopy(yaml, 0, document, 0, yaml.length);
-                System.arraycopy("---\n".getBytes(StandardCharsets.US_ASCII), 0, document, yaml.length, 4);
-                return document;
+            return representation.encoding() == Encoding.YAML
+                    ? joined(Yaml.bytes(frame), "---\n".getBytes(StandardCharsets.US_ASCII))
+                    : joined(Json.bytes(frame), new byte[]{'\n'});
+        }
+
+        private static byte[] joined(byte[]... pieces) {
+            int size = 0;
+            for (byte[] piece : pieces) {
+                size += piece.length;
             }
-            byte[] json = Json.bytes(frame);
-            byte[] line = Arrays.copyOf(json, json.length + 1);
-            line[json.length] = '\n';
-            return line;
+            ByteBuffer whole = ByteBuffer.allocate(size);
+            for (byte[] piece : pieces) {
+                whole.put(piece);
+            }
+            return whole.array();
         }
 
         private static Entry entry(WatchEvent event) {

@@ -21,6 +21,7 @@ final class Cursor implements Watch {
     private final Range range;
     private final Topic topic;
     private final Predicate<Event> interest;
+    private final Alarm alarm = new Alarm(this::rouse);
 
     /**
      * The sequence number of the next event to look at. The reader moves it on, and so does, while the reader sleeps, the publisher:
@@ -65,18 +66,21 @@ final class Cursor implements Watch {
         if (!found.isEmpty() || closed || patience.isZero() || patience.isNegative()) {
             return found;
         }
-        long began = System.nanoTime();
-        long nanos = (patience.compareTo(LONGEST) < 0 ? patience : LONGEST).toNanos();
+        long deadline = System.nanoTime() + (patience.compareTo(LONGEST) < 0 ? patience : LONGEST).toNanos();
         waiting = Thread.currentThread();
         try {
             while (true) {
                 // Looked at again after it has been said that this thread waits: who comes later sees it and wakes it.
                 found = take(limit);
-                long remaining = nanos - (System.nanoTime() - began);
-                if (!found.isEmpty() || closed || remaining <= 0) {
+                if (!found.isEmpty() || closed || deadline - System.nanoTime() <= 0) {
                     return found;
                 }
-                LockSupport.parkNanos(this, remaining);
+                // Setting a timer takes a lock, and to wait for that may use up a wake-up: so one more look first.
+                if (alarm.isSetBy(deadline)) {
+                    LockSupport.park(this);
+                } else {
+                    alarm.set(deadline);
+                }
                 if (Thread.interrupted()) {
                     throw new InterruptedException("interrupted while waiting for changes");
                 }
@@ -169,6 +173,7 @@ final class Cursor implements Watch {
     /** Ends the watch without telling the timeline, which does so by itself. */
     void end() {
         closed = true;
+        alarm.turnOff();
         rouse();
     }
 }

@@ -12,7 +12,6 @@ import static org.awaitility.Awaitility.await;
 import dev.highlander.controlplane.store.Change;
 import dev.highlander.controlplane.store.CompactedException;
 import dev.highlander.controlplane.store.Event;
-
 import dev.highlander.controlplane.store.Key;
 import dev.highlander.controlplane.store.Outcome;
 import dev.highlander.controlplane.store.Range;
@@ -27,6 +26,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** A watch delivers every change of its range, once and in order, or says that it cannot. */
 public abstract class WatchContract extends StoreContract {
@@ -71,6 +71,21 @@ public abstract class WatchContract extends StoreContract {
             assertThat(watch.position()).isEqualTo(new Revision(2));
             assertThat(watch.poll(AT_ONCE, 3)).hasSize(3);
             assertThat(watch.position()).isEqualTo(new Revision(5));
+        }
+    }
+
+    @Test
+    @Timeout(60)
+    void aShortWaitEndsAlthoughALongOneWasCutShortBefore() throws Exception {
+        Store store = open();
+        try (Watch watch = store.watch(ALL, Revision.ZERO)) {
+            CompletableFuture<List<Event>> seen = new CompletableFuture<>();
+            waiting(() -> seen.complete(watch.poll(Duration.ofDays(1), 10)));
+            Event first = add(store, key("default", "a"));
+            assertThat(seen.get()).containsExactly(first);
+
+            assertThat(watch.poll(Duration.ofMillis(1), 10)).isEmpty();
+            assertThat(watch.poll(Duration.ofMillis(1), 10)).isEmpty();
         }
     }
 
@@ -252,7 +267,7 @@ public abstract class WatchContract extends StoreContract {
     /** A thread that has begun to wait. */
     private static Thread waiting(Callable<?> action) {
         Thread thread = Thread.ofPlatform().name("reader").start(new FutureTask<>(action));
-        await().until(() -> thread.getState() == Thread.State.TIMED_WAITING);
+        await().until(() -> thread.getState() == Thread.State.WAITING);
         return thread;
     }
 }
