@@ -10,8 +10,10 @@ import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.OptionalLong;
+import java.util.Queue;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
@@ -41,6 +43,11 @@ public final class Scheduler implements AutoCloseable {
     private final VolumeWriter volumes;
     private final Semaphore slots;
     private final Thread thread;
+    /** What the planner has yet to be told, in order. */
+    private final Queue<ObjLongConsumer<Planner>> untold = new ConcurrentLinkedQueue<>();
+    /** While this is set nobody waits to tell: the deciding thread passes on what has come meanwhile. */
+    private volatile boolean deciding;
+
     /** Fair: an informer's news must not starve behind a thread that decides without pause. */
     private final ReentrantLock lock = new ReentrantLock(true);
     private final Condition news = lock.newCondition();
@@ -178,7 +185,7 @@ public final class Scheduler implements AutoCloseable {
                     slots.release();
                     return;
                 }
-                Thread.ofVirtual().name("scheduler-" + verdict.attempt().pod().name()).start(() -> carryOut(verdict));
+                Thread.ofVirtual().name("scheduler-request").start(() -> carryOut(verdict));
             }
         } catch (InterruptedException _) {
             // Only close interrupts, after its patience ran out: the thread ends here.
@@ -192,18 +199,45 @@ public final class Scheduler implements AutoCloseable {
         try {
             while (!closed) {
                 long begin = time.nanos();
-                Verdict verdict = planner.next(begin);
+                Verdict verdict = next(begin);
+                long end = time.nanos();
+                boolean told = passOn(end);
                 if (verdict != null) {
-                    count(verdict.choice(), time.nanos() - begin);
+                    count(verdict.choice(), end - begin);
                     return verdict;
                 }
-                setTimer();
-                news.await();
+                if (!told) {
+                    setTimer();
+                    news.await();
+                }
             }
             return null;
         } finally {
             lock.unlock();
         }
+    }
+
+    private @Nullable Verdict next(long now) {
+        deciding = true;
+        try {
+            return planner.next(now);
+        } finally {
+            deciding = false;
+        }
+    }
+
+    /** Tells the planner what waits to be told; returns whether there was anything. */
+    private boolean passOn(long now) {
+        boolean any = false;
+        for (ObjLongConsumer<Planner> change = untold.poll(); change != null; change = untold.poll()) {
+            any = true;
+            try {
+                change.accept(planner, now);
+            } catch (RuntimeException e) {
+                log.error("scheduler={} could not take note of a change", settings.names(), e);
+            }
+        }
+        return any;
     }
 
     private void count(Choice choice, long nanos) {
@@ -303,10 +337,14 @@ public final class Scheduler implements AutoCloseable {
     }
 
     private void tell(ObjLongConsumer<Planner> change) {
+        untold.add(change);
+        if (deciding) {
+            return;
+        }
         lock.lock();
         try {
             long now = time.nanos();
-            change.accept(planner, now);
+            passOn(now);
             OptionalLong next = planner.nextDue();
             // Also when a pod comes due earlier than the timer was set for: the thread must set it anew.
             if (planner.hasWork(now) || (next.isPresent() && (timer == null || next.getAsLong() - timerDue < 0))) {

@@ -16,11 +16,16 @@ public final class NodeState {
     private final Map<String, PodFacts> pods = new LinkedHashMap<>();
     private final Map<HostPort, Integer> ports = new HashMap<>();
     private Resources requested = Resources.NONE;
+    // What follows is asked of hundreds of nodes for each pod: here it costs no further lines of the processor's cache.
     private long assumedMilliCpu;
     private long assumedMemory;
-
-    /** Asked of hundreds of nodes for each pod: here it costs no further line of the processor's cache. */
+    private long requestedMilliCpu;
+    private long requestedMemory;
+    private long allocatableMilliCpu;
+    private long allocatableMemory;
+    private long allocatablePods;
     private int podCount;
+    private boolean restricted;
 
     NodeState(String name) {
         this.name = name;
@@ -56,6 +61,36 @@ public final class NodeState {
     /** What the pods on it occupy. */
     public Resources requested() {
         return requested;
+    }
+
+    /** The cpu of {@link #requested}; thousandths of a core. */
+    public long requestedMilliCpu() {
+        return requestedMilliCpu;
+    }
+
+    /** The memory of {@link #requested}; bytes. */
+    public long requestedMemory() {
+        return requestedMemory;
+    }
+
+    /** The cpu that it offers; thousandths of a core. */
+    public long allocatableMilliCpu() {
+        return allocatableMilliCpu;
+    }
+
+    /** The memory that it offers; bytes. */
+    public long allocatableMemory() {
+        return allocatableMemory;
+    }
+
+    /** Whether as many pods stand on it as may. */
+    public boolean isFull() {
+        return podCount >= allocatablePods;
+    }
+
+    /** Whether it is cordoned or has a taint. */
+    public boolean isRestricted() {
+        return restricted;
     }
 
     /** The cpu its pods are assumed to use, for scores; thousandths of a core. */
@@ -100,6 +135,18 @@ public final class NodeState {
 
     void facts(@Nullable NodeFacts now) {
         facts = now;
+        if (now != null) {
+            allocatableMilliCpu = now.allocatable().milliCpu();
+            allocatableMemory = now.allocatable().memory();
+            allocatablePods = now.pods();
+            restricted = now.cordoned() || !now.taints().isEmpty();
+        }
+    }
+
+    private void requested(Resources now) {
+        requested = now;
+        requestedMilliCpu = now.milliCpu();
+        requestedMemory = now.memory();
     }
 
     void add(PodFacts pod) {
@@ -108,7 +155,7 @@ public final class NodeState {
                     "pod " + pod.name() + " uid=" + pod.uid() + " stands on node " + name + " already");
         }
         podCount++;
-        requested = requested.plus(pod.demands().requests());
+        requested(requested.plus(pod.demands().requests()));
         assumedMilliCpu += pod.demands().assumed().milliCpu();
         assumedMemory += pod.demands().assumed().memory();
         pod.demands().ports().forEach(port -> ports.merge(port, 1, Integer::sum));
@@ -120,7 +167,7 @@ public final class NodeState {
             throw new IllegalStateException("pod uid=" + uid + " does not stand on node " + name);
         }
         podCount--;
-        requested = requested.minus(pod.demands().requests());
+        requested(requested.minus(pod.demands().requests()));
         assumedMilliCpu -= pod.demands().assumed().milliCpu();
         assumedMemory -= pod.demands().assumed().memory();
         pod.demands().ports()

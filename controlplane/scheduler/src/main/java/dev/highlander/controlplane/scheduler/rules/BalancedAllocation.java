@@ -25,10 +25,9 @@ final class BalancedAllocation implements Score {
         }
         long[] marks = new long[nodes.size()];
         for (int i = 0; i < marks.length; i++) {
-            Resources offered = nodes.get(i).facts().allocatable();
-            Resources taken = nodes.get(i).requested();
-            double cpu = share(offered.milliCpu(), taken.milliCpu() + wanted.milliCpu());
-            double memory = share(offered.memory(), taken.memory() + wanted.memory());
+            NodeState node = nodes.get(i);
+            double cpu = share(node.allocatableMilliCpu(), node.requestedMilliCpu() + wanted.milliCpu());
+            double memory = share(node.allocatableMemory(), node.requestedMemory() + wanted.memory());
             marks[i] = (long) ((1 - Math.abs(cpu - memory) / 2) * BEST);
         }
         return marks;

@@ -13,7 +13,9 @@ final class Cordon implements Filter {
 
     @Override
     public @Nullable Test prepare(PodFacts pod, Cluster cluster) {
-        return pod.demands().tolerate(TAINT) ? null : node -> node.facts().cordoned() ? REFUSAL : null;
+        return pod.demands().tolerate(TAINT)
+                ? null
+                : node -> node.isRestricted() && node.facts().cordoned() ? REFUSAL : null;
     }
 
     @Override

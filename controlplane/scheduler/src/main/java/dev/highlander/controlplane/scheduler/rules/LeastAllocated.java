@@ -3,7 +3,6 @@ package dev.highlander.controlplane.scheduler.rules;
 import dev.highlander.controlplane.scheduler.model.Cluster;
 import dev.highlander.controlplane.scheduler.model.NodeState;
 import dev.highlander.controlplane.scheduler.model.PodFacts;
-import dev.highlander.controlplane.scheduler.model.Resources;
 import java.util.List;
 
 /** Likes nodes with much cpu and memory to spare once the pod is there; the mean of both shares. */
@@ -18,9 +17,8 @@ final class LeastAllocated implements Score {
         long[] marks = new long[nodes.size()];
         for (int i = 0; i < marks.length; i++) {
             NodeState node = nodes.get(i);
-            Resources offered = node.facts().allocatable();
-            marks[i] = (spare(offered.milliCpu(), node.assumedMilliCpu() + pod.demands().assumed().milliCpu())
-                    + spare(offered.memory(), node.assumedMemory() + pod.demands().assumed().memory())) / 2;
+            marks[i] = (spare(node.allocatableMilliCpu(), node.assumedMilliCpu() + pod.demands().assumed().milliCpu())
+                    + spare(node.allocatableMemory(), node.assumedMemory() + pod.demands().assumed().memory())) / 2;
         }
         return marks;
     }

@@ -1,7 +1,6 @@
 package dev.highlander.controlplane.scheduler.rules;
 
 import dev.highlander.controlplane.scheduler.model.Cluster;
-import dev.highlander.controlplane.scheduler.model.NodeFacts;
 import dev.highlander.controlplane.scheduler.model.NodeState;
 import dev.highlander.controlplane.scheduler.model.PodFacts;
 import dev.highlander.controlplane.scheduler.model.Resources;
@@ -26,22 +25,19 @@ final class ResourceFit implements Filter {
 
     /** The good path: no allocation. A pod that asks for none of a resource fits even where there is less than none left. */
     private static boolean fits(Resources wanted, NodeState node) {
-        NodeFacts facts = node.facts();
-        Resources offered = facts.allocatable();
-        Resources taken = node.requested();
-        return node.podCount() < facts.pods() && fits(wanted.milliCpu(), offered.milliCpu(), taken.milliCpu())
-                && fits(wanted.memory(), offered.memory(), taken.memory())
-                && fits(wanted.ephemeralStorage(), offered.ephemeralStorage(), taken.ephemeralStorage())
-                && (wanted.extended().isEmpty() || extendedFit(wanted, offered, taken));
+        return !node.isFull() && fits(wanted.milliCpu(), node.allocatableMilliCpu(), node.requestedMilliCpu())
+                && fits(wanted.memory(), node.allocatableMemory(), node.requestedMemory())
+                && ((wanted.ephemeralStorage() == 0 && wanted.extended().isEmpty())
+                        || othersFit(wanted, node.facts().allocatable(), node.requested()));
     }
 
-    private static boolean extendedFit(Resources wanted, Resources offered, Resources taken) {
+    private static boolean othersFit(Resources wanted, Resources offered, Resources taken) {
         for (Map.Entry<String, Long> entry : wanted.extended().entrySet()) {
             if (!fits(entry.getValue(), offered.extended(entry.getKey()), taken.extended(entry.getKey()))) {
                 return false;
             }
         }
-        return true;
+        return fits(wanted.ephemeralStorage(), offered.ephemeralStorage(), taken.ephemeralStorage());
     }
 
     private static boolean fits(long wanted, long offered, long taken) {
@@ -52,7 +48,7 @@ final class ResourceFit implements Filter {
         Resources offered = node.facts().allocatable();
         Resources taken = node.requested();
         Shortage shortage = new Shortage();
-        if (node.podCount() >= node.facts().pods()) {
+        if (node.isFull()) {
             shortage.add("Too many pods", node.facts().pods() > 0);
         }
         shortage.check("cpu", wanted.milliCpu(), offered.milliCpu(), taken.milliCpu());

@@ -10,7 +10,7 @@ final class TaintFilter implements Filter {
     @Override
     public Test prepare(PodFacts pod, Cluster cluster) {
         return node -> {
-            Taint taint = pod.demands().keptOutBy(node.facts());
+            Taint taint = node.isRestricted() ? pod.demands().keptOutBy(node.facts()) : null;
             return taint == null
                     ? null
                     : Refusal.lasting("node(s) had untolerated taint {" + taint.key() + ": " + taint.value() + "}");

@@ -19,6 +19,9 @@ final class TaintScore implements Score {
         long[] marks = new long[nodes.size()];
         long most = 0;
         for (int i = 0; i < marks.length; i++) {
+            if (!nodes.get(i).isRestricted()) {
+                continue;
+            }
             for (Taint taint : nodes.get(i).facts().taints()) {
                 marks[i] += taint.discourages() && !pod.demands().tolerate(taint) ? 1 : 0;
             }
