@@ -1,15 +1,16 @@
 package dev.highlander.controlplane.node.network;
 
+import dev.highlander.controlplane.node.runtime.ProgramResult;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,7 +27,7 @@ final class LoopbackAddresses implements AutoCloseable {
     /** Where {@code ip} may be. */
     static final List<Path> PLACES = List.of(Path.of("/usr/sbin/ip"), Path.of("/sbin/ip"),
             Path.of("/usr/bin/ip"), Path.of("/bin/ip"));
-    private static final int PATIENCE_SECONDS = 5;
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final String LISTENING = "0A";
     private static final String MAPPED = "0000000000000000FFFF0000";
 
@@ -161,16 +162,6 @@ final class LoopbackAddresses implements AutoCloseable {
         ProcessBuilder builder = new ProcessBuilder(ip);
         builder.command().addAll(List.of(arguments));
         builder.redirectErrorStream(true);
-        try {
-            Process process = builder.start();
-            process.getOutputStream().close();
-            String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            if (!process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
-                process.destroyForcibly();
-            }
-            return said;
-        } catch (IOException e) {
-            return String.valueOf(e.getMessage());
-        }
+        return ProgramResult.of(builder, PATIENCE).output();
     }
 }

@@ -1,15 +1,16 @@
 package dev.highlander.controlplane.node.runtime.process;
 
 import dev.highlander.controlplane.node.runtime.Lack;
+import dev.highlander.controlplane.node.runtime.ProgramResult;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,7 +28,8 @@ record Machine(boolean root, Isolation isolation, Cgroups cgroups, Tools tools, 
     static final String PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
     private static final Logger log = LoggerFactory.getLogger(Machine.class);
-    private static final int TRIAL_SECONDS = 10;
+    /** For a program of the machine, which takes milliseconds unless it hangs. */
+    static final Duration PATIENCE = Duration.ofSeconds(30);
 
     /**
      * Tries everything once.
@@ -85,12 +87,12 @@ record Machine(boolean root, Isolation isolation, Cgroups cgroups, Tools tools, 
     }
 
     /** The program script (util-linux) holds a terminal's other end; others of that name do not tell how a command ended. */
-    private static boolean givesTerminals() throws IOException, InterruptedException {
+    private static boolean givesTerminals() throws InterruptedException {
         return !which("stty").isEmpty()
                 && run(List.of("setsid", "-w", "script", "-qefc", "exit 3", "/dev/null")).exitCode() == 3;
     }
 
-    private static boolean works(Isolation candidate) throws IOException, InterruptedException {
+    private static boolean works(Isolation candidate) throws InterruptedException {
         List<String> words = new ArrayList<>(candidate.unshare());
         String trial = (candidate.processes() ? "mount -t proc proc /proc && " : "")
                 + "mount -t tmpfs tmpfs /proc && mkdir /proc/a /proc/b && mount --bind /proc/a /proc/b";
@@ -108,31 +110,16 @@ record Machine(boolean root, Isolation isolation, Cgroups cgroups, Tools tools, 
         return "";
     }
 
-    private static String output(List<String> words) throws IOException, InterruptedException {
+    private static String output(List<String> words) throws InterruptedException {
         return run(words).output();
     }
 
-    /** What a program said on its standard output, and its exit code. */
-    record Result(int exitCode, String output) {}
-
-    static Result run(List<String> words) throws IOException, InterruptedException {
+    /** Runs a program in an environment of its own; what it says on standard error is dropped. */
+    static ProgramResult run(List<String> words) throws InterruptedException {
         ProcessBuilder builder = new ProcessBuilder(words);
         builder.environment().clear();
         builder.environment().put("PATH", PATH);
         builder.redirectError(ProcessBuilder.Redirect.DISCARD);
-        Process process;
-        try {
-            process = builder.start();
-        } catch (IOException e) {
-            log.debug("{} cannot be run: {}", words.getFirst(), e.getMessage());
-            return new Result(127, "");
-        }
-        process.getOutputStream().close();
-        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        if (!process.waitFor(TRIAL_SECONDS, TimeUnit.SECONDS)) {
-            process.destroyForcibly();
-            return new Result(137, output);
-        }
-        return new Result(process.exitValue(), output);
+        return ProgramResult.of(builder, PATIENCE);
     }
 }

@@ -2,9 +2,8 @@ package dev.highlander.controlplane.node.runtime.process;
 
 import dev.highlander.controlplane.node.runtime.AddressRange;
 import dev.highlander.controlplane.node.runtime.PodUid;
+import dev.highlander.controlplane.node.runtime.ProgramResult;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
@@ -143,14 +142,10 @@ record NetworkNamespace(String name) {
         // Through env, as Java would search its own path, which often lacks /usr/sbin.
         ProcessBuilder builder = new ProcessBuilder("env", "-i", "PATH=" + Machine.PATH).redirectErrorStream(true);
         builder.command().addAll(List.of(command.split(" ", -1)));
-        Process process = builder.start();
-        process.getOutputStream().close();
-        try (InputStream output = process.getInputStream()) {
-            String said = new String(output.readAllBytes(), StandardCharsets.UTF_8);
-            if (process.waitFor() != 0) {
-                throw new IOException(command + ": " + said.strip().replace('\n', ' '));
-            }
-            return said;
+        ProgramResult result = ProgramResult.of(builder, Machine.PATIENCE);
+        if (result.exitCode() != 0) {
+            throw new IOException(command + ": " + result.output().strip().replace('\n', ' '));
         }
+        return result.output();
     }
 }

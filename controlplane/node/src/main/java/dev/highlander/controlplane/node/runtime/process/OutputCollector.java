@@ -3,6 +3,7 @@ package dev.highlander.controlplane.node.runtime.process;
 import dev.highlander.controlplane.node.logs.LineCutter;
 import dev.highlander.controlplane.node.logs.LogSource;
 import dev.highlander.controlplane.node.logs.LogWriter;
+import dev.highlander.controlplane.node.runtime.ProgramResult;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -322,7 +323,7 @@ final class OutputCollector implements LogSource {
             if (end - reclaimed < RECLAIM_AFTER) {
                 return;
             }
-            Machine.Result result = Machine.run(List.of("fallocate", "--punch-hole", "--offset", "0", "--length",
+            ProgramResult result = Machine.run(List.of("fallocate", "--punch-hole", "--offset", "0", "--length",
                     Long.toString(end), path.toString()));
             FileChannel open = open();
             if (result.exitCode() != 0 && open != null && open.size() == end) {

@@ -17,6 +17,7 @@ import dev.highlander.controlplane.node.runtime.Limits;
 import dev.highlander.controlplane.node.runtime.Mount;
 import dev.highlander.controlplane.node.runtime.PodRecord;
 import dev.highlander.controlplane.node.runtime.PodUid;
+import dev.highlander.controlplane.node.runtime.ProgramResult;
 import dev.highlander.controlplane.node.runtime.Rights;
 import dev.highlander.controlplane.node.runtime.RunAs;
 import dev.highlander.controlplane.node.runtime.StartRefused;
@@ -385,7 +386,7 @@ class ProcessRuntimeTest {
             assertThat(lines.get(i)).isEqualTo(Integer.toString(i + 1));
         }
         Path raw = new PodDirectories(directory).attempt(first).file("stdout");
-        Machine.Result used = Machine.run(List.of("stat", "-c", "%b", raw.toString()));
+        ProgramResult used = Machine.run(List.of("stat", "-c", "%b", raw.toString()));
         assertThat(Long.parseLong(used.output().strip()) * 512).isLessThan(5L << 20);
     }
 
