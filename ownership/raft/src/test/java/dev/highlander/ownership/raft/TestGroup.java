@@ -13,15 +13,16 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 
 /** Some nodes on this machine, each with its own folder. They wait long for each other, as test machines are slow. */
 final class TestGroup implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(40);
-    private static final long LOOK_EVERY_MILLIS = 20;
+    private static final Duration LOOK_EVERY = Duration.ofMillis(20);
 
     private final List<String> groups;
     private final Path folder;
@@ -165,15 +166,8 @@ final class TestGroup implements AutoCloseable {
 
     /** Waits until there is something. */
     static <T> T await(String what, Callable<T> look) throws Exception {
-        long end = System.nanoTime() + PATIENCE.toNanos();
-        while (System.nanoTime() - end < 0) {
-            T found = look.call();
-            if (found != null) {
-                return found;
-            }
-            TimeUnit.MILLISECONDS.sleep(LOOK_EVERY_MILLIS);
-        }
-        throw new AssertionError(what + ": not within " + PATIENCE.toSeconds() + " s");
+        return Awaitility.await(what).pollInSameThread().dontCatchUncaughtExceptions().pollDelay(Duration.ZERO)
+                .pollInterval(LOOK_EVERY).atMost(PATIENCE).until(look, Objects::nonNull);
     }
 
     /** All at once: one after the other, each would first look for somebody to hand over to. */
