@@ -6,6 +6,7 @@ import dev.highlander.bench.api.Report;
 import dev.highlander.bench.api.ReportJson;
 import dev.highlander.bench.api.ReportTable;
 import dev.highlander.bench.api.RunOptions;
+import dev.highlander.bench.api.Yardstick;
 import dev.highlander.bench.load.KubeconfigFile;
 import dev.highlander.bench.load.LoadException;
 import dev.highlander.bench.server.JvmFlags;
@@ -20,6 +21,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -40,6 +42,7 @@ import picocli.CommandLine.Spec;
         "  highlander bench api --whole                      with scheduler, controllers and a node in the same process",
         "  highlander bench api --server https://10.0.0.1:6443 --kubeconfig admin.conf",
         "                                                    another server", //
+        "  highlander bench api --kubernetes admin.conf      ours beside the real thing",
         "  highlander bench api --jfr recordings             a flight recording of each server", "",
         "Exit code 0 if all was measured, whether or not our aims are reached, 1 if a server failed, 2 if the",
         "command line was wrong."})
@@ -85,6 +88,10 @@ public final class ApiCommand implements Callable<Integer> {
     @Nullable
     Path authority;
 
+    @Option(names = "--kubernetes", paramLabel = "KUBECONFIG", description = "Measure beside this kube-apiserver instead of the bare server. It should run on this machine, with its etcd.")
+    @Nullable
+    Path kubernetes;
+
     @Option(names = "--namespace", paramLabel = "NAME", defaultValue = "bench", description = "Where everything happens; made first, deleted at the end. Default: ${DEFAULT-VALUE}.")
     String namespace = "bench";
 
@@ -115,7 +122,7 @@ public final class ApiCommand implements Callable<Integer> {
                 err.println(line);
                 err.flush();
             });
-            print(comparison.run(subject, new ServerUnderTest.Bare(flags("bare"))));
+            print(comparison.run(subject, peer(), kubernetes == null ? Yardstick.BARE : Yardstick.KUBERNETES));
             return 0;
         } catch (LoadException | IOException e) {
             err.println("highlander: " + e.getMessage());
@@ -167,14 +174,23 @@ public final class ApiCommand implements Callable<Integer> {
         if (!"https".equals(server.getScheme()) || server.getHost() == null) {
             throw arguments.wrong("--server " + server + ": expected https://HOST:PORT");
         }
-        for (Path file : new Path[]{kubeconfig, token, authority}) {
-            if (file != null && !Files.isReadable(file)) {
-                throw arguments.wrong(file + ": there is no such file, or it can't be read");
-            }
-        }
-        return new ServerUnderTest.External(kubeconfig != null
+        Stream.of(kubeconfig, token, authority).forEach(this::checkReadable);
+        return new ServerUnderTest.External("other", kubeconfig != null
                 ? KubeconfigFile.read(kubeconfig, server)
                 : KubeconfigFile.withToken(server, authority, Files.readString(token).strip()));
+    }
+
+    private ServerUnderTest peer() throws IOException {
+        checkReadable(kubernetes);
+        return kubernetes == null
+                ? new ServerUnderTest.Bare(flags("bare"))
+                : new ServerUnderTest.External("k8s", KubeconfigFile.read(kubernetes, null));
+    }
+
+    private void checkReadable(@Nullable Path file) {
+        if (file != null && !Files.isReadable(file)) {
+            throw new Arguments(spec).wrong(file + ": there is no such file, or it can't be read");
+        }
     }
 
     private List<String> flags(String name) {

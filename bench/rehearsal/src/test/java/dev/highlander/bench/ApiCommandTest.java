@@ -30,7 +30,7 @@ class ApiCommandTest {
         "--server http://a --token pom.xml | https://HOST:PORT",
         "--server https://a | --kubeconfig FILE", "--kubeconfig pom.xml | --server URL",
         "--server https://a --kubeconfig nowhere | nowhere: there is no such file", "--namespace A_B | --namespace A_B",
-        "--out nowhere/x.json | directory that exists"})
+        "--kubernetes nowhere | nowhere: there is no such file", "--out nowhere/x.json | directory that exists"})
     void aMistakeIsToldWithExitCodeTwo(String arguments, String told) {
         assertThat(run(arguments.split(" "))).isEqualTo(2);
         assertThat(err.toString()).contains(told);

@@ -14,7 +14,7 @@ import java.util.OptionalLong;
 import java.util.function.Consumer;
 
 /**
- * Measures a server beside the bare one.
+ * Measures a server beside another.
  *
  * <p>Both run all the time, and in each phase they have their turns alternately, so that whatever else the machine does happens to both. Only
  * one is under load at a time.
@@ -52,23 +52,24 @@ public final class Comparison {
     /**
      * Starts both, measures and ends them.
      *
+     * @param yardstick what the peer is, which decides about the aims
      * @throws LoadException if one of them does not do what is asked of it; the message names it
      */
-    public Report run(ServerUnderTest subject, ServerUnderTest bare)
+    public Report run(ServerUnderTest subject, ServerUnderTest peer, Yardstick yardstick)
             throws LoadException, IOException, InterruptedException {
         Machine machine = Machine.look();
         var began = clock.instant();
         // Else the first start would be charged with the first handshake of this process, whose code is still cold.
-        bare.start(time).close();
-        try (RunningServer first = start(subject); RunningServer second = start(bare)) {
+        peer.start(time).close();
+        try (RunningServer first = start(subject); RunningServer second = start(peer)) {
             Side a = side(subject, first);
-            Side b = side(bare, second);
+            Side b = side(peer, second);
             try (Home _ = Home.make(a.target()); Home _ = Home.make(b.target())) {
                 List<PhaseResult> phases = new ArrayList<>();
                 for (Phase phase : options.phases()) {
                     phases.add(measure(phase, a, b));
                 }
-                return new Report(began, machine, options, a.facts(), b.facts(), phases);
+                return new Report(began, machine, options, a.facts(), b.facts(), yardstick, phases);
             }
         }
     }

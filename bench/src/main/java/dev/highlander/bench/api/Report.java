@@ -10,10 +10,12 @@ import java.util.List;
  * @param machine where
  * @param options how
  * @param subject the server that was measured
- * @param bare the one that it is compared with
+ * @param peer the one that it is compared with
+ * @param yardstick what that one is
  * @param phases in the order of measuring
  */
-public record Report(Instant began, Machine machine, RunOptions options, ServerFacts subject, ServerFacts bare,
+public record Report(Instant began, Machine machine, RunOptions options, ServerFacts subject, ServerFacts peer,
+        Yardstick yardstick,
         List<PhaseResult> phases) {
     /** Copies the list. */
     public Report {

@@ -20,7 +20,7 @@ public final class ReportJson {
         options(root.putObject("options"), report.options());
         ArrayNode servers = root.putArray("servers");
         server(servers.addObject(), report.subject());
-        server(servers.addObject(), report.bare());
+        server(servers.addObject(), report.peer());
         ArrayNode phases = root.putArray("phases");
         report.phases().forEach(phase -> phase(phases.addObject(), report, phase));
         try {
@@ -47,9 +47,9 @@ public final class ReportJson {
     private static void phase(ObjectNode node, Report report, PhaseResult result) {
         node.put("id", result.phase().id()).put("clients", result.phase().clients());
         figures(node.putObject(report.subject().name()), result.subject());
-        figures(node.putObject(report.bare().name()), result.bare());
-        node.put("rateRatio", result.rateRatio()).put("p99Ratio", result.p99Ratio());
-        aims(node.putArray("aims"), result.aims());
+        figures(node.putObject(report.peer().name()), result.peer());
+        node.put("rateRatio", result.ratio(Figures::rate)).put("p99Ratio", result.ratio(Figures::p99));
+        aims(node.putArray("aims"), report.yardstick().aims(result));
     }
 
     private static void figures(ObjectNode node, Figures figures) {

@@ -3,6 +3,8 @@ package dev.highlander.bench.api;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.ToDoubleFunction;
 
 /** A report for people. */
 public final class ReportTable {
@@ -12,7 +14,7 @@ public final class ReportTable {
 
     private ReportTable() {}
 
-    /** The table, each line ended; at most 120 columns. */
+    /** The table, each line ended. */
     public static String of(Report report) {
         ReportTable table = new ReportTable();
         table.machine(report.machine());
@@ -20,7 +22,7 @@ public final class ReportTable {
         report.phases().forEach(phase -> table.phase(report, phase));
         table.text.append(System.lineSeparator());
         table.server(report.subject());
-        table.server(report.bare());
+        table.server(report.peer());
         return table.text.toString();
     }
 
@@ -35,16 +37,11 @@ public final class ReportTable {
 
     private void phase(Report report, PhaseResult result) {
         figures(result.phase().title(), report.subject().name(), result.subject());
-        figures("", report.bare().name(), result.bare());
-        Figures a = result.subject();
-        Figures b = result.bare();
-        row("", "ratio", "", "%.2f".formatted(PhaseResult.ratio(a.rate(), b.rate())),
-                "%.2f".formatted(PhaseResult.ratio(a.p50(), b.p50())),
-                "%.2f".formatted(PhaseResult.ratio(a.p90(), b.p90())),
-                "%.2f".formatted(PhaseResult.ratio(a.p99(), b.p99())),
-                "%.2f".formatted(PhaseResult.ratio(a.max(), b.max())),
-                "%.2f".formatted(PhaseResult.ratio(a.processorMicros(), b.processorMicros())),
-                verdicts(result.aims()));
+        figures("", report.peer().name(), result.peer());
+        Function<ToDoubleFunction<Figures>, String> ratio = figure -> "%.2f".formatted(result.ratio(figure));
+        row("", "ratio", "", ratio.apply(Figures::rate), ratio.apply(Figures::p50), ratio.apply(Figures::p90),
+                ratio.apply(Figures::p99), ratio.apply(Figures::max), ratio.apply(Figures::processorMicros),
+                verdicts(report.yardstick().aims(result)));
     }
 
     private void figures(String title, String server, Figures figures) {
@@ -57,7 +54,7 @@ public final class ReportTable {
     private static String verdicts(List<Aim> aims) {
         StringBuilder verdicts = new StringBuilder();
         for (Aim aim : aims) {
-            verdicts.append(verdicts.isEmpty() ? "  " : ", ").append("%s %s %.1f %s".formatted(aim.what(),
+            verdicts.append(verdicts.isEmpty() ? "  " : ", ").append("%s %s %.2f %s".formatted(aim.what(),
                     aim.atLeast() ? "≥" : "≤", aim.bound(), aim.reached() ? "reached" : "MISSED"));
         }
         return verdicts.toString();

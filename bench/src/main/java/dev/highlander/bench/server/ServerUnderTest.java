@@ -128,14 +128,10 @@ public sealed interface ServerUnderTest {
     /**
      * Any API server that runs already.
      *
+     * @param name what it is called in the report
      * @param endpoint where it is
      */
-    record External(Endpoint endpoint) implements ServerUnderTest {
-        @Override
-        public String name() {
-            return "other";
-        }
-
+    record External(String name, Endpoint endpoint) implements ServerUnderTest {
         @Override
         public RunningServer start(TimeSource time) throws LoadException, InterruptedException {
             Readiness.await(endpoint, time, () -> true);

@@ -10,6 +10,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class ReportTest {
     private static final Report REPORT = new Report(Instant.parse("2026-01-02T03:04:05Z"),
@@ -20,6 +22,7 @@ class ReportTest {
                     OptionalLong.of(600L << 20)),
             new ServerFacts("bare", Optional.of(Duration.ofMillis(400)), OptionalLong.of(80L << 20),
                     OptionalLong.empty()),
+            Yardstick.BARE,
             List.of(new PhaseResult(Phase.CREATE_1, new Figures(100, 50.25, 1, 2, 3, 4, 0),
                     new Figures(100, 100, 1, 2, 3, 4, 0)),
                     new PhaseResult(Phase.CREATE_16, new Figures(24_000, 8_000, 2, 3, 13, 40, 0),
@@ -31,7 +34,7 @@ class ReportTest {
         assertThat(lines).allSatisfy(line -> assertThat(line.length()).isLessThanOrEqualTo(140));
         assertThat(lines).anySatisfy(line -> assertThat(line).startsWith("create, 1 client ").contains("ours", "50.3"));
         assertThat(lines).anySatisfy(
-                line -> assertThat(line).contains("ratio", "0.80", "2.17", "rate ≥ 0.7 reached", "p99 ≤ 2.0 MISSED"));
+                line -> assertThat(line).contains("ratio", "0.80", "2.17", "rate ≥ 0.70 reached", "p99 ≤ 2.00 MISSED"));
         assertThat(lines).anySatisfy(line -> assertThat(line).contains("start to /readyz 1.20 s", "reached"));
         assertThat(lines).anySatisfy(line -> assertThat(line).contains("resident after the run 600.00 MiB", "MISSED"));
     }
@@ -54,5 +57,15 @@ class ReportTest {
     @Test
     void phasesAreMeasuredInTheirOrder() {
         assertThat(REPORT.options().phases()).containsExactly(Phase.CREATE_1, Phase.CREATE_16);
+    }
+
+    @ParameterizedTest
+    @EnumSource(Phase.class)
+    void besideKubernetesEveryPhaseHasAimsThatAFasterServerReachesAndASlowerOneMisses(Phase phase) {
+        Figures fast = new Figures(100, 5_000, 1, 2, 3, 4, 0);
+        Figures slow = new Figures(100, 1_000, 5, 10, 15, 20, 0);
+
+        assertThat(Yardstick.KUBERNETES.aims(new PhaseResult(phase, fast, slow))).isNotEmpty().allMatch(Aim::reached);
+        assertThat(Yardstick.KUBERNETES.aims(new PhaseResult(phase, slow, fast))).noneMatch(Aim::reached);
     }
 }

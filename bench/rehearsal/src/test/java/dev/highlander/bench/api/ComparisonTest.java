@@ -37,13 +37,13 @@ class ComparisonTest {
                 SystemTime time = new SystemTime("test-timer")) {
             Endpoint first = KubeconfigFile.read(one.kubeconfig(), null);
             Report report = new Comparison(SMALL, time, InstantSource.system(), progress::add).run(
-                    new ServerUnderTest.External(first),
-                    new ServerUnderTest.External(KubeconfigFile.read(two.kubeconfig(), null)));
+                    new ServerUnderTest.External("other", first),
+                    new ServerUnderTest.External("bare", KubeconfigFile.read(two.kubeconfig(), null)), Yardstick.BARE);
 
             assertThat(report.phases()).extracting(PhaseResult::phase).containsExactly(Phase.values());
             assertThat(report.phases()).allSatisfy(result -> {
                 assertThat(result.subject().count()).isPositive();
-                assertThat(result.bare().count()).isPositive();
+                assertThat(result.peer().count()).isPositive();
                 assertThat(result.subject().rate()).isPositive();
                 assertThat(result.subject().max()).isGreaterThanOrEqualTo(result.subject().p50());
             });
@@ -67,9 +67,10 @@ class ComparisonTest {
             target.demand(BodySink.NOTHING, "POST", "/api/v1/namespaces",
                     Shape.ascii("{\"metadata\":{\"name\":\"bench\"}}"));
 
-            ServerUnderTest external = new ServerUnderTest.External(endpoint);
+            ServerUnderTest external = new ServerUnderTest.External("other", endpoint);
             assertThatThrownBy(
-                    () -> new Comparison(SMALL, time, InstantSource.system(), line -> {}).run(external, external))
+                    () -> new Comparison(SMALL, time, InstantSource.system(), line -> {}).run(external, external,
+                            Yardstick.BARE))
                     .isInstanceOf(LoadException.class).hasMessageContaining("there is a namespace \"bench\"")
                     .hasMessageContaining("--namespace");
             assertThat(target.ask(BodySink.NOTHING, "GET", "/api/v1/namespaces/bench").status()).isEqualTo(200);
