@@ -8,10 +8,6 @@ import dev.highlander.app.controller.RunningController;
 import dev.highlander.app.controller.SingletonController;
 import dev.highlander.app.lifecycle.Closing;
 import dev.highlander.app.lifecycle.Output;
-import dev.highlander.bench.api.Exercise;
-import dev.highlander.bench.election.ElectionException;
-import dev.highlander.bench.election.speed.ElectionExercise;
-import dev.highlander.bench.load.LoadException;
 import dev.highlander.ownership.fence.FileFence;
 import dev.highlander.ownership.time.SystemTime;
 import dev.highlander.ownership.time.TimeSource;
@@ -31,12 +27,6 @@ import java.util.function.Supplier;
 /** Everything that {@code up} has started. */
 final class Running implements AutoCloseable {
     private static final Duration FIRST_PODS = Duration.ofSeconds(30);
-    /**
-     * Of each phase: enough to come through all code that requests come through. Much more would leave profiles of busy code, and a start
-     * would spend its time on compiling that.
-     */
-    private static final Duration EXERCISE = Duration.ofMillis(30);
-
     /** How much later at most the rest may begin so that the first pods run sooner. */
     private static final Duration HEAD_START = Duration.ofMillis(700);
     /** Where commands look when they are told nothing. */
@@ -187,18 +177,12 @@ final class Running implements AutoCloseable {
                 : config.workloads().size() + " from " + file.map(Path::toString).orElse("no file");
     }
 
-    /** Waits until the first container runs, then sends the API server requests of all kinds; for what is recorded meanwhile. */
+    /** Waits until the first container runs, then puts the cluster through its {@link Training}. */
     void exercise() throws IOException, InterruptedException {
         if (!firstPods.await(FIRST_PODS.toSeconds(), TimeUnit.SECONDS)) {
             output.line("no container has started within " + FIRST_PODS.toSeconds() + " s");
         }
-        try (SystemTime time = new SystemTime("exercise-timer")) {
-            Exercise.run(cluster.kubeconfig(), time, EXERCISE);
-            Exercise.deploy(cluster.kubeconfig(), time);
-            ElectionExercise.run(cluster.kubeconfig(), time);
-        } catch (LoadException | ElectionException e) {
-            throw new IOException("the exercise failed: " + e.getMessage(), e);
-        }
+        Training.run(cluster, output);
     }
 
     /** Ends the workloads' processes, each within its grace, before anything else is closed. */

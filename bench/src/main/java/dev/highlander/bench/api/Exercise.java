@@ -1,7 +1,5 @@
 package dev.highlander.bench.api;
 
-import dev.highlander.bench.load.Arrivals;
-import dev.highlander.bench.load.BodySink;
 import dev.highlander.bench.load.KubeconfigFile;
 import dev.highlander.bench.load.LoadException;
 import dev.highlander.ownership.time.TimeSource;
@@ -19,7 +17,6 @@ public final class Exercise {
     private static final int MOST_REQUESTS = 2_000;
     private static final int OBJECTS = 200;
     private static final int WATCHERS = 16;
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
 
     private Exercise() {}
 
@@ -41,29 +38,6 @@ public final class Exercise {
                     work.round(options.warmUp());
                 }
             }
-        }
-    }
-
-    /**
-     * Takes a cluster's controllers through a Deployment, which most people make first. Its pods fit no node, so nothing is run.
-     *
-     * @param kubeconfig the way to it, as an administrator
-     * @throws LoadException if the pods are not made within a minute
-     */
-    public static void deploy(Path kubeconfig, TimeSource time)
-            throws IOException, LoadException, InterruptedException {
-        Target target = new Target(KubeconfigFile.read(kubeconfig, null), "deployed", time, Optional::empty);
-        String deployments = "/apis/apps/v1/namespaces/" + target.namespace() + "/deployments";
-        try (Home _ = Home.make(target);
-                Arrivals counted = Arrivals.open(target.endpoint(), deployments + "?watch=true",
-                        "\"updatedReplicas\":3",
-                        target.time())) {
-            target.demand(BodySink.NOTHING, "POST", deployments, Shape
-                    .ascii("""
-                            {"apiVersion":"apps/v1","kind":"Deployment","metadata":{"name":"web"},"spec":{"replicas":3,\
-                            "selector":{"matchLabels":{"app":"web"}},"template":{"metadata":{"labels":{"app":"web"}},\
-                            "spec":{"nodeSelector":{"exercise":"nowhere"},"containers":[{"name":"main","image":"none"}]}}}}"""));
-            counted.await(1, PATIENCE);
         }
     }
 }

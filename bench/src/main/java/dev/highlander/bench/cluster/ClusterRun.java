@@ -7,6 +7,8 @@ import dev.highlander.bench.cluster.ClusterReport.Row;
 import dev.highlander.bench.load.Arrivals;
 import dev.highlander.bench.load.BodySink;
 import dev.highlander.bench.load.ClosedLoop;
+import dev.highlander.bench.load.Endpoint;
+import dev.highlander.bench.load.KubeconfigFile;
 import dev.highlander.bench.load.LoadException;
 import dev.highlander.bench.load.Measured;
 import dev.highlander.bench.load.Occurrences;
@@ -107,6 +109,20 @@ public final class ClusterRun {
             rows.add(Row.of("warm-pod", "start with all pods, until a new pod runs", seconds(time.since(start)), "s"));
         }
         return report();
+    }
+
+    /**
+     * Takes a cluster that runs already, and has its kubeconfig in the folder, through the first pods and the Deployment. They stay there.
+     *
+     * @throws LoadException if its nodes or the pods are not ready within two minutes
+     */
+    public void exercise() throws LoadException, IOException, InterruptedException {
+        Endpoint endpoint = KubeconfigFile.read(folder.resolve("kubeconfig"), null);
+        try (RunningServer server = new ServerUnderTest.External("exercised", endpoint).start(time)) {
+            awaitNodes(target(server, "default"));
+            fill(server);
+            deploy(server);
+        }
     }
 
     private RunningServer start(String name) throws LoadException, IOException, InterruptedException {
