@@ -18,8 +18,8 @@ import java.time.InstantSource;
 import java.util.List;
 
 /**
- * Has a cluster that is thrown away afterwards do what clusters do most, while the JVM records a start-up cache (JEP 514 and 515). Code of which that holds
- * a profile goes to the best compiler without being profiled again, which in a cluster's first minute is slow.
+ * Puts a throw-away cluster under load while the JVM records a start-up cache (JEP 514 and 515). Later starts need not profile the same code
+ * again, which would slow down a cluster's first minute.
  */
 final class Training {
     /** Enough to come through all code that requests come through. */

@@ -45,7 +45,7 @@ final class Alarm {
         }
     }
 
-    /** For good: no timer keeps the reader in memory. */
+    /** Cancels the timer and refuses later ones, which would keep the reader in memory. */
     synchronized void turnOff() {
         off = true;
         cancel();
