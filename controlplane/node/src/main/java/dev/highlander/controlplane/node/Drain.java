@@ -57,7 +57,9 @@ final class Drain {
             for (ObservedPod observed : runtime.list()) {
                 addLiving(observed, all);
             }
-            drained.write(all.stream().map(Doomed::attempt).toList()); // first: we may not live to see the end
+            List<Attempt> attempts = all.stream().map(Doomed::attempt).toList();
+            reconciler.excuse(attempts);
+            drained.write(attempts); // first: we may not live to see the end
         } catch (IOException e) {
             log.warn("what runs here cannot be read: {}", e.toString());
         }

@@ -22,6 +22,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -53,7 +54,7 @@ final class PodReconciler implements Reconciler<PodUid> {
     private final PodVolumes volumes;
     private final Function<PodUid, Optional<Pod>> pods;
     private final Function<Pod, Optional<Refusal>> pressure;
-    private final Set<Attempt> excused;
+    private final Set<Attempt> excused = ConcurrentHashMap.newKeySet();
     private final Map<PodUid, PodWork> works = new ConcurrentHashMap<>();
 
     PodReconciler(ContainerRuntime runtime, NodeOptions options, InstantSource clock, Epochs epochs,
@@ -70,7 +71,12 @@ final class PodReconciler implements Reconciler<PodUid> {
         this.volumes = volumes;
         this.pods = pods;
         this.pressure = pressure;
-        this.excused = excused;
+        this.excused.addAll(excused);
+    }
+
+    /** Notes attempts that the shutdown of this node is about to stop. */
+    void excuse(List<Attempt> attempts) {
+        excused.addAll(attempts);
     }
 
     /** What is in hand for a pod. */

@@ -15,7 +15,8 @@ import java.util.Optional;
  */
 public record PodPlan(List<Action> actions, PodStatus status, Optional<Duration> again, boolean finished) {
     /** Decides; a function of its argument alone. */
-    public static PodPlan decide(PodView view) {
+    public static PodPlan decide(PodView observed) {
+        PodView view = observed.failedIfInterrupted();
         Lifecycle lifecycle = new Lifecycle(view);
         lifecycle.decide();
         PodStatus status = new StatusOf(view, lifecycle).status();

@@ -2,11 +2,13 @@ package dev.highlander.controlplane.node.plan;
 
 import dev.highlander.controlplane.node.runtime.Attempt;
 import dev.highlander.controlplane.node.runtime.ContainerHistory;
+import dev.highlander.controlplane.node.runtime.ContainerState;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Everything a decision about a pod depends on.
@@ -29,4 +31,20 @@ import java.util.Set;
 public record PodView(Pod pod, Map<String, ContainerHistory> containers, Map<String, Health> health,
         Map<String, Obstacle> obstacles, Optional<Obstacle> preparation, Optional<Refusal> refusal, boolean prepared,
         Instant startTime, String address, String podAddress,
-        String scheme, String lacks, Set<Attempt> excused, Instant now) {}
+        String scheme, String lacks, Set<Attempt> excused, Instant now) {
+
+    /** A container that a node shutdown stopped has not completed. If its restart policy does not bring it back, the pod fails, as under a kubelet. */
+    PodView failedIfInterrupted() {
+        String policy = pod.getSpec().getRestartPolicy();
+        boolean interrupted = !excused.isEmpty() && refusal.isEmpty() && pod.getSpec().getContainers().stream()
+                .flatMap(container -> Stream.ofNullable(containers.get(container.getName())))
+                .anyMatch(history -> history.current() instanceof ContainerState.Exited exited
+                        && excused.contains(exited.attempt())
+                        && ("Never".equals(policy) || ("OnFailure".equals(policy) && exited.exitCode() == 0)));
+        return interrupted
+                ? new PodView(pod, containers, health, obstacles, preparation,
+                        Optional.of(new Refusal("Terminated", "Pod was stopped because its node shut down.")), prepared,
+                        startTime, address, podAddress, scheme, lacks, excused, now)
+                : this;
+    }
+}
