@@ -1,0 +1,93 @@
+package dev.highlander.cron;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.time.zone.ZoneOffsetTransition;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A schedule in a time zone on which every time of day is due exactly once, also when daylight saving time begins or ends.
+ *
+ * <ul>
+ * <li>A time that occurs twice is due at its first occurrence.
+ * <li>A time that is skipped is due just after the change, one second later for each minute of the gap, so that times stay distinct and in order.
+ * <li>A schedule that matches every hour, and {@code @every}, follow elapsed time and ignore the change.
+ * </ul>
+ */
+public final class WallClockSchedule {
+    /** Longer than any daylight saving shift. */
+    private static final Duration MARGIN = Duration.ofHours(3);
+
+    private final CronSchedule schedule;
+    private final ZoneId zone;
+    private final boolean followsElapsedTime;
+
+    /**
+     * Parses a schedule.
+     *
+     * @throws IllegalArgumentException as {@link CronSchedule#parse}
+     */
+    public WallClockSchedule(String expression, ZoneId zone) {
+        this.schedule = CronSchedule.parse(expression);
+        this.zone = zone;
+        this.followsElapsedTime = zone.getRules().isFixedOffset() || schedule instanceof IntervalSchedule
+                || matchesEveryHour(expression);
+    }
+
+    /** The first due time after an instant, if there is one. */
+    public Optional<Instant> next(Instant after) {
+        Optional<Instant> next = schedule.next(after, zone);
+        if (followsElapsedTime) {
+            return next;
+        }
+        while (next.filter(this::isSecondOccurrence).isPresent()) {
+            next = schedule.next(next.orElseThrow(), zone);
+        }
+        return next.map(regular -> skippedBetween(after, regular).orElse(regular));
+    }
+
+    /** The due times in {@code (after, upTo]}, oldest first. Of a long span only the end is listed: at least three hours and two times. */
+    public List<Instant> recent(Instant after, Instant upTo) {
+        Instant from = upTo;
+        for (int i = 0; i < 3; i++) {
+            from = schedule.last(after, from.minus(MARGIN), zone).orElse(after);
+        }
+        List<Instant> times = new ArrayList<>();
+        for (Optional<Instant> due = next(from); due.isPresent() && !due.get().isAfter(upTo); due = next(due.get())) {
+            times.add(due.get());
+        }
+        return times;
+    }
+
+    private static boolean matchesEveryHour(String expression) {
+        String hours = CronSchedule.MACROS.getOrDefault(expression, expression).strip().split("\\s+", -1)[1];
+        return CronSchedule.parse("0 " + hours + " * * *").count(Instant.EPOCH, Instant.EPOCH.plus(Duration.ofDays(1)),
+                ZoneOffset.UTC, 24) == 24;
+    }
+
+    private boolean isSecondOccurrence(Instant time) {
+        return time.atZone(zone).withEarlierOffsetAtOverlap().toInstant().isBefore(time);
+    }
+
+    private Optional<Instant> skippedBetween(Instant after, Instant before) {
+        ZoneOffsetTransition change = zone.getRules().nextTransition(after.minus(MARGIN));
+        for (; change != null
+                && change.getInstant().isBefore(before); change = zone.getRules().nextTransition(change.getInstant())) {
+            Instant start = change.getInstant();
+            Instant end = start.plus(change.getDuration()); // before the start where clocks go back
+            Optional<Instant> skipped = schedule.next(start.minusSeconds(1), change.getOffsetBefore());
+            for (; skipped.isPresent()
+                    && skipped.get().isBefore(end); skipped = schedule.next(skipped.get(), change.getOffsetBefore())) {
+                Instant due = start.plusSeconds(1 + Duration.between(start, skipped.get()).toMinutes());
+                if (due.isAfter(after) && due.isBefore(before)) {
+                    return Optional.of(due);
+                }
+            }
+        }
+        return Optional.empty();
+    }
+}
