@@ -53,6 +53,11 @@
     </dependency>
     <dependency>
       <groupId>dev.highlander</groupId>
+      <artifactId>highlander-controlplane-controllers</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.highlander</groupId>
       <artifactId>highlander-testkit</artifactId>
       <scope>test</scope>
     </dependency>

@@ -17,21 +17,37 @@ rules:
   # What the cluster's own controllers carry workloads out by: services, persistent sets, cron jobs.
   - apiGroups: [""]
     resources: ["services"]
-    verbs: ["get", "list", "watch", "create", "update", "patch", "delete"]
+    verbs: ["get", "list", "watch", "create", "patch", "delete"]
   - apiGroups: ["apps"]
     resources: ["deployments", "statefulsets"]
-    verbs: ["get", "list", "watch", "create", "update", "patch", "delete"]
+    verbs: ["get", "list", "watch", "create", "patch", "delete"]
   - apiGroups: ["batch"]
     resources: ["cronjobs"]
-    verbs: ["get", "list", "watch", "create", "update", "patch", "delete"]
-  # "highlander run" and "highlander logs".
+    verbs: ["get", "list", "watch", "create", "patch", "delete"]
+  # The leader starts, replaces and prunes the runs of cron jobs.
   - apiGroups: ["batch"]
     resources: ["jobs"]
-    verbs: ["list", "create"]
+    verbs: ["list", "watch", "create", "patch", "delete"]
+  - apiGroups: ["batch"]
+    resources: ["cronjobs/status"]
+    verbs: ["patch"]
+  # Where OwnerReferencesPermissionEnforcement is on: a Job that blocks the deletion of its CronJob.
+  - apiGroups: ["batch"]
+    resources: ["cronjobs/finalizers"]
+    verbs: ["update"]
+  # To expand the claims of persistent sets, and to replace one that was never bound.
+  - apiGroups: [""]
+    resources: ["persistentvolumeclaims"]
+    verbs: ["get", "patch", "delete"]
+  # Completions, schedule positions and last exits.
+  - apiGroups: ["highlander.plexobject.io"]
+    resources: ["workloadrecords"]
+    verbs: ["get", "list", "watch", "create", "update", "delete"]
+  # "highlander logs", and the last lines of a crashed pod.
   - apiGroups: [""]
     resources: ["pods/log"]
     verbs: ["get"]
-  # Whether the node of a process is lost; asked only where its nodeLossPolicy is replace.
+  # Whether the node of a pod that does not end is lost.
   - apiGroups: [""]
     resources: ["nodes"]
     verbs: ["get"]
@@ -64,6 +80,7 @@ rules:
       - workloadservices.highlander.plexobject.io
       - workloadcronjobs.highlander.plexobject.io
       - workloadpersistents.highlander.plexobject.io
+      - workloadrecords.highlander.plexobject.io
       - shardconfigs.shard.io
       - shardinstances.shard.io
     verbs: ["get", "update"]

@@ -47,8 +47,12 @@ class LeastPrivilegeTest {
     private static final Set<String> SELDOM = Set.of(
             // asked when a pod has not ended in its time, and its workload says nodeLossPolicy: replace
             "get nodes",
-            // asked when an operator says `highlander logs` or `highlander run`
-            "get pods/log", "list batch/jobs", "create batch/jobs",
+            // asked when a pod crashes, a cron job is due, a volume changes, or a process comes from a file
+            "get pods/log", "create batch/jobs", "patch batch/jobs", "delete batch/jobs", "patch batch/cronjobs/status",
+            "update batch/cronjobs/finalizers",
+            "get persistentvolumeclaims", "patch persistentvolumeclaims", "delete persistentvolumeclaims",
+            "get " + GROUP + "/workloadrecords", "update " + GROUP + "/workloadrecords",
+            "delete " + GROUP + "/workloadrecords",
             // asked of nobody: it is what OwnerReferencesPermissionEnforcement wants of who blocks a deletion
             "update " + GROUP + "/workloadprocesses/finalizers", "update " + GROUP + "/workloadcronjobs/finalizers",
             "update " + GROUP + "/workloadservices/finalizers", "update " + GROUP + "/workloadpersistents/finalizers",
@@ -93,7 +97,8 @@ class LeastPrivilegeTest {
                     WORKLOADS.keySet().forEach(kind -> resources(cluster.client(), kind).withName("one").patch(
                             PatchContext.of(PatchType.JSON_MERGE),
                             "{\"spec\":{\"image\":\"busybox:2\",\"ports\":[{\"name\":\"web\",\"containerPort\":81}]}}"));
-                    await().atMost(PATIENCE).until(() -> requests.allowed().contains("update services"));
+                    await().atMost(PATIENCE).until(() -> cluster.client().services().inNamespace("default")
+                            .withName("one").get().getSpec().getPorts().getFirst().getPort() == 81);
                     WORKLOADS.keySet().forEach(kind -> resources(cluster.client(), kind).withName("one").delete());
                     await().atMost(PATIENCE).untilAsserted(() -> {
                         assertThat(requests.refused()).as("what it wanted and was not allowed").isEmpty();

@@ -1,7 +1,6 @@
 package dev.highlander.deploy;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.resources.WorkloadKind;
@@ -64,9 +63,9 @@ final class WorkloadSchema {
         entry.putArray("required").add("name");
         entry.putObject("if").putArray("required").add("workloadCRDRef");
         entry.putObject("then");
-        ArrayNode required = entry.putObject("else").putArray("required").add("image");
+        ObjectNode own = entry.putObject("else").set("anyOf", spec.get("anyOf"));
         if (kind == WorkloadKind.CRON_JOB) {
-            required.add("schedule");
+            own.putArray("required").add("schedule");
         }
         entry.set("properties", properties);
         return entry;

@@ -4,7 +4,7 @@ package dev.highlander.resources;
 public enum ConcurrencyPolicy {
     /** It runs beside it. */
     Allow,
-    /** It leaves this time out. */
+    /** It waits until the last run has ended. */
     Forbid,
     /** It ends the last run and begins a new one. */
     Replace

@@ -13,13 +13,20 @@ import java.util.Optional;
  */
 public record CronJobSpec(@Inline PodTemplate template,
         @Field(doc = "When it runs: five fields of cron, or a macro such as @hourly.", presence = Field.Presence.REQUIRED, format = Format.CRON) String schedule,
-        @Field(doc = "Time zone of the schedule, such as Europe/Berlin; the cluster's if left out.", format = Format.TIME_ZONE) Optional<String> timeZone,
-        @Field(doc = "What happens when it is time and the last run has not ended.", byDefault = "Forbid") ConcurrencyPolicy concurrencyPolicy)
+        @Field(doc = "Time zone of the schedule, such as Europe/Berlin; the controller's if left out.", format = Format.TIME_ZONE) Optional<String> timeZone,
+        @Field(doc = "What happens when it is time and the last run has not ended.", byDefault = "Forbid") ConcurrencyPolicy concurrencyPolicy,
+        @Inline RunLimits limits)
         implements
             WorkloadSpec {
 
+    /** With the default limits. */
+    public CronJobSpec(PodTemplate template, String schedule, Optional<String> timeZone,
+            ConcurrencyPolicy concurrencyPolicy) {
+        this(template, schedule, timeZone, concurrencyPolicy, RunLimits.DEFAULTS);
+    }
+
     /** The policy written, else {@link RestartPolicy#OnFailure}. */
     public RestartPolicy restartPolicy() {
-        return template.restartPolicy().orElse(RestartPolicy.OnFailure);
+        return template.effectiveRestartPolicy().orElse(RestartPolicy.OnFailure);
     }
 }

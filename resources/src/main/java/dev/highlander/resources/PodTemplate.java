@@ -4,23 +4,29 @@ import dev.highlander.resources.placement.Affinity;
 import dev.highlander.resources.placement.Toleration;
 import dev.highlander.resources.schema.Field;
 import dev.highlander.resources.schema.Format;
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.ContainerPort;
+import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * What every workload says, of whichever kind it is: above all about its pods.
  *
+ * @param image empty if {@code template} supplies it
  * @param script wins over {@code command} and {@code args}
  * @param env wins over {@code envFrom}
  * @param restartPolicy the kind's own default if left out
  * @param suspend whether nothing of it runs for now; what it has stored stays
  */
 public record PodTemplate(
-        @Field(doc = "Image of the main container.", presence = Field.Presence.REQUIRED, format = Format.IMAGE) String image,
-        @Field(doc = "What the main container runs, as shell commands.", presence = Field.Presence.REQUIRED_IN_CUSTOM_RESOURCE) Optional<Script> script,
+        @Field(doc = "Image of the main container.", presence = Field.Presence.REQUIRED, unless = "template", format = Format.IMAGE) String image,
+        @Field(doc = "What the main container runs, as shell commands.") Optional<Script> script,
         @Field(doc = "The main container's command, where there is no script; the image's entry point if left out.", max = 1000) List<String> command,
         @Field(doc = "The command's arguments.", max = 1000) List<String> args,
         @Field(doc = "Environment variables of the main container.", names = Format.VARIABLE) Map<String, String> env,
@@ -40,7 +46,43 @@ public record PodTemplate(
         @Field(doc = "Secrets that open the registries of the images.", max = 100, listKey = "name") List<PullSecret> imagePullSecrets,
         @Field(doc = "Taints of nodes that do not keep the pods away.", max = 100) List<Toleration> tolerations,
         @Field(doc = "Near what the pods run, and far from what.") Optional<Affinity> affinity,
-        @Field(doc = "Whether it is stopped for now.", byDefault = "false") boolean suspend) {
+        @Field(doc = "Whether it is stopped for now.", byDefault = "false") boolean suspend,
+        @Field(doc = "A whole PodTemplateSpec. The short fields are merged over it; the main container is the one named main, else the first.") Optional<PodTemplateSpec> template) {
+
+    /** Short fields only. */
+    public PodTemplate(String image, Optional<Script> script, List<String> command, List<String> args,
+            Map<String, String> env, List<EnvSource> envFrom, ResourceAmounts resources, List<String> configMaps,
+            List<String> secrets, Map<String, String> labels, Map<String, String> annotations,
+            Map<String, String> nodeSelector, Optional<RestartPolicy> restartPolicy, List<Port> ports,
+            List<Sidecar> sidecars, Duration terminationGracePeriod, Optional<SecurityContext> securityContext,
+            Optional<String> serviceAccountName, List<PullSecret> imagePullSecrets, List<Toleration> tolerations,
+            Optional<Affinity> affinity, boolean suspend) {
+        this(image, script, command, args, env, envFrom, resources, configMaps, secrets, labels, annotations,
+                nodeSelector, restartPolicy, ports, sidecars, terminationGracePeriod, securityContext,
+                serviceAccountName, imagePullSecrets, tolerations, affinity, suspend, Optional.empty());
+    }
+
+    /** The main container of {@code template}: the one named {@code main}, else the first. */
+    public Optional<Container> mainContainer() {
+        List<Container> containers = template.map(PodTemplateSpec::getSpec).map(PodSpec::getContainers)
+                .orElse(List.of());
+        return containers.stream().filter(container -> "main".equals(container.getName())).findFirst()
+                .or(() -> containers.stream().findFirst());
+    }
+
+    /** The restart policy of the short field, else that of {@code template}. */
+    public Optional<RestartPolicy> effectiveRestartPolicy() {
+        return restartPolicy.or(() -> template.map(PodTemplateSpec::getSpec).map(PodSpec::getRestartPolicy)
+                .flatMap(name -> Stream.of(RestartPolicy.values()).filter(policy -> policy.name().equals(name))
+                        .findFirst()));
+    }
+
+    /** The first port of the short field, else that of the main container of {@code template}. */
+    public Optional<Integer> firstPort() {
+        return ports.stream().findFirst().map(Port::containerPort)
+                .or(() -> mainContainer().flatMap(main -> main.getPorts().stream().findFirst())
+                        .map(ContainerPort::getContainerPort));
+    }
 
     /**
      * The same with another word on whether it is stopped for now, and more annotations.
@@ -52,6 +94,6 @@ public record PodTemplate(
         together.putAll(more);
         return new PodTemplate(image, script, command, args, env, envFrom, resources, configMaps, secrets, labels,
                 together, nodeSelector, restartPolicy, ports, sidecars, terminationGracePeriod, securityContext,
-                serviceAccountName, imagePullSecrets, tolerations, affinity, stopped);
+                serviceAccountName, imagePullSecrets, tolerations, affinity, stopped, template);
     }
 }

@@ -17,6 +17,6 @@ public record ProcessSpec(@Inline PodTemplate template,
 
     /** The policy written, else {@link RestartPolicy#Never}: it is the controller that brings a process back. */
     public RestartPolicy restartPolicy() {
-        return template.restartPolicy().orElse(RestartPolicy.Never);
+        return template.effectiveRestartPolicy().orElse(RestartPolicy.Never);
     }
 }

@@ -6,10 +6,15 @@ import dev.highlander.resources.document.Problem;
 import dev.highlander.resources.document.Problems;
 import dev.highlander.resources.document.Value;
 import dev.highlander.resources.placement.Toleration;
+import dev.highlander.resources.schema.Format;
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.Quantity;
+import io.fabric8.kubernetes.api.model.Volume;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
@@ -33,6 +38,7 @@ final class SpecRules {
     /** Whether the spec is consistent; every fault is reported. */
     boolean check(WorkloadSpec spec) {
         PodTemplate template = spec.template();
+        checkPodTemplate(template);
         checkCommand(template);
         checkLabels(template);
         checkAmounts(template.resources(), "resources");
@@ -61,6 +67,43 @@ final class SpecRules {
             }
         }
         return fine;
+    }
+
+    /** What merging relies on. The API server validates the rest when the object is written. */
+    private void checkPodTemplate(PodTemplate template) {
+        if (template.image().isEmpty() && template.mainContainer().map(Container::getImage).isEmpty()) {
+            refuse("image", "nothing", "expected an image here, or in the main container of `template`");
+        }
+        template.template().map(PodTemplateSpec::getSpec).ifPresent(pod -> {
+            checkContainers(pod.getInitContainers(), "template.spec.initContainers", template);
+            checkContainers(pod.getContainers(), "template.spec.containers", template);
+            if (pod.getRestartPolicy() != null && template.effectiveRestartPolicy().isEmpty()) {
+                refuse("template.spec.restartPolicy", pod.getRestartPolicy(),
+                        "expected one of Always, OnFailure, Never");
+            }
+        });
+    }
+
+    private void checkContainers(List<Container> containers, String field, PodTemplate template) {
+        Set<String> names = new HashSet<>();
+        for (int i = 0; i < containers.size(); i++) {
+            Container container = containers.get(i);
+            String here = field + "[" + i + "]";
+            String name = Objects.requireNonNullElse(container.getName(), "");
+            if (!Format.NAME.accepts(name)) {
+                refuse(here + ".name", name, Format.NAME.expected());
+            } else if (!names.add(name)) {
+                refuse(here + ".name", name, "expected each name once");
+            }
+            boolean merged = template.mainContainer().equals(Optional.of(container))
+                    || template.sidecars().stream().anyMatch(sidecar -> sidecar.name().equals(name));
+            if (container.getImage() == null && !merged) {
+                refuse(here + ".image", "nothing", Format.IMAGE.expected());
+            }
+            if (container.getPorts().stream().anyMatch(port -> port.getContainerPort() == null)) {
+                refuse(here + ".ports", "a port without a number", "expected `containerPort` in each port");
+            }
+        }
     }
 
     private void checkCommand(PodTemplate template) {
@@ -125,12 +168,16 @@ final class SpecRules {
     }
 
     private void checkSidecar(PodTemplate template, List<PersistentVolume> volumes, Sidecar sidecar, String field) {
-        if (sidecar.name().equals("main")) {
-            refuse(field + ".name", "main", "expected another name: `main` is the workload's own container");
+        if (sidecar.name().equals("main")
+                || template.mainContainer().map(Container::getName).equals(Optional.of(sidecar.name()))) {
+            refuse(field + ".name", sidecar.name(),
+                    "expected another name: `" + sidecar.name() + "` is the workload's own container");
         }
         checkAmounts(sidecar.resources(), field + ".resources");
         List<String> known = new ArrayList<>(template.configMaps());
         known.addAll(template.secrets());
+        template.template().map(PodTemplateSpec::getSpec).ifPresent(
+                pod -> pod.getVolumes().stream().map(Volume::getName).filter(Objects::nonNull).forEach(known::add));
         volumes.forEach(volume -> known.add(volume.name()));
         for (int i = 0; i < sidecar.volumeMounts().size(); i++) {
             String name = sidecar.volumeMounts().get(i).name();
@@ -207,7 +254,7 @@ final class SpecRules {
     }
 
     private void checkRestartPolicy(WorkloadSpec spec) {
-        Optional<RestartPolicy> policy = spec.template().restartPolicy();
+        Optional<RestartPolicy> policy = spec.template().effectiveRestartPolicy();
         switch (spec) {
             case ProcessSpec _ -> {
             }
@@ -226,7 +273,7 @@ final class SpecRules {
     }
 
     private void checkHealth(PodTemplate template, Optional<String> checkPath, Optional<Integer> checkPort) {
-        if (checkPath.isPresent() && checkPort.isEmpty() && template.ports().isEmpty()) {
+        if (checkPath.isPresent() && checkPort.isEmpty() && template.firstPort().isEmpty()) {
             refuse("healthCheckPath", checkPath.get(), "expected healthCheckPort or a port beside it");
         }
     }

@@ -1,20 +1,29 @@
 package dev.highlander.workloads;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.ownership.Ownership;
+import dev.highlander.resources.WorkloadKey;
+import dev.highlander.resources.custom.WorkloadRecord;
 import dev.highlander.resources.custom.WorkloadResource;
 import dev.highlander.resources.custom.WorkloadStatus;
+import dev.highlander.workloads.objects.Change;
 import dev.highlander.workloads.render.MarkedObject;
 import dev.highlander.workloads.render.Marks;
+import dev.highlander.workloads.render.PodTemplates;
 import dev.highlander.workloads.render.Rendered;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
+import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.OwnerReferenceBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
+import io.fabric8.kubernetes.api.model.batch.v1.CronJobStatus;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
@@ -23,7 +32,9 @@ import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +52,11 @@ final class Applier {
     /** By this manager the fence's policy knows an owner's writes from those of others that leave the epoch as it is. */
     private static final PatchContext MERGE = new PatchContext.Builder().withPatchType(PatchType.JSON_MERGE)
             .withFieldManager(Marks.MANAGER).build();
+
+    private static final PatchContext APPLY = new PatchContext.Builder().withPatchType(PatchType.SERVER_SIDE_APPLY)
+            .withFieldManager(Marks.MANAGER).withForce(true).build();
+    private static final PatchContext FOR_OTHERS = new PatchContext.Builder().withPatchType(PatchType.JSON_MERGE)
+            .withFieldManager("highlander-preserved").build();
 
     private final KubernetesClient client;
     private final Authority authority;
@@ -67,54 +83,120 @@ final class Applier {
      * @param annotations what is to be remembered on it
      * @return the object as it is now, with what the API server has added
      */
-    HasMetadata create(Rendered wanted, Map<String, String> annotations, Optional<WorkloadResource> owner) {
+    HasMetadata create(Rendered wanted, Map<String, String> annotations, Optional<? extends HasMetadata> owner) {
         HasMetadata object = wanted.object();
         object.setMetadata(written(object.getMetadata(), wanted.fingerprint(), owner).addToAnnotations(annotations)
                 .build());
         return write(() -> client.resource(object).create());
     }
 
-    /**
-     * Writes another version of an object in its place.
-     *
-     * @param next at the version on which it was decided
-     */
-    HasMetadata replace(HasMetadata next, String fingerprint, Optional<WorkloadResource> owner) {
-        refuseNewer(next);
-        next.setMetadata(written(next.getMetadata(), fingerprint, owner).build());
-        String answer = write(() -> client.raw(path(next) + "?fieldManager=" + Marks.MANAGER, "PUT", next));
-        return client.getKubernetesSerialization().unmarshal(answer, next.getClass());
+    /** Creates an object that carries no fingerprint, such as a Job. Fails with code 409 if there is one of its name. */
+    <T extends HasMetadata> T create(T object) {
+        PodTemplates.annotate(object.getMetadata(), Marks.EPOCH, Long.toString(authority.epoch()));
+        return write(() -> client.resource(object).create());
+    }
+
+    /** Overwrites a record, which nobody else writes. */
+    WorkloadRecord replace(WorkloadRecord old, WorkloadRecord next) {
+        refuseNewer(old);
+        next.setMetadata(new ObjectMetaBuilder(old.getMetadata())
+                .addToAnnotations(Marks.EPOCH, Long.toString(authority.epoch())).build());
+        return write(() -> client.resource(next).update());
+    }
+
+    /** Updates our fields of an object by server-side apply; those that others set survive. */
+    HasMetadata apply(Change.Update update, Optional<? extends HasMetadata> owner) {
+        HasMetadata next = update.next();
+        next.setMetadata(written(next.getMetadata(), update.fingerprint(), owner).build());
+        HasMetadata prepared = prepareApply(update.present(), next);
+        try {
+            return apply(prepared, next);
+        } catch (KubernetesClientException e) {
+            if (e.getCode() != 422) {
+                throw e;
+            }
+            // Somebody's edit cannot coexist with ours, such as another port under our port's name. A merge patch replaces our lists whole.
+            return apply(prepareApply(patch(prepared, JSON.objectNode().set("spec", tree(next).path("spec"))), next),
+                    next);
+        }
+    }
+
+    private HasMetadata prepareApply(HasMetadata present, HasMetadata next) {
+        refuseNewer(present);
+        // The informer cache has no managedFields.
+        JsonNode live = tree(client.resource(name(present)).require());
+        ObjectNode patch = JSON.objectNode();
+        FieldOwnership.consolidated(live)
+                .ifPresent(entries -> patch.putObject("metadata").set("managedFields", entries));
+        // The API server defaults rollingUpdate, so no apply removes it, and it is invalid beside Recreate.
+        if (tree(next).at("/spec/strategy/type").asText().equals("Recreate")
+                && live.at("/spec/strategy").has("rollingUpdate")) {
+            patch.withObject("/spec/strategy").put("type", "Recreate").putNull("rollingUpdate");
+        }
+        return patch.isEmpty() ? present : patch(present, patch);
+    }
+
+    private HasMetadata apply(HasMetadata present, HasMetadata next) {
+        next.getMetadata().setResourceVersion(present.getMetadata().getResourceVersion());
+        return write(() -> client.resource(name(next)).patch(APPLY, tree(next).toString()));
+    }
+
+    /** Sends a merge patch, with our epoch and the object's version added. */
+    <T extends HasMetadata> T patch(T object, ObjectNode patch) {
+        refuseNewer(object);
+        patch.withObject("/metadata/annotations").put(Marks.EPOCH, Long.toString(authority.epoch()));
+        return patchWithoutEpoch(object, patch);
+    }
+
+    /** Sends a merge patch to what a Kubernetes controller has derived from our objects, at the version at hand. */
+    <T extends HasMetadata> T patchWithoutEpoch(T object, ObjectNode patch) {
+        patch.withObject("/metadata").setAll(versioned(object));
+        return write(() -> client.resource(name(object)).patch(MERGE, patch.toString()));
+    }
+
+    /** Sends a merge patch under another field manager, so that our next apply leaves its fields alone. */
+    HasMetadata patchForOthers(HasMetadata object, ObjectNode patch) {
+        return write(() -> client.resource(name(object)).patch(FOR_OTHERS, patch.toString()));
+    }
+
+    /** Writes a CronJob's status. */
+    CronJob report(CronJob cron, CronJobStatus status) {
+        ObjectNode patch = JSON.objectNode().set("metadata", versioned(cron));
+        patch.putObject("status").putNull("active").setAll(tree(status));
+        return write(() -> client.resource(name(cron)).subresource("status").patch(MERGE, patch.toString()));
+    }
+
+    /** A workload's objects of one type as the API server has them now, for decisions that must not rest on a cache. */
+    <T extends HasMetadata> List<T> list(Class<T> type, WorkloadKey key) {
+        return client.resources(type).inNamespace(key.namespace()).withLabel(Marks.APP, key.name()).list().getItems()
+                .stream()
+                .filter(object -> new MarkedObject(object).belongsTo(settings.identity().tenant(), key)).toList();
     }
 
     /** Writes the own epoch, id and owner on an object and takes a shutdown mark away; its containers do not notice. */
-    HasMetadata adopt(HasMetadata object, String fingerprint, Optional<WorkloadResource> owner) {
+    HasMetadata adopt(HasMetadata object, String fingerprint, Optional<? extends HasMetadata> owner) {
         ObjectNode metadata = fenced(object);
         metadata.withObject("/annotations").put(Marks.FINGERPRINT, fingerprint).putNull(Marks.CONTROLLED_SHUTDOWN);
         metadata.putObject("labels").put(Marks.CONTROLLER_ID, settings.identity().controllerId()).put(Marks.TENANT,
                 settings.identity().tenant());
-        if (owner.isPresent()) {
-            metadata.putArray("ownerReferences").addObject().put("apiVersion", owner.get().getApiVersion())
-                    .put("kind", owner.get().getKind()).put("name", owner.get().getMetadata().getName())
-                    .put("uid", owner.get().getMetadata().getUid()).put("controller", true)
-                    .put("blockOwnerDeletion", true);
-        } else {
-            metadata.putNull("ownerReferences");
-        }
-        return patch(object, metadata);
+        ArrayNode owners = metadata.putArray("ownerReferences");
+        Stream.concat(owner.map(Applier::reference).stream(), new MarkedObject(object).foreignOwners().stream())
+                .forEach(reference -> owners.add(tree(reference)));
+        return patchMetadata(object, metadata);
     }
 
     /** Writes the own epoch and id on an object and nothing else. */
     HasMetadata touch(HasMetadata object) {
         ObjectNode metadata = fenced(object);
         metadata.putObject("labels").put(Marks.CONTROLLER_ID, settings.identity().controllerId());
-        return patch(object, metadata);
+        return patchMetadata(object, metadata);
     }
 
     /** Marks an object as being stopped on purpose; the answer is the version to delete. */
     HasMetadata mark(HasMetadata object) {
         ObjectNode metadata = fenced(object);
         metadata.withObject("/annotations").put(Marks.CONTROLLED_SHUTDOWN, "true");
-        return patch(object, metadata);
+        return patchMetadata(object, metadata);
     }
 
     /**
@@ -123,7 +205,12 @@ final class Applier {
      * @return the object as it is while it goes; nothing if it has gone
      */
     Optional<HasMetadata> delete(HasMetadata object) {
-        return delete(object, JSON.objectNode());
+        ObjectNode options = JSON.objectNode();
+        // A pod of an earlier version may have a grace period of 0, which would make this a forced deletion.
+        if (object instanceof Pod pod && Objects.equals(pod.getSpec().getTerminationGracePeriodSeconds(), 0L)) {
+            options.put("gracePeriodSeconds", 1);
+        }
+        return delete(object, options);
     }
 
     /** The same, and what was made for it goes before it does. */
@@ -152,7 +239,7 @@ final class Applier {
     void letGo(Pod pod) {
         ObjectNode metadata = fenced(pod);
         finalizersWithout(pod, Marks.LEGACY_POD_FINALIZER).forEach(metadata.putArray("finalizers")::add);
-        patch(pod, metadata);
+        patchMetadata(pod, metadata);
     }
 
     /** Whether a custom resource has yet to be taken over: it carries the epoch of an owner before this one, or none. */
@@ -201,7 +288,7 @@ final class Applier {
         options.put("apiVersion", "v1").put("kind", "DeleteOptions").set("preconditions", versioned(object));
         String answer = write(() -> client.raw(path(object), "DELETE", options));
         KubernetesSerialization json = client.getKubernetesSerialization();
-        return json.unmarshal(answer, GenericKubernetesResource.class).getKind().equals("Status")
+        return answer == null || json.unmarshal(answer, GenericKubernetesResource.class).getKind().equals("Status")
                 ? Optional.empty()
                 : Optional.of(json.unmarshal(answer, object.getClass()));
     }
@@ -213,18 +300,18 @@ final class Applier {
                 + object.getMetadata().getName();
     }
 
-    private HasMetadata patch(HasMetadata object, ObjectNode metadata) {
-        ObjectNode patch = JSON.objectNode().set("metadata", metadata);
-        return write(() -> client.resource(name(object)).patch(MERGE, patch.toString()));
+    private HasMetadata patchMetadata(HasMetadata object, ObjectNode metadata) {
+        return patch(object, JSON.objectNode().set("metadata", metadata));
     }
 
     /**
      * An object of the same kind and name with nothing in it. The client copies what it is to patch, which took a third of the time of a take-over, and looks at
      * no more than that; given a name alone, it would read the object first.
      */
-    private static HasMetadata name(HasMetadata object) {
+    @SuppressWarnings("unchecked") // an instance of the same class
+    private static <T extends HasMetadata> T name(T object) {
         try {
-            HasMetadata empty = object.getClass().getConstructor().newInstance();
+            T empty = (T) object.getClass().getConstructor().newInstance();
             empty.setMetadata(new ObjectMetaBuilder().withName(object.getMetadata().getName())
                     .withNamespace(object.getMetadata().getNamespace()).build());
             return empty;
@@ -234,13 +321,21 @@ final class Applier {
     }
 
     /** The metadata of an object that is written as a whole. */
-    private ObjectMetaBuilder written(ObjectMeta metadata, String fingerprint, Optional<WorkloadResource> owner) {
+    private ObjectMetaBuilder written(ObjectMeta metadata, String fingerprint, Optional<? extends HasMetadata> owner) {
         return new ObjectMetaBuilder(metadata).addToAnnotations(Marks.FINGERPRINT, fingerprint)
                 .addToAnnotations(Marks.EPOCH, Long.toString(authority.epoch()))
-                .withOwnerReferences(owner.map(resource -> new OwnerReferenceBuilder()
-                        .withApiVersion(resource.getApiVersion()).withKind(resource.getKind())
-                        .withName(resource.getMetadata().getName()).withUid(resource.getMetadata().getUid())
-                        .withController(true).withBlockOwnerDeletion(true).build()).stream().toList());
+                .withOwnerReferences(owner.map(Applier::reference).stream().toList());
+    }
+
+    private static OwnerReference reference(HasMetadata owner) {
+        return new OwnerReferenceBuilder().withApiVersion(owner.getApiVersion()).withKind(owner.getKind())
+                .withName(owner.getMetadata().getName())
+                .withUid(owner.getMetadata().getUid()).withController(true)
+                .withBlockOwnerDeletion(owner instanceof WorkloadResource).build();
+    }
+
+    private ObjectNode tree(Object value) {
+        return client.getKubernetesSerialization().convertValue(value, ObjectNode.class);
     }
 
     private <T extends @Nullable Object> T write(Ownership.Action<T, RuntimeException> action) {

@@ -49,7 +49,7 @@ final class Interventions {
     /** What came of the last look, as each look asks again, and what is rendered is remembered by the instance. */
     private final ConcurrentHashMap<WorkloadKey, Applied> applied = new ConcurrentHashMap<>();
 
-    private record Applied(Workload written, String text, Wish wish) {}
+    private record Applied(Workload written, String text, DesiredState desired) {}
 
     /**
      * What is told of one workload.
@@ -86,22 +86,22 @@ final class Interventions {
     /** A wish with what was told of it since. */
     // Another instance may well be equal; to find that out takes as long as to apply it again.
     @SuppressWarnings("ReferenceEquality")
-    Wish on(WorkloadKey key, Wish written) {
+    DesiredState on(WorkloadKey key, DesiredState written) {
         String text = entries(informer.get(namespace + "/" + name)).get(entryOf(key));
-        if (text == null || !(written instanceof Wish.Run(Workload workload))) {
+        if (text == null || !(written instanceof DesiredState.Run(Workload workload))) {
             applied.remove(key);
             return written;
         }
         Applied before = applied.get(key);
         if (before != null && before.written == workload && before.text.equals(text)) {
-            return before.wish;
+            return before.desired;
         }
-        Wish wish = read(text).<Wish>map(told -> new Wish.Run(apply(told, workload)))
-                .orElseGet(() -> new Wish.Flawed(workload.origin().describe(), "InterventionUnreadable",
+        DesiredState desired = read(text).<DesiredState>map(told -> new DesiredState.Run(apply(told, workload)))
+                .orElseGet(() -> new DesiredState.Flawed(workload.origin().describe(), "InterventionUnreadable",
                         "ConfigMap " + namespace + "/" + name + " has `" + text + "` under " + entryOf(key)
                                 + "; expected {\"suspended\":true}, or no such entry"));
-        applied.put(key, new Applied(workload, text, wish));
-        return wish;
+        applied.put(key, new Applied(workload, text, desired));
+        return desired;
     }
 
     private static Workload apply(Intervention told, Workload workload) {

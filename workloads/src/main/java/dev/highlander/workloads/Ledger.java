@@ -40,7 +40,7 @@ final class Ledger {
         pod.ifPresent(seen -> entries.compute(key, (_, before) -> {
             String uid = uid(seen);
             boolean same = before != null && before.uid.equals(uid);
-            boolean ended = new PodFacts(seen).ended();
+            boolean ended = new PodFacts(seen).finished();
             long failedAt = same && before.ended ? before.failedAt : time.nanos();
             boolean ending = new PodFacts(seen).ending();
             long endingAt = same && before.ending ? before.endingAt : time.nanos();

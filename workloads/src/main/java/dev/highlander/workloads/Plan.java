@@ -1,9 +1,10 @@
 package dev.highlander.workloads;
 
-import java.util.List;
-import dev.highlander.workloads.objects.Change;
 import dev.highlander.resources.custom.Phase;
+import dev.highlander.resources.custom.RunHistory;
 import dev.highlander.resources.custom.WorkloadStatus;
+import dev.highlander.workloads.cron.CronState;
+import dev.highlander.workloads.objects.Change;
 import dev.highlander.workloads.objects.Decision;
 import dev.highlander.workloads.objects.ObjectReport;
 import dev.highlander.workloads.objects.ObjectSituation;
@@ -12,11 +13,13 @@ import dev.highlander.workloads.process.ProcessReport;
 import dev.highlander.workloads.process.Situation;
 import dev.highlander.workloads.process.Step;
 import dev.highlander.workloads.process.Verdict;
+import dev.highlander.workloads.report.Fault;
 import dev.highlander.workloads.report.PodFacts;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Instant;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -57,8 +60,10 @@ sealed interface Plan {
      *
      * @param situation what was decided upon; nothing if that was not needed
      * @param pod the pod of its name, if there is one
+     * @param completion what its record must say before anything else is done
      */
-    record OfProcess(Verdict verdict, Optional<Situation> situation, Optional<Pod> pod) implements Plan {
+    record OfProcess(Verdict verdict, Optional<Situation> situation, Optional<Pod> pod,
+            RunHistory.Completion completion) implements Plan {
         @Override
         public boolean refused() {
             return verdict.phase() == Phase.Refused;
@@ -115,7 +120,8 @@ sealed interface Plan {
     }
 
     /** For a workload whose pods the cluster's own controllers make. */
-    record OfObjects(Decision decision, ObjectSituation situation, Observation seen) implements Plan {
+    record OfObjects(Decision decision, ObjectSituation situation, Observation seen, Optional<CronState> cron,
+            Optional<Fault> fault) implements Plan {
         @Override
         public boolean refused() {
             return decision instanceof Decision.Refuse;
@@ -153,17 +159,24 @@ sealed interface Plan {
 
         @Override
         public Map<String, Object> details() {
-            return ObjectReport.details(seen.main());
+            Map<String, Object> details = ObjectReport.details(seen.main());
+            cron.flatMap(CronState::nextTime).ifPresent(next -> details.put("nextScheduleTime", next.toString()));
+            return details;
         }
 
         @Override
         public WorkloadStatus status(long generation, WorkloadStatus previous, Instant now) {
-            return ObjectReport.status(decision, seen, generation, previous, now);
+            return ObjectReport.status(decision, seen, fault, generation, previous, now);
         }
 
         /** The same after another decision, reached while this one was carried out. */
         OfObjects but(Decision other) {
-            return new OfObjects(other, situation, seen);
+            return new OfObjects(other, situation, seen, cron, fault);
+        }
+
+        /** The same with a fault that only the leader's checks show; it goes before any other. */
+        OfObjects with(Optional<Fault> found) {
+            return new OfObjects(decision, situation, seen, cron, found.or(() -> fault));
         }
     }
 }

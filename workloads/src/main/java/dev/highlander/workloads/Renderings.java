@@ -2,41 +2,93 @@ package dev.highlander.workloads;
 
 import dev.highlander.resources.Workload;
 import dev.highlander.resources.WorkloadKey;
+import dev.highlander.workloads.render.PodTemplates;
 import dev.highlander.workloads.render.RenderIdentity;
 import dev.highlander.workloads.render.Rendered;
 import dev.highlander.workloads.render.Renderer;
+import dev.highlander.workloads.render.Safeguards;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/**
- * Renders workloads, and remembers the fingerprints of what came of them: these take far more time than the objects, which are made anew at each
- * look and thrown away, as nearly always only the fingerprint is looked at. Thread-safe.
- */
+/** Renders workloads and caches their digests, which cost far more than the objects. Every call returns fresh objects. Thread-safe. */
 final class Renderings {
-    private final RenderIdentity identity;
-    private final ConcurrentHashMap<WorkloadKey, Known> known = new ConcurrentHashMap<>();
+    private static final Logger log = LoggerFactory.getLogger(Renderings.class);
+    private static final Pattern BEFORE_1_29 = Pattern.compile("v1\\.(1[0-9]|2[0-8])\\..*");
 
-    /** By this very instance, as a wish that has not changed is not read again. */
-    private record Known(Workload workload, List<String> fingerprints) {}
+    private final RenderIdentity identity;
+    private final ConcurrentHashMap<WorkloadKey, Digests> cache = new ConcurrentHashMap<>();
+    private volatile boolean versionKnown;
+    private volatile boolean modernCluster = true;
+
+    private record Digests(Workload workload, List<String> fingerprints, String program, String template) {}
 
     Renderings(RenderIdentity identity) {
         this.identity = identity;
     }
 
-    /** The objects that carry a workload out, the main one first. */
-    // Another instance may well be equal; to find that out takes as long as the fingerprints.
-    @SuppressWarnings("ReferenceEquality")
-    List<Rendered> of(Workload workload) {
-        Known before = known.get(workload.key());
-        if (before != null && before.workload == workload) {
-            return Renderer.desired(workload, identity, before.fingerprints);
+    /** Asks the API server for its version, unless that is known. */
+    void detectVersion(KubernetesClient client) {
+        if (versionKnown) {
+            return;
         }
-        List<Rendered> fresh = Renderer.desired(workload, identity);
-        known.put(workload.key(), new Known(workload, fresh.stream().map(Rendered::fingerprint).toList()));
-        return fresh;
+        try {
+            String version = Optional.ofNullable(client.getKubernetesVersion()).map(info -> info.getGitVersion())
+                    .orElse("");
+            modernCluster = !BEFORE_1_29.matcher(version).matches();
+            versionKnown = true;
+            if (!modernCluster) {
+                log.warn(
+                        "Kubernetes is older than 1.29: a deleted pod of a service or cron run may overlap with its replacement version={}",
+                        version);
+            }
+        } catch (KubernetesClientException e) {
+            log.info("cannot read the Kubernetes version; assuming 1.29 or later error=\"{}\"", e.getMessage());
+        }
+    }
+
+    /** The objects to write for a workload, the main one first. */
+    List<Rendered> of(Workload workload) {
+        Digests digests = digests(workload);
+        List<Rendered> objects = plain(workload);
+        new Safeguards(digests.program, digests.template, modernCluster).applyTo(objects.getFirst().object(),
+                workload.spec().orElseThrow());
+        return objects;
+    }
+
+    /** The same without {@link Safeguards}, to compare with what an earlier version wrote. */
+    List<Rendered> plain(Workload workload) {
+        return Renderer.desired(workload, identity, digests(workload).fingerprints);
+    }
+
+    /** See {@link PodTemplates#program}. */
+    String program(Workload workload) {
+        return digests(workload).program;
     }
 
     void forget(WorkloadKey key) {
-        known.remove(key);
+        cache.remove(key);
+    }
+
+    // An unchanged workload keeps its instance; comparing by value would cost as much as the digests.
+    @SuppressWarnings("ReferenceEquality")
+    private Digests digests(Workload workload) {
+        Digests cached = cache.get(workload.key());
+        if (cached != null && cached.workload == workload) {
+            return cached;
+        }
+        List<Rendered> objects = Renderer.desired(workload, identity);
+        HasMetadata main = objects.getFirst().object();
+        Digests fresh = new Digests(workload, objects.stream().map(Rendered::fingerprint).toList(),
+                PodTemplates.program(main), main instanceof Pod ? "" : PodTemplates.fingerprint(main));
+        cache.put(workload.key(), fresh);
+        return fresh;
     }
 }

@@ -16,8 +16,10 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -33,7 +35,8 @@ import org.slf4j.LoggerFactory;
 public final class WorkloadController implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(WorkloadController.class);
 
-    private static final Duration SYNC_PATIENCE = Duration.ofSeconds(10);
+    private static final Duration FIRST_SYNC = Duration.ofSeconds(1);
+    private static final Duration SYNC_TIMEOUT = Duration.ofSeconds(10);
 
     private final KubernetesClient client;
     private final WorkloadSettings settings;
@@ -42,13 +45,16 @@ public final class WorkloadController implements AutoCloseable {
     private final WorkloadListener listener;
     private final Stopwatch stopwatch;
     private final WorkloadView view;
-    private final Wishes wishes;
+    private final DesiredStates desiredStates;
     private final Ledger ledger;
     private final ObjectLedger objectLedger;
-    private final Answers answers;
-    private final Leaving leaving;
-    private final Outlook outlook;
+    private final PendingWrites pending;
+    private final Predecessors predecessors;
+    private final WorkloadObserver observer;
     private final WorkloadOrders orders;
+    private final Renderings renderings;
+    private final Records records;
+    private final ObjectPlanner objectPlanner;
     private final Thread onlooker = Thread.ofVirtual().name("workloads-onlooker").unstarted(this::lookOn);
     /** Set while this controller acts. */
     private final AtomicReference<@Nullable Acting> acting = new AtomicReference<>();
@@ -64,15 +70,17 @@ public final class WorkloadController implements AutoCloseable {
         this.ledger = new Ledger(time);
         this.objectLedger = new ObjectLedger(time);
         this.view = new WorkloadView(client, settings, this::concern);
-        this.wishes = new Wishes(view);
-        this.answers = new Answers(view);
-        this.leaving = new Leaving(view, wishes);
-        Renderings renderings = new Renderings(settings.identity());
-        this.outlook = new Outlook(wishes,
-                new ProcessPlanner(view, ledger, answers, leaving, renderings, settings.identity()),
-                new ObjectPlanner(view, objectLedger, answers, leaving, renderings, settings.identity()), leaving,
-                renderings, clock);
-        this.orders = new WorkloadOrders(client, wishes, view.interventions(), clock);
+        this.desiredStates = new DesiredStates(view);
+        this.pending = new PendingWrites(view);
+        this.renderings = new Renderings(settings.identity());
+        this.predecessors = new Predecessors(view, desiredStates, renderings);
+        this.records = new Records(view, settings.identity().tenant());
+        this.objectPlanner = new ObjectPlanner(view, objectLedger, pending, predecessors, renderings,
+                settings.identity(), records);
+        this.observer = new WorkloadObserver(desiredStates,
+                new ProcessPlanner(view, ledger, pending, predecessors, renderings, settings.identity(), records),
+                objectPlanner, predecessors, renderings, clock);
+        this.orders = new WorkloadOrders(client, desiredStates, view.interventions(), clock);
     }
 
     /**
@@ -96,15 +104,19 @@ public final class WorkloadController implements AutoCloseable {
     /** Looks at everything once before it matters: who takes over then finds most of the work done, and the code for it loaded. */
     private void lookOn() {
         try {
-            while (!view.awaitSync(SYNC_PATIENCE)) {
+            if (!view.awaitSync(FIRST_SYNC)) {
+                Records.installDefinition(client);
+            }
+            while (!view.awaitSync(SYNC_TIMEOUT)) {
                 log.debug("looks on when the first lists are here");
             }
+            renderings.detectVersion(client);
             Set<WorkloadKind> rehearsed = EnumSet.noneOf(WorkloadKind.class);
-            for (WorkloadKey key : wishes.keys()) {
+            for (WorkloadKey key : desiredStates.keys()) {
                 if (acting.get() != null || Thread.interrupted()) {
                     return;
                 }
-                outlook.report(key);
+                observer.report(key);
                 if (rehearsed.add(key.kind())) {
                     Stream.concat(view.mainOf(key), view.resource(key).stream())
                             .forEach(object -> Applier.rehearse(client, object));
@@ -122,11 +134,41 @@ public final class WorkloadController implements AutoCloseable {
 
     /** Takes a new set of configured workloads in place of the last: new ones are started, changed ones replaced, others stopped. */
     public void configure(List<Workload> configured) {
-        Set<WorkloadKey> concerned = wishes.configure(configured);
-        // All of them first: what gets another name in this very change is to wait for its old one.
-        leaving.note(concerned);
-        concerned.forEach(this::concern);
+        predecessors.configure(configured).forEach(this::concern);
         listener.changed();
+    }
+
+    /** Whether what an entry of a config file once made is removed if no entry here wants it, as it is by default. If not, it is left as it is. */
+    public void pruneFileWorkloads(boolean prune) {
+        desiredStates.pruneFileWorkloads(prune);
+        view.present().forEach(predecessors::note);
+        recheck(_ -> true);
+    }
+
+    /** Which processes have completed and how far cron jobs have come, as short opaque texts by workload, for {@link #importRunRecords} in another cluster. */
+    public Map<String, String> runRecords() {
+        return records.export();
+    }
+
+    /** Takes the {@link #runRecords} of another cluster, before {@link #lead}. For each workload the newer record counts. */
+    public void importRunRecords(Map<String, String> exported) {
+        records.importFrom(exported);
+    }
+
+    /** While no controller of the tenant leads, {@link #reports} show every status as unknown. */
+    public void leaderless(boolean nobodyLeads) {
+        observer.leaderless(nobodyLeads);
+        listener.changed();
+    }
+
+    /**
+     * Marks the status of the tenant's custom resources as unknown; the next leader overwrites that. Waits for the API server.
+     *
+     * @param stillLeaderless asked before each write
+     */
+    public void markStatusUnknown(BooleanSupplier stillLeaderless) {
+        view.resources().filter(view::isOurs).takeWhile(_ -> acting.get() == null && stillLeaderless.getAsBoolean())
+                .forEach(resource -> UnknownStatus.write(client, resource, clock.instant()));
     }
 
     /**
@@ -139,7 +181,7 @@ public final class WorkloadController implements AutoCloseable {
             throw new IllegalStateException("leads already; stand down before leading with epoch " + authority.epoch());
         }
         Acting next = new Acting(authority);
-        outlook.leading(true);
+        observer.leading(true);
         acting.set(next);
         next.begin();
     }
@@ -151,7 +193,7 @@ public final class WorkloadController implements AutoCloseable {
      * @throws IllegalStateException it acts already
      */
     public synchronized void evacuate(Authority authority) {
-        wishes.evacuate(true);
+        desiredStates.evacuate(true);
         lead(authority);
     }
 
@@ -159,14 +201,15 @@ public final class WorkloadController implements AutoCloseable {
     public void recheck(Predicate<WorkloadKey> some) {
         Acting now = acting.get();
         if (now != null) {
-            Stream.concat(wishes.keys().stream(), view.present()).filter(some).distinct()
+            Stream.of(desiredStates.keys().stream(), view.present(), view.recorded()).flatMap(keys -> keys).filter(some)
+                    .distinct()
                     .forEach(now.controller::enqueue);
         }
     }
 
     /** Every workload that is wanted, whoever looks after it. */
     public Set<WorkloadKey> workloads() {
-        return wishes.keys();
+        return desiredStates.keys();
     }
 
     /** How many workloads wait for a turn; zero while this controller only looks on. */
@@ -191,16 +234,16 @@ public final class WorkloadController implements AutoCloseable {
         Acting ending = acting.getAndSet(null);
         if (ending != null) {
             ending.close();
-            outlook.leading(false);
-            leaving.clear();
-            wishes.evacuate(false);
+            observer.leading(false);
+
+            desiredStates.evacuate(false);
             listener.changed();
         }
     }
 
     /** How every workload stands, in the order of their keys; complete only once {@link #synced}. */
     public List<WorkloadReport> reports() {
-        return wishes.keys().stream().map(outlook::report).toList();
+        return desiredStates.keys().stream().map(observer::report).toList();
     }
 
     /**
@@ -209,7 +252,7 @@ public final class WorkloadController implements AutoCloseable {
      */
     public boolean concerns(ObjectReference about) {
         return view.tenantOf(about).map(settings.identity().tenant()::equals)
-                .orElseGet(() -> wishes.isNamedAfterOne(about));
+                .orElseGet(() -> desiredStates.isNamedAfterOne(about));
     }
 
     /** Every pod that this tenant's controllers made. */
@@ -224,7 +267,7 @@ public final class WorkloadController implements AutoCloseable {
 
     /** What the pods of workloads have written. */
     public WorkloadLogs logs() {
-        return new WorkloadLogs(client, view);
+        return new WorkloadLogs(client, view, records);
     }
 
     /** How many workloads failed at their last turn; zero while this controller only looks on. */
@@ -244,10 +287,10 @@ public final class WorkloadController implements AutoCloseable {
     private void concern(WorkloadKey key) {
         Acting now = acting.get();
         if (now != null) {
-            leaving.note(key);
+            predecessors.note(key);
             now.controller.enqueue(key);
-            wishes.referrers(key).forEach(now.controller::enqueue);
-            leaving.waitingFor(key).forEach(now.controller::enqueue);
+            desiredStates.referrers(key).forEach(now.controller::enqueue);
+
         }
         listener.changed();
     }
@@ -263,10 +306,14 @@ public final class WorkloadController implements AutoCloseable {
             epoch = authority.epoch();
             events = new Events(client, "k8-highlander", null, clock, time);
             Applier applier = new Applier(client, authority, settings);
-            Reporter reporter = new Reporter(outlook, applier, events, stopwatch, clock);
-            WorkloadReconciler reconciler = new WorkloadReconciler(outlook, applier, reporter,
-                    new ProcessWork(applier, ledger, answers, reporter, stopwatch),
-                    new ObjectWork(applier, objectLedger, answers, reporter, stopwatch), stopwatch, this::superseded);
+            Reporter reporter = new Reporter(observer, applier, events, stopwatch, clock);
+            PodSupervisor supervisor = new PodSupervisor(client, applier, reporter,
+                    new CronExecutor(applier, objectPlanner, records, reporter, stopwatch, clock), clock);
+            WorkloadReconciler reconciler = new WorkloadReconciler(observer, applier, reporter,
+                    new ProcessExecutor(applier, ledger, pending, reporter, stopwatch, records),
+                    new ObjectExecutor(applier, objectLedger, pending, reporter, stopwatch, supervisor),
+                    new HistoryKeeper(applier, records, new ExitRecorder(client, view), desiredStates), predecessors,
+                    stopwatch, this::superseded);
             controller = Controller.named("workloads").<WorkloadKey>reconciler(key -> {
                 try {
                     return authority.turn(key, () -> reconciler.reconcile(key));
@@ -283,12 +330,13 @@ public final class WorkloadController implements AutoCloseable {
 
         private void start() {
             try {
-                while (!view.awaitSync(SYNC_PATIENCE)) {
+                while (!view.awaitSync(SYNC_TIMEOUT)) {
                     log.warn(
                             "epoch={} waits for the first lists of custom resources, pods, what makes them, and what operators have told; are the definitions installed, and may it list?",
                             epoch);
                 }
-                leaving.missedSome();
+                renderings.detectVersion(client);
+                predecessors.beginTerm().forEach(controller::enqueue);
                 log.info("epoch={} leads tenant={}", epoch, settings.identity().tenant());
                 controller.start();
                 verify();
@@ -318,8 +366,8 @@ public final class WorkloadController implements AutoCloseable {
                     controller.enqueue(key);
                 }
             };
-            wishes.unsortedKeys().filter(all::add).forEach(look);
-            view.present().filter(all::add).forEach(look);
+            desiredStates.unsortedKeys().filter(all::add).forEach(look);
+            Stream.concat(view.present(), view.recorded()).filter(all::add).forEach(look);
             calm.forEach(controller::enqueue);
             Duration took = time.since(began);
             log.info("epoch={} has looked at workloads={} in {} ms, not as wanted={}", epoch, all.size(),
@@ -329,7 +377,7 @@ public final class WorkloadController implements AutoCloseable {
 
         private boolean isCalm(WorkloadKey key) {
             try {
-                return outlook.look(key, epoch).plan().calm();
+                return observer.look(key, epoch).plan().calm();
             } catch (RuntimeException e) {
                 log.debug("workload=\"{}\" can't be looked at, as its turn will tell: {}", key, e.toString());
                 return false;
@@ -338,7 +386,7 @@ public final class WorkloadController implements AutoCloseable {
 
         /** The tenant's fence has refused this term: from now on it only looks on, until it is told that the term is over. */
         private void superseded(StaleEpochException refusal) {
-            outlook.leading(false);
+            observer.leading(false);
             listener.superseded(epoch, refusal.fenced(), String.valueOf(refusal.getMessage()));
         }
 

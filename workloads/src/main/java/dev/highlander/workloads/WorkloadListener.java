@@ -17,7 +17,7 @@ public interface WorkloadListener {
 
     /**
      * A workload itself has failed, however well the controller does: {@code process-failed} each time its process ended and is to be
-     * started again, {@code restart-limit} when that is given up, {@code readiness-timeout} when it is not ready in time, {@code refused} when it cannot be run as it is written, or not here.
+     * started again, {@code restart-limit} when that is given up, {@code run-failed} and {@code missed-schedule} for a cron job, {@code readiness-timeout} when it is not ready in time, {@code refused} when it cannot be run as it is written, or not here.
      */
     default void broke(WorkloadKey key, String type) {}
 

@@ -2,25 +2,32 @@ package dev.highlander.workloads;
 
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
+import dev.highlander.resources.custom.RunHistory;
+import dev.highlander.workloads.report.PodFacts;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.dsl.Loggable;
 import io.fabric8.kubernetes.client.dsl.TailPrettyLoggable;
 import io.fabric8.kubernetes.client.dsl.TimeTailPrettyLoggable;
+import java.io.ByteArrayInputStream;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** What the pods of workloads have written. */
 public final class WorkloadLogs {
-    private static final String MAIN = "main";
 
     private final KubernetesClient client;
     private final WorkloadView view;
+    private final Records records;
 
-    WorkloadLogs(KubernetesClient client, WorkloadView view) {
+    WorkloadLogs(KubernetesClient client, WorkloadView view, Records records) {
+        this.records = records;
         this.client = client;
         this.view = view;
     }
@@ -30,7 +37,7 @@ public final class WorkloadLogs {
      *
      * @param pod of which pod; the newest if left out
      * @param container of which container; the workload's own if left out
-     * @param previous whether that of the container before this one, which has ended
+     * @param previous whether that of the container before this one, which has ended; if its pod is gone, the lines that were saved
      * @param tail only so many lines from the end
      * @param last only lines of the last so many seconds
      * @param since only lines from that second on; of no account beside {@code last}
@@ -60,14 +67,24 @@ public final class WorkloadLogs {
                 : view.podsOf(key).stream().sorted(Comparator
                         .comparing((Pod pod) -> String.valueOf(pod.getMetadata().getCreationTimestamp())).reversed())
                         .toList();
-        Pod chosen = pods.stream()
-                .filter(pod -> part.pod.isEmpty() || part.pod.get().equals(pod.getMetadata().getName())).findFirst()
+        Optional<Pod> found = pods.stream()
+                .filter(pod -> part.pod.isEmpty() || part.pod.get().equals(pod.getMetadata().getName())).findFirst();
+        RunHistory.Exit saved = records.history(key).lastExit();
+        boolean ofMain = part.container.isEmpty()
+                || part.container.equals(found.map(pod -> new PodFacts(pod).mainName()));
+        boolean nodeLacksIt = part.previous
+                ? found.filter(pod -> new PodFacts(pod).restartsInPlace() > 0).isEmpty()
+                : found.isEmpty() && saved.exitCode() == 0;
+        if (!saved.id().isEmpty() && ofMain && nodeLacksIt && part.pod.map(saved.pod()::equals).orElse(true)) {
+            return new Log(saved.pod(), pods.size(), text(saved, part));
+        }
+        Pod chosen = found
                 .orElseThrow(() -> new OrderRefusedException(pods.isEmpty()
                         ? key + " has no pod at the moment, so there is no log"
                         : key + " has no pod " + part.pod.orElseThrow() + "; it has "
                                 + String.join(", ", pods.stream().map(pod -> pod.getMetadata().getName()).toList())));
         var container = client.pods().inNamespace(key.namespace()).withName(chosen.getMetadata().getName())
-                .inContainer(part.container.orElse(MAIN));
+                .inContainer(part.container.orElse(new PodFacts(chosen).mainName()));
         var form = part.timestamps ? container.usingTimestamps() : container;
         TimeTailPrettyLoggable life = part.previous ? form.terminated() : form;
         TailPrettyLoggable span = part.last.isPresent()
@@ -75,5 +92,17 @@ public final class WorkloadLogs {
                 : part.since.isPresent() ? life.sinceTime(part.since.get().toString()) : life;
         Loggable log = part.tail.isPresent() ? span.tailingLines(part.tail.get()) : span;
         return new Log(chosen.getMetadata().getName(), pods.size(), log.getLogInputStream());
+    }
+
+    private static InputStream text(RunHistory.Exit saved, Part part) {
+        List<String> lines = saved.log().lines().toList();
+        Stream<String> tail = lines.stream().skip(Math.max(0, lines.size() - part.tail.orElse(lines.size())));
+        String text = Stream
+                .concat(tail,
+                        Stream.of(saved.time() + " highlander: pod " + saved.pod() + " exited with code "
+                                + saved.exitCode() + " at " + saved.time()))
+                .map(line -> (part.timestamps ? line : line.substring(line.indexOf(' ') + 1)) + "\n")
+                .collect(Collectors.joining());
+        return new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8));
     }
 }

@@ -10,15 +10,14 @@ import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.custom.CustomResources;
 import dev.highlander.resources.custom.WorkloadResource;
 import dev.highlander.workloads.Interventions.Intervention;
+import dev.highlander.workloads.cron.Run;
 import dev.highlander.workloads.render.Marks;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
-import io.fabric8.kubernetes.api.model.batch.v1.JobBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import java.time.InstantSource;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -35,13 +34,14 @@ public final class WorkloadOrders {
             .withFieldManager("highlander-console").build();
 
     private final KubernetesClient client;
-    private final Wishes wishes;
+    private final DesiredStates desiredStates;
     private final Interventions interventions;
     private final InstantSource clock;
 
-    WorkloadOrders(KubernetesClient client, Wishes wishes, Interventions interventions, InstantSource clock) {
+    WorkloadOrders(KubernetesClient client, DesiredStates desiredStates, Interventions interventions,
+            InstantSource clock) {
         this.client = client;
-        this.wishes = wishes;
+        this.desiredStates = desiredStates;
         this.interventions = interventions;
         this.clock = clock;
     }
@@ -49,7 +49,7 @@ public final class WorkloadOrders {
     /** Stops a workload for now; what it has stored stays. Returns what that means, in a sentence. */
     public String suspend(WorkloadKey key) {
         boolean already = isSuspended(wanted(key));
-        if (!already && wishes.entry(key).isPresent()) {
+        if (!already && desiredStates.entry(key).isPresent()) {
             already = interventions.change(key, told -> new Intervention(true, told.restartedAt())).suspended();
         } else if (!already) {
             patch(key, JsonNodeFactory.instance.objectNode().put("suspend", true));
@@ -66,7 +66,7 @@ public final class WorkloadOrders {
     public String resume(WorkloadKey key) {
         Workload written = wanted(key);
         boolean suspended = isSuspended(written);
-        if (wishes.entry(key).isPresent()) {
+        if (desiredStates.entry(key).isPresent()) {
             if (suspended) {
                 throw new OrderRefusedException(key + " is suspended by " + written.origin().describe()
                         + " itself, which says `suspend: true`; take that out");
@@ -86,12 +86,13 @@ public final class WorkloadOrders {
                     key + " has no pods that stay, so there is nothing to restart; a run of it begins with `highlander run "
                             + key.name() + "`");
         }
-        if (isSuspended(written) || (wishes.of(key) instanceof Wish.Run(Workload told) && isSuspended(told))) {
+        if (isSuspended(written)
+                || (desiredStates.of(key) instanceof DesiredState.Run(Workload told) && isSuspended(told))) {
             throw new OrderRefusedException(
                     key + " is suspended; it begins anew with `highlander resume " + key.name() + "`");
         }
         String now = clock.instant().toString();
-        if (wishes.entry(key).isPresent()) {
+        if (desiredStates.entry(key).isPresent()) {
             interventions.change(key, told -> new Intervention(told.suspended(), now));
         } else {
             ObjectNode spec = JsonNodeFactory.instance.objectNode();
@@ -122,31 +123,22 @@ public final class WorkloadOrders {
                         + " has not ended, and concurrencyPolicy is " + spec.concurrencyPolicy());
             });
         }
-        Job made = client.resource(new JobBuilder().withNewMetadata().withGenerateName(key.name() + "-")
-                .withNamespace(key.namespace())
-                .withLabels(cron.getSpec().getJobTemplate().getMetadata().getLabels())
-                .withAnnotations(Map.of("cronjob.kubernetes.io/instantiate", "manual"))
-                .addNewOwnerReference().withApiVersion("batch/v1").withKind("CronJob").withName(key.name())
-                .withUid(cron.getMetadata().getUid()).withController(true).endOwnerReference().endMetadata()
-                .withSpec(cron.getSpec().getJobTemplate().getSpec()).build()).create();
+        Job made = client.resource(Run.manual(cron)).create();
         return key + " runs now, as job " + made.getMetadata().getName();
     }
 
     private Optional<Job> goingOn(WorkloadKey key) {
         return client.batch().v1().jobs().inNamespace(key.namespace()).withLabel(Marks.APP, key.name())
                 .withLabel(Marks.KIND, key.kind().type()).list().getItems().stream()
-                .filter(job -> job.getStatus() == null || job.getStatus().getConditions().stream()
-                        .noneMatch(condition -> "True".equals(condition.getStatus())
-                                && ("Complete".equals(condition.getType()) || "Failed".equals(condition.getType()))))
-                .findFirst();
+                .filter(job -> !new Run(job).finished()).findFirst();
     }
 
     private Workload wanted(WorkloadKey key) {
-        return switch (wishes.written(key)) {
-            case Wish.Run(Workload workload) -> workload;
-            case Wish.Flawed flawed ->
+        return switch (desiredStates.written(key)) {
+            case DesiredState.Run(Workload workload) -> workload;
+            case DesiredState.Flawed flawed ->
                 throw new OrderRefusedException(key + " can't be run as it is written: " + flawed.message());
-            case Wish.Nothing _ -> throw new OrderRefusedException("nobody wants " + key);
+            case DesiredState.Nothing _ -> throw new OrderRefusedException("nobody wants " + key);
         };
     }
 

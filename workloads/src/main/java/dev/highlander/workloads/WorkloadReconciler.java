@@ -17,23 +17,25 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Brings one workload a turn closer to what is wanted: look, decide, change what is not as wanted, say how it stands. The same for all
- * kinds but for the changes themselves, which are {@link ProcessWork}'s and {@link ObjectWork}'s.
+ * kinds but for the changes themselves, which are {@link ProcessExecutor}'s and {@link ObjectExecutor}'s.
  */
 final class WorkloadReconciler implements Reconciler<WorkloadKey> {
     private static final Logger log = LoggerFactory.getLogger(WorkloadReconciler.class);
     /** How soon to look again where no event will tell, as at an object of somebody else's. */
-    static final Duration PATROL = Duration.ofSeconds(10);
+    static final Duration RESYNC = Duration.ofSeconds(10);
     /** How soon to look again when the view is behind. */
     static final Duration BEHIND = Duration.ofMillis(100);
     private static final Duration CONFLICT_PAUSE = Duration.ofMillis(50);
     private static final Duration LOSS_PAUSE = Duration.ofMillis(500);
 
-    private final Outlook outlook;
+    private final WorkloadObserver observer;
     private final Applier applier;
     private final Reporter reporter;
-    private final ProcessWork processes;
-    private final ObjectWork objects;
+    private final ProcessExecutor processes;
+    private final ObjectExecutor objects;
     private final Stopwatch stopwatch;
+    private final HistoryKeeper history;
+    private final Predecessors predecessors;
     private final Consumer<StaleEpochException> superseded;
     private final AtomicBoolean overtaken = new AtomicBoolean();
 
@@ -42,9 +44,13 @@ final class WorkloadReconciler implements Reconciler<WorkloadKey> {
      *
      * @param superseded told once if the tenant's fence has refused this term's epoch, with the refusal
      */
-    WorkloadReconciler(Outlook outlook, Applier applier, Reporter reporter, ProcessWork processes, ObjectWork objects,
-            Stopwatch stopwatch, Consumer<StaleEpochException> superseded) {
-        this.outlook = outlook;
+    WorkloadReconciler(WorkloadObserver observer, Applier applier, Reporter reporter, ProcessExecutor processes,
+            ObjectExecutor objects,
+            HistoryKeeper history, Predecessors predecessors, Stopwatch stopwatch,
+            Consumer<StaleEpochException> superseded) {
+        this.history = history;
+        this.predecessors = predecessors;
+        this.observer = observer;
         this.applier = applier;
         this.reporter = reporter;
         this.processes = processes;
@@ -93,7 +99,7 @@ final class WorkloadReconciler implements Reconciler<WorkloadKey> {
             return Outcome.done();
         }
         log.info("workload=\"{}\" epoch={} left to a newer owner: {}", key, applier.epoch(), refusal.getMessage());
-        return Outcome.again(PATROL);
+        return Outcome.again(RESYNC);
     }
 
     /** Whether somebody wrote in between. That a namespace is not there is nothing that a second look mends. */
@@ -119,38 +125,44 @@ final class WorkloadReconciler implements Reconciler<WorkloadKey> {
     }
 
     private Outcome turn(WorkloadKey key) {
-        Sight sight = outlook.look(key, applier.epoch());
-        stopwatch.seen(key, sight.plan().there(), sight.plan().active());
-        sight.owner().ifPresent(applier::refuseNewer);
-        boolean needsFinalizer = !sight.plan().refused()
-                && sight.owner().filter(resource -> !resource.hasFinalizer(Marks.FINALIZER)).isPresent();
-        boolean inherited = sight.resource().map(applier::takesOver).orElse(false);
+        long edit = predecessors.edit();
+        Snapshot snapshot = observer.look(key, applier.epoch());
+        predecessors.reconciled(key, snapshot.plan().main(), edit);
+        stopwatch.seen(key, snapshot.plan().there(), snapshot.plan().active());
+        snapshot.owner().ifPresent(applier::refuseNewer);
+        boolean needsFinalizer = !snapshot.plan().refused()
+                && snapshot.owner().filter(resource -> !resource.hasFinalizer(Marks.FINALIZER)).isPresent();
+        boolean inherited = snapshot.resource().map(applier::takesOver).orElse(false);
         if (needsFinalizer || inherited) {
-            WorkloadResource resource = sight.resource().orElseThrow();
+            WorkloadResource resource = snapshot.resource().orElseThrow();
             applier.claim(resource, needsFinalizer || resource.hasFinalizer(Marks.FINALIZER));
             return Outcome.done(); // its event brings the key back
         }
-        reporter.reportClash(sight);
-        if (sight.plan().gone()) {
-            return gone(sight);
+        reporter.reportClash(snapshot);
+        history.update(snapshot);
+        if (snapshot.plan().gone()) {
+            return gone(snapshot);
         }
-        return switch (sight.plan()) {
-            case Plan.OfProcess plan -> processes.carryOut(sight, plan);
-            case Plan.OfObjects plan -> objects.carryOut(sight, plan);
+        return switch (snapshot.plan()) {
+            case Plan.OfProcess plan -> processes.carryOut(snapshot, plan);
+            case Plan.OfObjects plan -> objects.carryOut(snapshot, plan);
         };
     }
 
-    private Outcome gone(Sight sight) {
-        Optional<WorkloadResource> waiting = sight.resource()
+    private Outcome gone(Snapshot snapshot) {
+        Optional<WorkloadResource> waiting = snapshot.resource()
                 .filter(resource -> resource.getMetadata().getDeletionTimestamp() != null
                         && resource.hasFinalizer(Marks.FINALIZER));
         if (waiting.isPresent()) {
             applier.claim(waiting.get(), false);
-            log.info("workload=\"{}\" removed", sight.key());
+            log.info("workload=\"{}\" removed", snapshot.key());
+        } else if (snapshot.resource().filter(resource -> !resource.isMarkedForDeletion()).isPresent()
+                && observer.evacuated()) {
+            reporter.reportInactive(snapshot);
         }
-        processes.forget(sight);
-        objects.forget(sight);
-        outlook.forget(sight.key());
+        processes.forget(snapshot);
+        objects.forget(snapshot);
+        observer.forget(snapshot.key());
         return Outcome.done();
     }
 }

@@ -5,10 +5,14 @@ import dev.highlander.reconcile.informer.Informers;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.custom.CustomResources;
+import dev.highlander.resources.custom.WorkloadRecord;
 import dev.highlander.resources.custom.WorkloadResource;
 import dev.highlander.workloads.render.MarkedObject;
 import dev.highlander.workloads.render.Marks;
 import dev.highlander.workloads.render.Renderer;
+import dev.highlander.workloads.report.Fault;
+import dev.highlander.workloads.report.Timestamps;
+import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectReference;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -16,21 +20,29 @@ import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.informers.ResourceEventHandler;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** The controller's local copy of the cluster: the objects made for workloads, and the custom resources, each kind kept by one informer. */
 final class WorkloadView implements AutoCloseable {
     private static final String BY_APP = "app";
+    private static final String BY_SUBJECT = "subject";
+    /** Reasons of events that say why a pod is missing or does not start, which no status shows. */
+    private static final Set<String> START_FAILURES = Set.of("FailedCreate", "FailedMount", "FailedAttachVolume",
+            "FailedCreatePodSandBox");
 
     private final WorkloadSettings settings;
     private final Informers informers = new Informers();
@@ -40,6 +52,10 @@ final class WorkloadView implements AutoCloseable {
     private final Map<WorkloadKind, Informer<? extends WorkloadResource>> resources = new EnumMap<>(
             WorkloadKind.class);
     private final Interventions interventions;
+    private final Informer<Job> jobs;
+    private final Informer<WorkloadRecord> records;
+    private final Informer<Event> warnings;
+    private final PodExits exits;
 
     /**
      * Starts the informers; they fill in the background.
@@ -48,26 +64,45 @@ final class WorkloadView implements AutoCloseable {
      */
     WorkloadView(KubernetesClient client, WorkloadSettings settings, Consumer<WorkloadKey> changed) {
         this.settings = settings;
-        pods = follow(client, Pod.class, changed);
+        exits = new PodExits(settings.identity().tenant());
+        pods = follow(informers.watch(client, Pod.class).handler(exits), changed);
+        jobs = follow(informers.watch(client, Job.class)
+                .handler(new OnDelete<Job>(job -> exits.forgetJob(job.getMetadata().getUid()))), changed);
+        records = follow(informers.watch(client, WorkloadRecord.class)
+                .handler(new OnDelete<WorkloadRecord>(record -> ownWorkload(record).forEach(exits::forget))), changed);
         for (Class<? extends HasMetadata> type : List.of(Deployment.class, StatefulSet.class, CronJob.class,
                 Service.class)) {
-            objects.put(type, follow(client, type, changed));
+            objects.put(type, follow(informers.watch(client, type), changed));
         }
         for (WorkloadKind kind : WorkloadKind.values()) {
             resources.put(kind, watch(client, CustomResources.type(kind), changed));
         }
         interventions = new Interventions(informers, client, settings, changed);
+        warnings = informers.watch(client, Event.class).withField("type", "Warning")
+                .index(BY_SUBJECT,
+                        event -> isStartFailure(event)
+                                ? List.of(String.valueOf(event.getInvolvedObject().getUid()))
+                                : List.of())
+                .feedAll(event -> isStartFailure(event)
+                        ? cached(event.getInvolvedObject()).flatMap(object -> ownWorkload(object).stream()).toList()
+                        : List.of(), changed)
+                .start();
     }
 
-    private <T extends HasMetadata> Informer<T> follow(KubernetesClient client, Class<T> type,
-            Consumer<WorkloadKey> changed) {
-        String tenant = settings.identity().tenant();
-        return informers.watch(client, type).withLabel(Marks.MANAGED_BY, Marks.MANAGER)
+    private static boolean isStartFailure(Event event) {
+        return START_FAILURES.contains(String.valueOf(event.getReason()));
+    }
+
+    /** What happens to another tenant's objects does not concern this one's workloads, even of the same name. */
+    private List<WorkloadKey> ownWorkload(HasMetadata object) {
+        MarkedObject marked = new MarkedObject(object);
+        return marked.isOf(settings.identity().tenant()) ? marked.workload().stream().toList() : List.of();
+    }
+
+    private <T extends HasMetadata> Informer<T> follow(Informers.Source<T> source, Consumer<WorkloadKey> changed) {
+        return source.withLabel(Marks.MANAGED_BY, Marks.MANAGER)
                 .index(BY_APP, object -> List.of(new MarkedObject(object).label(Marks.APP)))
-                // What happens to another tenant's objects is nothing to this one's workloads, though they be of the same name.
-                .feedAll(object -> new MarkedObject(object).isOf(tenant)
-                        ? new MarkedObject(object).workload().stream().toList()
-                        : List.of(), changed)
+                .feedAll(this::ownWorkload, changed)
                 .start();
     }
 
@@ -97,7 +132,32 @@ final class WorkloadView implements AutoCloseable {
 
     /** The pods that the cluster has made for a workload. */
     List<Pod> podsOf(WorkloadKey workload) {
-        return ofApp(pods, workload).filter(pod -> isOf(pod, workload)).toList();
+        return ofApp(pods, workload).filter(pod -> ownWorkload(pod).contains(workload)).toList();
+    }
+
+    List<Job> jobsOf(WorkloadKey workload) {
+        return ofApp(jobs, workload).filter(job -> ownWorkload(job).contains(workload)).toList();
+    }
+
+    Optional<WorkloadRecord> record(String namespace, String name) {
+        return Optional.ofNullable(records.get(namespace + "/" + name));
+    }
+
+    /** The workloads of this tenant that have a record. */
+    Stream<WorkloadKey> recorded() {
+        return records.list().stream().flatMap(record -> ownWorkload(record).stream());
+    }
+
+    PodExits exits() {
+        return exits;
+    }
+
+    /** The latest event that says why an object has no pod, or why a pod does not start. */
+    Optional<Fault> startFailure(HasMetadata object) {
+        return warnings.byIndex(BY_SUBJECT, String.valueOf(object.getMetadata().getUid())).stream()
+                .max(Comparator.comparing(event -> Timestamps.orEpoch(event.getLastTimestamp())))
+                .map(event -> new Fault(event.getReason(),
+                        object.getKind() + " " + object.getMetadata().getName() + ": " + event.getMessage()));
     }
 
     /** The object of that type and name, if it carries our label. */
@@ -108,7 +168,11 @@ final class WorkloadView implements AutoCloseable {
 
     /** Whether the view has come as far as an object that the API server has answered. */
     boolean hasSeen(HasMetadata answer) {
-        Informer<? extends HasMetadata> informer = answer instanceof Pod ? pods : objects.get(answer.getClass());
+        Informer<? extends HasMetadata> informer = switch (answer) {
+            case Pod _ -> pods;
+            case WorkloadRecord _ -> records;
+            default -> objects.get(answer.getClass());
+        };
         String revision = informer == null ? null : informer.revision();
         try {
             return revision == null
@@ -138,12 +202,15 @@ final class WorkloadView implements AutoCloseable {
 
     /** The tenant whose label an object carries, as far as it is looked at here. */
     Optional<String> tenantOf(ObjectReference about) {
+        return cached(about).map(object -> new MarkedObject(object).label(Marks.TENANT))
+                .filter(tenant -> !tenant.isEmpty()).findFirst();
+    }
+
+    private Stream<? extends HasMetadata> cached(ObjectReference about) {
         String key = about.getNamespace() + "/" + about.getName();
-        return Stream.of(List.of(pods), objects.values(), resources.values()).flatMap(Collection::stream)
+        return Stream.of(List.of(pods, jobs), objects.values(), resources.values()).flatMap(Collection::stream)
                 .flatMap(informer -> Stream.ofNullable(informer.get(key)))
-                .filter(object -> object.getKind().equals(about.getKind()))
-                .map(object -> new MarkedObject(object).label(Marks.TENANT)).filter(tenant -> !tenant.isEmpty())
-                .findFirst();
+                .filter(object -> object.getKind().equals(about.getKind()));
     }
 
     /** Whether an object is one in which the tenant's controllers keep their own records. */
@@ -163,16 +230,6 @@ final class WorkloadView implements AutoCloseable {
         return Stream.concat(pods.list().stream(),
                 objects.values().stream().flatMap(informer -> informer.list().stream())).map(MarkedObject::new)
                 .filter(marked -> saysOurs(marked.object())).flatMap(object -> object.workload().stream());
-    }
-
-    /** Workloads of the same kind, name and tenant of which there is something in other namespaces. */
-    Stream<WorkloadKey> elsewhere(WorkloadKey workload) {
-        Stream<? extends HasMetadata> same = workload.kind() == WorkloadKind.PROCESS
-                ? pods.byIndex(BY_APP, workload.name()).stream()
-                : objects.values().stream().flatMap(informer -> informer.byIndex(BY_APP, workload.name()).stream());
-        return same.map(MarkedObject::new)
-                .filter(marked -> saysOurs(marked.object())).flatMap(object -> object.workload().stream())
-                .filter(other -> other.kind() == workload.kind() && !other.namespace().equals(workload.namespace()));
     }
 
     Optional<WorkloadResource> resource(WorkloadKey key) {
@@ -214,5 +271,18 @@ final class WorkloadView implements AutoCloseable {
     // Filled in the constructor for every kind.
     private Informer<? extends WorkloadResource> informer(WorkloadKind kind) {
         return Objects.requireNonNull(resources.get(kind));
+    }
+
+    private record OnDelete<T>(Consumer<T> action) implements ResourceEventHandler<T> {
+        @Override
+        public void onAdd(T object) {}
+
+        @Override
+        public void onUpdate(T before, T after) {}
+
+        @Override
+        public void onDelete(T object, boolean finalStateUnknown) {
+            action.accept(object);
+        }
     }
 }

@@ -101,7 +101,7 @@ class WorkloadObjectsTest {
                 .equals("api:2") && status(controller).healthy());
         assertThat(deployment().getMetadata().getUid()).isEqualTo(first.getMetadata().getUid());
         assertThat(deployment().getSpec().getStrategy().getType()).isEqualTo("RollingUpdate");
-        assertThat(writes).as("the service has not changed").containsExactly("PUT deployments");
+        assertThat(writes).as("the service has not changed").containsOnly("PATCH deployments");
 
         writes.clear();
         controller.configure(List.of(service("2", 3)));

@@ -59,6 +59,14 @@ public final class StateMetrics {
                         workload -> gauge.call(workload.healthy() ? 1 : 0, workload.kind().type(), workload.name(),
                                 workload.namespace())))
                 .register(registry);
+        GaugeWithCallback.builder().name(HighlanderMetrics.PREFIX + "workload_unhealthy")
+                .help("1 for each workload that is not healthy, with the reason of its Healthy condition.")
+                .labelNames("type", "name", "namespace", "reason").callback(
+                        gauge -> distinct(source.workloads()).stream().filter(workload -> !workload.healthy())
+                                .forEach(workload -> gauge.call(1, workload.kind().type(), workload.name(),
+                                        workload.namespace(),
+                                        workload.details().getOrDefault("reason", workload.phase()).toString())))
+                .register(registry);
         PER_KIND.forEach((kind, name) -> GaugeWithCallback.builder().name(HighlanderMetrics.PREFIX + name)
                 .help("Whether a " + kind.type() + " is active.").labelNames("name", "namespace")
                 .callback(gauge -> distinct(source.workloads()).stream().filter(workload -> workload.kind() == kind)

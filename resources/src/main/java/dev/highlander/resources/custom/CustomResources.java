@@ -50,6 +50,7 @@ public final class CustomResources {
                 for (WorkloadKind kind : WorkloadKind.values()) {
                     files.put(kind.plural() + ".yaml", () -> WorkloadDefinitions.of(kind));
                 }
+                files.put("workloadrecords.yaml", WorkloadDefinitions::records);
             }
             case ShardNames.GROUP -> {
                 files.put("shardconfigs.yaml", ShardDefinitions::config);

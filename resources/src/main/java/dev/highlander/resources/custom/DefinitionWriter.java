@@ -3,7 +3,6 @@ package dev.highlander.resources.custom;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
@@ -12,8 +11,8 @@ import java.util.Locale;
 import java.util.Map;
 import org.snakeyaml.engine.v2.api.Dump;
 import org.snakeyaml.engine.v2.api.DumpSettings;
-import org.snakeyaml.engine.v2.schema.CoreSchema;
 import org.snakeyaml.engine.v2.common.FlowStyle;
+import org.snakeyaml.engine.v2.schema.CoreSchema;
 
 /** The definition of a custom resource under construction: what all of ours have in common. */
 final class DefinitionWriter {
@@ -50,9 +49,8 @@ final class DefinitionWriter {
         ObjectNode names = spec.putObject("names").put("kind", kind).put("listKind", kind + "List")
                 .put("plural", plural).put("singular", kind.toLowerCase(Locale.ROOT));
         names.putArray("shortNames").add(shortName);
-        ArrayNode lists = names.putArray("categories");
         for (String category : categories) {
-            lists.add(category);
+            names.withArray("categories").add(category);
         }
         version = spec.putArray("versions").addObject().put("name", CustomResources.VERSION).put("served", true)
                 .put("storage", true);

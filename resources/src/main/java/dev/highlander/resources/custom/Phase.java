@@ -23,5 +23,7 @@ public enum Phase {
     /** Cannot be run as it is written, or not here; the conditions say why. */
     Refused,
     /** Being removed. */
-    Stopping
+    Stopping,
+    /** No leader keeps the status up to date. Never stored: a custom resource has no phase then. */
+    Unknown
 }

@@ -1,5 +1,6 @@
 package dev.highlander.resources.custom;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.resources.RestartPolicy;
 import dev.highlander.resources.WorkloadKind;
@@ -26,6 +27,20 @@ final class WorkloadDefinitions {
         }
         columns(kind, definition);
         return definition;
+    }
+
+    /** The definition of {@link WorkloadRecord}. It is in no category, so that {@code kubectl delete all} leaves records alone. */
+    static DefinitionWriter records() {
+        ObjectNode object = JsonNodeFactory.instance.objectNode().put("type", "object");
+        ObjectNode schema = object.deepCopy().put("description",
+                "What the controller remembers of a workload beyond the life of its pods.");
+        ObjectNode properties = schema.putObject("properties");
+        properties.putObject("apiVersion").put("type", "string");
+        properties.putObject("kind").put("type", "string");
+        properties.set("metadata", object);
+        properties.set("spec", JsonSchema.of(RunHistory.class));
+        return new DefinitionWriter(CustomResources.GROUP, "WorkloadRecord", "workloadrecords", "wlrec", new String[0],
+                schema);
     }
 
     /** A job can't have every policy that other pods can. */
@@ -62,6 +77,8 @@ final class WorkloadDefinitions {
                         .column("Ready", "integer", ".status.readyReplicas", Shown.WIDE, "How many are ready.");
         }
         to.column("Image", "string", ".spec.image", Shown.WIDE, "What it runs.")
-                .column("Error", "string", ".status.lastError", Shown.WIDE, "What last went wrong.");
+                .column("Error", "string", ".status.lastError", Shown.WIDE, "What last went wrong.")
+                .column("Reason", "string", ".status.conditions[?(@.type==\"Healthy\")].reason", Shown.WIDE,
+                        "Why it is healthy or not.");
     }
 }

@@ -6,6 +6,7 @@ import dev.highlander.resources.document.Problem;
 import dev.highlander.resources.document.Problems;
 import dev.highlander.resources.document.Value;
 import dev.highlander.resources.document.Value.Look;
+import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
@@ -118,13 +119,17 @@ public final class Binder {
         boolean written = member.isPresent()
                 && !(member.get().value() instanceof Value.Scalar scalar && scalar.look() == Look.NOTHING);
         if (!written) {
-            if (field.required(dialect) && dialectNeeds(field)) {
+            if (field.required(dialect) && dialectNeeds(field) && !hasAlternative(field, mapping)) {
                 problems.add(Problem.missing(mapping.at(), here, "required but missing; " + field.field().doc()));
                 return Optional.empty();
             }
             return absent(field, field.kind(), mapping.at(), here);
         }
         return value(field, field.kind(), member.get().value(), here);
+    }
+
+    private static boolean hasAlternative(Shape.Named field, Value.Mapping mapping) {
+        return !field.field().unless().isEmpty() && mapping.members().containsKey(field.field().unless());
     }
 
     private boolean dialectNeeds(Shape.Named field) {
@@ -149,6 +154,7 @@ public final class Binder {
         String byDefault = field.field().byDefault();
         return switch (kind) {
             case Shape.Kind.Maybe _ -> Optional.of(Optional.empty());
+            case Shape.Kind.Template _ -> Optional.of(new PodTemplateSpec());
             case Shape.Kind.Many _ -> Optional.of(List.of());
             case Shape.Kind.Texts _ -> Optional.of(Map.of());
             case Shape.Kind.Nested nested -> build(nested.shape(), new Value.Mapping(at, Map.of()), path);
@@ -166,6 +172,7 @@ public final class Binder {
                 yield inner.isPresent() ? Optional.of(inner) : inner;
             }
             case Shape.Kind.Nested nested -> record(nested.shape(), value, path);
+            case Shape.Kind.Template _ -> PodTemplateReader.read(value, path, problems);
             case Shape.Kind.Many many -> list(field, many.element(), value, path);
             case Shape.Kind.Texts _ -> texts(field, value, path);
             case Shape.Kind.Text _,Shape.Kind.Whole _,Shape.Kind.Real _,Shape.Kind.Flag _,Shape.Kind.Span _,Shape.Kind.Choice _ ->

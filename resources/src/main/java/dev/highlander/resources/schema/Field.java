@@ -16,6 +16,9 @@ public @interface Field {
     /** In which kinds of document it must be present. */
     Presence presence() default Presence.OPTIONAL;
 
+    /** Another field whose presence makes this required one optional; empty for none. */
+    String unless() default "";
+
     /** What a text, an element of a list or a value of a mapping must look like. */
     Format format() default Format.TEXT;
 

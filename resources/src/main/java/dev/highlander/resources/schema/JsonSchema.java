@@ -37,7 +37,11 @@ public final class JsonSchema {
             for (String alias : field.field().aliases()) {
                 properties.set(alias, property.deepCopy().put("description", "The same as " + field.name() + "."));
             }
-            if (field.required(Dialect.CUSTOM_RESOURCE)) {
+            if (!field.field().unless().isEmpty()) {
+                ArrayNode either = schema.putArray("anyOf");
+                either.addObject().putArray("required").add(field.name());
+                either.addObject().putArray("required").add(field.field().unless());
+            } else if (field.required(Dialect.CUSTOM_RESOURCE)) {
                 required.add(field.name());
             }
         }
@@ -55,7 +59,7 @@ public final class JsonSchema {
             case Shape.Kind.Real _ -> property.put("default", Double.parseDouble(text));
             case Shape.Kind.Flag _ -> property.put("default", Boolean.parseBoolean(text));
             case Shape.Kind.Text _,Shape.Kind.Span _,Shape.Kind.Choice _ -> property.put("default", text);
-            case Shape.Kind.Nested _,Shape.Kind.Many _,Shape.Kind.Texts _,Shape.Kind.Maybe _ ->
+            case Shape.Kind.Nested _,Shape.Kind.Many _,Shape.Kind.Texts _,Shape.Kind.Template _,Shape.Kind.Maybe _ ->
                 throw new IllegalArgumentException(field.name() + " cannot have a default");
         }
     }
@@ -64,6 +68,7 @@ public final class JsonSchema {
         return switch (kind) {
             case Shape.Kind.Maybe maybe -> property(field, maybe.kind());
             case Shape.Kind.Nested nested -> object(nested.shape());
+            case Shape.Kind.Template _ -> PodTemplateSchema.SCHEMA.deepCopy();
             case Shape.Kind.Many many -> array(field, many);
             case Shape.Kind.Texts _ -> {
                 ObjectNode map = typed("object");

@@ -20,7 +20,7 @@ final class Scalars {
             case Shape.Kind.Flag _ -> flag(scalar);
             case Shape.Kind.Span _ -> Spans.parse(scalar.text());
             case Shape.Kind.Choice choice -> choice(choice, scalar);
-            case Shape.Kind.Nested _,Shape.Kind.Many _,Shape.Kind.Texts _,Shape.Kind.Maybe _ ->
+            case Shape.Kind.Nested _,Shape.Kind.Many _,Shape.Kind.Texts _,Shape.Kind.Template _,Shape.Kind.Maybe _ ->
                 throw new IllegalArgumentException(kind + " is not a single value");
         };
         if (read.isEmpty()) {
@@ -41,7 +41,7 @@ final class Scalars {
             case Shape.Kind.Flag _ -> "expected `true` or `false`";
             case Shape.Kind.Span _ -> Format.DURATION.expected();
             case Shape.Kind.Choice choice -> "expected one of " + String.join(", ", choice.names());
-            case Shape.Kind.Nested _,Shape.Kind.Many _,Shape.Kind.Texts _,Shape.Kind.Maybe _ ->
+            case Shape.Kind.Nested _,Shape.Kind.Many _,Shape.Kind.Texts _,Shape.Kind.Template _,Shape.Kind.Maybe _ ->
                 "expected something else";
         };
     }
@@ -80,7 +80,7 @@ final class Scalars {
         }
     }
 
-    private static Optional<Boolean> flag(Value.Scalar scalar) {
+    static Optional<Boolean> flag(Value.Scalar scalar) {
         return switch (scalar.text()) {
             case "true", "True", "TRUE" -> Optional.of(true);
             case "false", "False", "FALSE" -> Optional.of(false);

@@ -1,5 +1,6 @@
 package dev.highlander.resources.schema;
 
+import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
@@ -101,6 +102,8 @@ final class Shape {
 
         record Texts() implements Kind {}
 
+        record Template() implements Kind {}
+
         record Maybe(Kind kind) implements Kind {}
     }
 
@@ -154,6 +157,9 @@ final class Shape {
         }
         if (type == Duration.class) {
             return new Kind.Span();
+        }
+        if (type == PodTemplateSpec.class) {
+            return new Kind.Template();
         }
         if (type.isEnum()) {
             return new Kind.Choice((Class<? extends Enum<?>>) type);

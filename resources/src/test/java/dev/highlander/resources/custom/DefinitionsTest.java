@@ -3,6 +3,7 @@ package dev.highlander.resources.custom;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.document.Problems;
 import dev.highlander.resources.shard.ShardNames;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
@@ -20,13 +21,13 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.constructor.SafeConstructor;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 class DefinitionsTest {
     private static final Path COMMITTED = Path.of("..", "deploy", "crds");
@@ -61,7 +62,7 @@ class DefinitionsTest {
         String text = Objects.requireNonNull(makers().get(name)).get().yaml();
         Object older = new Yaml(new SafeConstructor(new LoaderOptions())).load(text);
         assertThat(older).isEqualTo(new Load(LoadSettings.builder().build()).loadFromString(text));
-        assertThat(text).contains("- 'True'");
+        assertThat(text).doesNotContain("- True");
     }
 
     @ParameterizedTest
@@ -85,13 +86,15 @@ class DefinitionsTest {
         assertThat(definitions)
                 .extracting(d -> d.getSpec().getNames().getKind() + " " + d.getSpec().getNames().getPlural() + " "
                         + d.getSpec().getNames().getShortNames() + " " + required(d))
-                .containsExactly("WorkloadProcess workloadprocesses [wlp] [image, script]",
-                        "WorkloadCronJob workloadcronjobs [wlc] [image, script, schedule]",
-                        "WorkloadService workloadservices [wls] [image, script, replicas]",
-                        "WorkloadPersistent workloadpersistents [wlper] [image, script, replicas]",
+                .containsExactly("WorkloadProcess workloadprocesses [wlp] []",
+                        "WorkloadCronJob workloadcronjobs [wlc] [schedule]",
+                        "WorkloadService workloadservices [wls] [replicas]",
+                        "WorkloadPersistent workloadpersistents [wlper] [replicas]",
+                        "WorkloadRecord workloadrecords [wlrec] []",
                         "ShardConfig shardconfigs [shcfg] []",
                         "ShardInstance shardinstances [shinst] [shardId]");
-        assertThat(definitions).filteredOn(d -> d.getSpec().getNames().getKind().startsWith("Workload"))
+        assertThat(definitions)
+                .filteredOn(d -> WorkloadKind.ofResourceKind(d.getSpec().getNames().getKind()).isPresent())
                 .allSatisfy(d -> {
                     assertThat(d.getSpec().getGroup()).isEqualTo("highlander.plexobject.io");
                     assertThat(d.getSpec().getNames().getCategories()).containsExactly("all", "highlander");
@@ -100,6 +103,12 @@ class DefinitionsTest {
                             .extracting(c -> c.getName())
                             .containsExactly("Active", "Healthy", "Age");
                 });
+    }
+
+    @Test
+    void everyDefinitionFitsTheAnnotationOfClientSideApply() {
+        assertThat(CustomResources.definitions()).map(new KubernetesSerialization()::asJson)
+                .allMatch(json -> json.length() < 256 * 1024 / 2);
     }
 
     @Test

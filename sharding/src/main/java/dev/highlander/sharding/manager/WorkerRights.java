@@ -37,7 +37,11 @@ final class WorkerRights {
     /** What a singleton controller needs for the workloads of all namespaces, as in {@code deploy/kubernetes}. */
     private static final List<PolicyRule> SINGLETONS = List.of(rule("", "pods", MAKE), rule("", "services", MAKE),
             rule("apps", "deployments", MAKE), rule("apps", "statefulsets", MAKE), rule("batch", "cronjobs", MAKE),
-            rule("", "events", "get", "create", "patch"), rule("", "nodes", "get"),
+            rule("batch", "jobs", "list", "watch", "create", "patch", "delete"),
+            rule("batch", "cronjobs/status", "patch"), rule("batch", "cronjobs/finalizers", "update"),
+            rule("", "persistentvolumeclaims", "get", "patch", "delete"), rule("", "pods/log", "get"),
+            rule(CustomResources.GROUP, "workloadrecords", "get", "list", "watch", "create", "update", "delete"),
+            rule("", "events", "get", "list", "watch", "create", "patch"), rule("", "nodes", "get"),
             new PolicyRuleBuilder().withApiGroups(CustomResources.GROUP).withResources(resources("", "/status"))
                     .withVerbs("get", "list", "watch", "patch").build(),
             new PolicyRuleBuilder().withApiGroups(CustomResources.GROUP).withResources(resources("/finalizers"))

@@ -11,7 +11,7 @@ public sealed interface Change {
     /**
      * Write another version in its place.
      *
-     * @param next what it becomes, at the version of {@code present}
+     * @param next the fields to apply, at the version of {@code present}
      * @param drifted whether what is wanted is the same as before, and somebody else has changed it
      */
     record Update(HasMetadata present, HasMetadata next, String fingerprint, boolean drifted) implements Change {}

@@ -2,21 +2,18 @@ package dev.highlander.workloads.objects;
 
 import dev.highlander.workloads.render.MarkedObject;
 import dev.highlander.workloads.render.PodLikeness;
+import dev.highlander.workloads.render.PodTemplates;
 import dev.highlander.workloads.render.Rendered;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServiceBuilder;
-import io.fabric8.kubernetes.api.model.ServicePort;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
-import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -26,33 +23,10 @@ import java.util.stream.Stream;
 final class Likeness {
     private Likeness() {}
 
-    /** Whether all that matters about an object is as wanted. */
-    static boolean holds(HasMetadata present, HasMetadata wanted) {
-        return ofPods(present, wanted) && switch (wanted) {
-            case Deployment deployment -> {
-                var spec = ((Deployment) present).getSpec();
-                yield Objects.equals(spec.getReplicas(), deployment.getSpec().getReplicas())
-                        && spec.getStrategy().getType().equals(deployment.getSpec().getStrategy().getType());
-            }
-            case StatefulSet set ->
-                Objects.equals(((StatefulSet) present).getSpec().getReplicas(), set.getSpec().getReplicas());
-            case CronJob cron -> {
-                var spec = ((CronJob) present).getSpec();
-                yield Objects.equals(spec.getSchedule(), cron.getSpec().getSchedule())
-                        && Objects.equals(spec.getTimeZone(), cron.getSpec().getTimeZone())
-                        && Objects.equals(spec.getSuspend(), cron.getSpec().getSuspend())
-                        && Objects.equals(spec.getConcurrencyPolicy(), cron.getSpec().getConcurrencyPolicy());
-            }
-            case Service service -> Objects.equals(((Service) present).getSpec().getSelector(),
-                    service.getSpec().getSelector()) && ports((Service) present).equals(ports(service));
-            default -> throw new IllegalArgumentException("no workload has a " + wanted.getKind());
-        };
-    }
-
     /** Whether the pods that two objects describe would run the same; true for those that describe none. */
     static boolean ofPods(HasMetadata present, HasMetadata wanted) {
-        Optional<PodTemplateSpec> there = template(present);
-        Optional<PodTemplateSpec> asked = template(wanted);
+        Optional<PodTemplateSpec> there = PodTemplates.of(present);
+        Optional<PodTemplateSpec> asked = PodTemplates.of(wanted);
         return there.isEmpty() || asked.isEmpty()
                 || (PodLikeness.of(there.get().getSpec()).equals(PodLikeness.of(asked.get().getSpec()))
                         && new MarkedObject(wanted).ownNames().stream()
@@ -75,25 +49,9 @@ final class Likeness {
                 : wanted;
     }
 
-    private static Optional<PodTemplateSpec> template(HasMetadata object) {
-        return switch (object) {
-            case Deployment deployment -> Optional.of(deployment.getSpec().getTemplate());
-            case StatefulSet set -> Optional.of(set.getSpec().getTemplate());
-            case CronJob cron -> Optional.of(cron.getSpec().getJobTemplate().getSpec().getTemplate());
-            default -> Optional.empty();
-        };
-    }
-
     private static List<String> text(PodTemplateSpec template, String name) {
         return Stream.of(template.getMetadata().getLabels(), template.getMetadata().getAnnotations())
                 .filter(Objects::nonNull).map(texts -> texts.get(name)).filter(Objects::nonNull).toList();
     }
 
-    private static Set<String> ports(Service service) {
-        Set<String> ports = new HashSet<>();
-        for (ServicePort port : service.getSpec().getPorts()) {
-            ports.add(port.getName() + " " + port.getPort() + " " + port.getTargetPort().getValue());
-        }
-        return ports;
-    }
 }

@@ -5,6 +5,8 @@ import static java.util.Objects.requireNonNullElse;
 import dev.highlander.resources.custom.Phase;
 import dev.highlander.resources.custom.WorkloadStatus;
 import dev.highlander.resources.schema.Spans;
+import dev.highlander.workloads.cron.CronState;
+import dev.highlander.workloads.report.Fault;
 import dev.highlander.workloads.report.Figures;
 import dev.highlander.workloads.report.Finding;
 import dev.highlander.workloads.report.PodFacts;
@@ -35,12 +37,19 @@ public final class ObjectReport {
      */
     public static WorkloadStatus status(Decision decision, Observation seen, long generation, WorkloadStatus previous,
             Instant now) {
+        return status(decision, seen, Optional.empty(), generation, previous, now);
+    }
+
+    /** The same with a fault that the workload's objects do not show. */
+    public static WorkloadStatus status(Decision decision, Observation seen, Optional<Fault> fault, long generation,
+            WorkloadStatus previous, Instant now) {
         Optional<Progress> progress = seen.main().flatMap(Progress::of);
         Finding found = seen.main().filter(CronJob.class::isInstance).map(CronJob.class::cast)
                 .map(cron -> runs(cron, seen)).or(() -> progress.map(come -> replicas(come, seen)))
                 .orElseGet(() -> new Finding(Phase.Pending, "Creating", "", false, false, false, "",
                         Optional.empty()));
-        return judged(decision, found).status(figures(seen, progress), generation, previous, now);
+        return judged(decision, fault.filter(_ -> found.phase() != Phase.Suspended).map(found::with).orElse(found))
+                .status(figures(seen, progress), generation, previous, now);
     }
 
     /** What the rules say of a workload goes before what its objects say. */
@@ -67,14 +76,19 @@ public final class ObjectReport {
         boolean active = seen.running();
         String error = error(seen);
         if (progress.wanted() == 0) {
-            boolean over = progress.seen() && seen.pods().isEmpty();
+            boolean over = progress.seen() && seen.pods().stream().allMatch(pod -> new PodFacts(pod).ended());
             return new Finding(over ? Phase.Suspended : Phase.Stopping, seen.suspended() ? "Suspended" : "NoReplicas",
                     over ? "" : "its pods end", active, active, over, "", Optional.empty());
         }
-        if (progress.complete()) {
+        // The counts of a Deployment or StatefulSet lag behind its pods, and may include terminating ones.
+        long ready = seen.pods().isEmpty()
+                ? progress.ready()
+                : Math.min(progress.ready(),
+                        seen.pods().stream().map(PodFacts::new).filter(pod -> !pod.ending() && pod.running()).count());
+        if (progress.complete() && ready == progress.wanted()) {
             return new Finding(Phase.Running, "Running", "", true, true, true, error, Optional.empty());
         }
-        String come = progress.ready() + " of " + progress.wanted() + " pods are ready";
+        String come = ready + " of " + progress.wanted() + " pods are ready";
         if (seen.stalled()) {
             return new Finding(Phase.Stalled, "ReadinessTimeout",
                     "not ready within " + Spans.format(seen.patience()) + ": " + come
@@ -85,18 +99,19 @@ public final class ObjectReport {
         boolean broken = seen.pods().stream().map(PodFacts::new)
                 .anyMatch(pod -> pod.waitingFor().endsWith("BackOff"));
         Phase phase = broken ? Phase.BackingOff : replacing ? Phase.Replacing : Phase.Pending;
-        return new Finding(phase, phase.name(), come, active, false, false, error, Optional.empty());
+        return new Finding(phase, phase.name(), error.isEmpty() ? come : come + "; " + error, active, false, false,
+                error, Optional.empty());
     }
 
     private static Finding runs(CronJob cron, Observation seen) {
-        if (Boolean.TRUE.equals(cron.getSpec().getSuspend())) {
+        if (CronState.isSuspended(cron)) {
             return new Finding(Phase.Suspended, "Suspended", "", false, false, true, "", Optional.empty());
         }
         CronJobStatus status = requireNonNullElse(cron.getStatus(), new CronJobStatus());
         boolean runs = !status.getActive().isEmpty();
         String last = requireNonNullElse(status.getLastScheduleTime(), "");
         // Times of one format and zone are in order as texts are.
-        boolean failed = !runs && !last.isEmpty()
+        boolean failed = !CronState.isScheduledByLeader(cron) && !runs && !last.isEmpty()
                 && requireNonNullElse(status.getLastSuccessfulTime(), "").compareTo(last) < 0;
         String error = error(seen);
         return new Finding(runs ? Phase.Running : Phase.Scheduled, failed ? "LastRunFailed" : "Scheduled",
@@ -107,7 +122,7 @@ public final class ObjectReport {
 
     /** What the newest pod that has something to complain of says; else why there are no pods. */
     private static String error(Observation seen) {
-        return seen.pods().stream().map(PodFacts::new).filter(pod -> !pod.lastError().isEmpty())
+        return seen.pods().stream().map(PodFacts::new).filter(pod -> !pod.ending() && !pod.lastError().isEmpty())
                 .max(Comparator.comparing(
                         pod -> requireNonNullElse(pod.pod().getMetadata().getCreationTimestamp(), "")))
                 .map(PodFacts::lastError)
@@ -142,7 +157,7 @@ public final class ObjectReport {
                 details.put("lastScheduleTime", requireNonNullElse(status.getLastScheduleTime(), ""));
                 details.put("activeJobs", status.getActive().size());
                 details.put("schedule", cron.getSpec().getSchedule());
-                details.put("suspend", Boolean.TRUE.equals(cron.getSpec().getSuspend()));
+                details.put("suspend", CronState.isSuspended(cron));
             }
             case Deployment deployment when deployment.getStatus() != null -> {
                 details.put("availableReplicas", number(deployment.getStatus().getAvailableReplicas()));

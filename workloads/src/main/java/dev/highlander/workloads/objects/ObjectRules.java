@@ -110,17 +110,24 @@ public final class ObjectRules {
     private static Optional<Change> change(ObjectSituation situation, HasMetadata present, Rendered wanted) {
         MarkedObject marked = new MarkedObject(present);
         String fingerprint = marked.annotation(Marks.FINGERPRINT);
-        boolean same = fingerprint.equals(wanted.fingerprint());
-        if (same && (situation.isSettled(present) || Likeness.holds(present, wanted.object()))) {
-            return needsAdoption(situation, marked)
-                    ? Optional.of(new Change.Adopt(present, wanted.fingerprint()))
-                    : Optional.empty();
+        boolean same = fingerprint.equals(wanted.fingerprint())
+                && marked.annotation(Marks.TEMPLATE)
+                        .equals(new MarkedObject(wanted.object()).annotation(Marks.TEMPLATE));
+        Optional<Change> adoption = needsAdoption(situation, marked)
+                ? Optional.of(new Change.Adopt(present, wanted.fingerprint()))
+                : Optional.empty();
+        if (situation.onlooker() || (same && situation.isSettled(present))) {
+            return adoption;
         }
-        // What a Go controller made has no fingerprint. If its pods are as wanted, what it says of them stays to the letter.
-        boolean keepPods = fingerprint.isEmpty() && Likeness.ofPods(present, wanted.object());
-        return Optional.of(Replacement.of(present, wanted.object(), keepPods)
-                .<Change>map(next -> new Change.Update(present, next, wanted.fingerprint(), same))
-                .orElseGet(() -> new Change.Renew(present)));
+        boolean keepPods = (fingerprint.isEmpty() || TemplateUpgrade.isDeferred(wanted.object()))
+                && Likeness.ofPods(present, wanted.object());
+        Optional<HasMetadata> next = ApplyConfiguration.of(present, wanted.object(), keepPods);
+        if (next.isEmpty()) {
+            return Optional.of(new Change.Renew(present));
+        }
+        return same && !Drift.between(present, next.get())
+                ? adoption
+                : Optional.of(new Change.Update(present, next.get(), wanted.fingerprint(), same));
     }
 
     private static boolean needsAdoption(ObjectSituation situation, MarkedObject marked) {

@@ -5,7 +5,6 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * Finds the pods that keep a changed persistent set from changing.
@@ -18,19 +17,18 @@ public final class StuckPods {
 
     private StuckPods() {}
 
-    /** Pods of an earlier form whose main container does not run and will not by itself. */
+    /** Pods of an earlier revision that are not ready, whatever they are stuck on. */
     public static List<Pod> of(HasMetadata main, List<Pod> pods) {
         String revision = main instanceof StatefulSet set && set.getStatus() != null
-                ? set.getStatus().getUpdateRevision()
-                : null;
+                && Progress.of(set).orElseThrow().seen()
+                        ? set.getStatus().getUpdateRevision()
+                        : null;
         return revision == null
                 ? List.of()
                 : pods.stream().filter(pod -> {
                     PodFacts facts = new PodFacts(pod);
                     String own = facts.label(REVISION);
-                    return !own.isEmpty() && !own.equals(revision) && !facts.ending() && !facts.running()
-                            && Stream.of("BackOff", "ImagePull", "InvalidImageName", "ConfigError", "ContainerError")
-                                    .anyMatch(facts.waitingFor()::contains);
+                    return !own.isEmpty() && !own.equals(revision) && !facts.ending() && !facts.ready();
                 }).toList();
     }
 }

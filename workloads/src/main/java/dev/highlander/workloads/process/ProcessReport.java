@@ -35,7 +35,7 @@ public final class ProcessReport {
                 .orElse(new Counters(previous.restarts(), previous.failuresInRow()));
         int restarts = counters.restarts() + facts.map(PodFacts::restartsInPlace).orElse(0);
         int failures = verdict.phase() == Phase.BackingOff || verdict.phase() == Phase.Failed
-                ? facts.filter(PodFacts::ended).map(f -> ProcessRules.afterFailure(f).failures())
+                ? facts.filter(PodFacts::finished).map(f -> ProcessRules.afterFailure(f).failures())
                         .orElse(counters.failures())
                 : counters.failures();
         return finding.status(
@@ -51,11 +51,13 @@ public final class ProcessReport {
             case Failed -> facts.map(PodFacts::lastError).filter(text -> !text.isEmpty())
                     .map(text -> text + "; " + verdict.message())
                     .orElse(verdict.message());
-            case Pending, Scheduled, Running, Replacing, BackingOff, Stalled, Stopping -> facts.map(PodFacts::lastError)
-                    .filter(text -> !text.isEmpty())
-                    .orElseGet(() -> verdict.phase() == Phase.Pending && !verdict.message().isEmpty()
-                            ? verdict.message()
-                            : kept(verdict, facts, previous));
+            case Pending, Scheduled, Running, Replacing, BackingOff, Stalled, Stopping,
+                    Unknown ->
+                facts.map(PodFacts::lastError)
+                        .filter(text -> !text.isEmpty())
+                        .orElseGet(() -> verdict.phase() == Phase.Pending && !verdict.message().isEmpty()
+                                ? verdict.message()
+                                : kept(verdict, facts, previous));
         };
     }
 

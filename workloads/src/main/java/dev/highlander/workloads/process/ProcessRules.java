@@ -20,6 +20,7 @@ import java.util.Optional;
  * <li>A pod that somebody else made, or that carries a higher epoch, is not touched.
  * <li>A pod that failed stays to be looked at until its back-off has passed, then makes place for the next, at most {@code maxRestarts}
  * times in a row.
+ * <li>Only the main container decides between completion and failure, and an exit that was caused from outside is neither.
  * </ol>
  */
 public final class ProcessRules {
@@ -28,12 +29,24 @@ public final class ProcessRules {
     private static final Duration FIRST_SPACING = Duration.ofSeconds(1);
     /** The other pod's event wakes another key than the one that waits for it. */
     private static final Duration MOVE_POLL = Duration.ofSeconds(1);
+    private static final Duration REJECTED_SPACING = Duration.ofSeconds(5);
     private static final Duration LONGEST_SPACING = Duration.ofMinutes(1);
     /** Beyond its grace, for a node that is slow to say that a pod has ended. */
     static final Duration SLOW_NODE = Duration.ofSeconds(10);
     private static final long USUAL_GRACE_SECONDS = 30;
 
     private ProcessRules() {}
+
+    /** The next step for a process whose present spec is known to have completed: it gets no new pod. */
+    public static Verdict afterCompletion(String workload, Situation situation) {
+        Verdict verdict = decide(workload, situation);
+        if (verdict.phase() == Phase.Refused || situation.wanted().map(Situation.Wanted::suspended).orElse(true)
+                || situation.pod().filter(pod -> !new PodFacts(pod).finished()).isPresent()) {
+            return verdict;
+        }
+        return new Verdict(situation.pod().isEmpty() ? new Step.Rest() : verdict.step(), Phase.Completed, "Completed",
+                "");
+    }
 
     /** The next step, and how the process stands. */
     public static Verdict decide(String workload, Situation situation) {
@@ -150,13 +163,29 @@ public final class ProcessRules {
     }
 
     private static Verdict asWanted(PodFacts facts, Situation.Wanted wanted, Situation situation) {
-        boolean failed = facts.phase().equals("Failed")
-                || (facts.phase().equals("Succeeded") && wanted.spec().restartPolicy() == RestartPolicy.Always);
-        if (failed) {
+        if (facts.finished() && facts.interrupted()) {
+            return interrupted(facts, situation);
+        }
+        if (facts.finished() && (!facts.completed() || wanted.spec().restartPolicy() == RestartPolicy.Always)) {
             return failed(facts, wanted, situation);
+        }
+        if (facts.keptAliveBySidecar()) {
+            return new Verdict(new Step.Retire(facts.pod(), Step.Cause.COMPLETED, Counters.of(facts.pod())),
+                    Phase.Completed, "Completed", "");
         }
         Phase phase = phaseOf(facts);
         return new Verdict(new Step.Rest(), phase, reasonOf(phase, facts), "");
+    }
+
+    /** Not the fault of the process, so it does not count towards {@code maxRestarts}. A node that rejects pods is not asked again at once. */
+    private static Verdict interrupted(PodFacts facts, Situation situation) {
+        Duration wait = (facts.lastRun().isPresent() ? Duration.ZERO : REJECTED_SPACING)
+                .minus(situation.sinceFailure());
+        return new Verdict(
+                wait.isPositive()
+                        ? new Step.Wait(wait)
+                        : new Step.Retire(facts.pod(), Step.Cause.INTERRUPTED, ifVanished(facts.pod())),
+                Phase.Replacing, "Interrupted", "its pod was evicted, preempted or shut down");
     }
 
     private static Verdict failed(PodFacts facts, Situation.Wanted wanted, Situation situation) {
@@ -193,17 +222,20 @@ public final class ProcessRules {
     }
 
     private static Phase phaseOf(PodFacts facts) {
+        if (facts.finished()) {
+            return facts.completed() ? Phase.Completed : Phase.Failed;
+        }
         return switch (facts.phase()) {
-            case "Succeeded" -> Phase.Completed;
-            case "Failed" -> Phase.Failed;
-            case "Running" -> facts.running() || facts.waitingFor().isEmpty() ? Phase.Running : Phase.BackingOff;
+            case "Running" -> facts.running() || (facts.waitingFor().isEmpty() && facts.exit().isEmpty())
+                    ? Phase.Running
+                    : Phase.BackingOff;
             default -> Phase.Pending;
         };
     }
 
     private static String reasonOf(Phase phase, PodFacts facts) {
         String waiting = facts.waitingFor();
-        return phase == Phase.BackingOff || (phase == Phase.Pending && !waiting.isEmpty()) ? waiting : phase.name();
+        return (phase == Phase.BackingOff || phase == Phase.Pending) && !waiting.isEmpty() ? waiting : phase.name();
     }
 
     /** What a pod that is seen alive passes on should it vanish. */

@@ -48,6 +48,10 @@ public sealed interface Step {
         /** It is stopped for now. */
         SUSPENDED,
         /** Nobody wants it. */
-        UNWANTED
+        UNWANTED,
+        /** It was evicted, preempted or shut down with its node. */
+        INTERRUPTED,
+        /** Its main container has completed, and a sidecar runs on. */
+        COMPLETED
     }
 }

@@ -3,7 +3,6 @@ package dev.highlander.workloads.render;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -20,7 +19,7 @@ final class Fingerprint {
 
     private Fingerprint() {}
 
-    static String of(HasMetadata object) {
+    static String of(Object object) {
         ObjectNode tree = CANONICAL.valueToTree(object);
         if (tree.path("metadata").path("labels") instanceof ObjectNode labels) {
             labels.remove(Marks.CONTROLLER_ID);

@@ -22,7 +22,7 @@ record HealthCheck(String path, int port, Duration patience) {
     static Optional<HealthCheck> of(PodTemplate template, Optional<String> path, Optional<Integer> port,
             Duration patience) {
         Optional<Integer> asked = port
-                .or(() -> template.ports().stream().findFirst().map(first -> first.containerPort()));
+                .or(template::firstPort);
         return path.flatMap(page -> asked.map(at -> new HealthCheck(page, at, patience)));
     }
 

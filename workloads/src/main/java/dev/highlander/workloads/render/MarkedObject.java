@@ -2,6 +2,7 @@ package dev.highlander.workloads.render;
 
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
+import dev.highlander.resources.custom.CustomResources;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -44,10 +45,25 @@ public record MarkedObject(HasMetadata object) {
         return object.getMetadata().getDeletionTimestamp() != null;
     }
 
-    /** Whether an owner reference names the uid, or there is none if the uid is empty. */
+    /** Whether one of our owner references names the uid, or there is none if the uid is empty. Those of others do not count. */
     public boolean ownedBy(String uid) {
-        List<OwnerReference> owners = owners();
-        return uid.isEmpty() ? owners.isEmpty() : owners.stream().anyMatch(owner -> uid.equals(owner.getUid()));
+        List<String> owners = owners().stream().filter(MarkedObject::isOurs)
+                .map(owner -> "WorkloadRecord".equals(owner.getKind()) ? Marks.FILE_OWNER : owner.getUid()).toList();
+        return uid.isEmpty() ? owners.isEmpty() : owners.contains(uid);
+    }
+
+    /** Whether a workload's object was made for an entry of a config file, not for a custom resource. */
+    public boolean fromFile() {
+        return ownedBy("") || ownedBy(Marks.FILE_OWNER);
+    }
+
+    /** The owner references that others have added. */
+    public List<OwnerReference> foreignOwners() {
+        return owners().stream().filter(owner -> !isOurs(owner)).toList();
+    }
+
+    private static boolean isOurs(OwnerReference owner) {
+        return String.valueOf(owner.getApiVersion()).startsWith(CustomResources.GROUP + "/");
     }
 
     /** Whether it is a tenant's: its label says so, or it was made by a Go controller, which wrote no tenant. */
@@ -100,7 +116,7 @@ public record MarkedObject(HasMetadata object) {
         return switch (kind) {
             case "ReplicaSet" -> Optional.of(WorkloadKind.SERVICE);
             case "StatefulSet" -> Optional.of(WorkloadKind.PERSISTENT);
-            case "Job" -> Optional.of(WorkloadKind.CRON_JOB);
+            case "Job", "CronJob" -> Optional.of(WorkloadKind.CRON_JOB);
             default -> Optional.empty();
         };
     }

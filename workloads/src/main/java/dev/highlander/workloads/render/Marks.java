@@ -37,6 +37,23 @@ public final class Marks {
     /** Annotation: how many pods before this one failed, one after the other. */
     public static final String FAILURES = "highlander.plexobject.io/failures-in-row";
 
+    /** Annotation of pods: the name of the main container, where that is not {@code main}. */
+    public static final String MAIN_CONTAINER = "highlander.plexobject.io/main-container";
+    /** Annotation of pods: a digest of what the main container runs, which identifies it under any workload name. */
+    public static final String PROGRAM = "highlander.plexobject.io/program";
+    /** Annotation: a digest of the pod template that an object was rendered with. */
+    public static final String TEMPLATE = "highlander.plexobject.io/template";
+    /** Annotation of CronJobs: {@code true} if the workload is suspended. The CronJob itself always is, because the leader starts its Jobs. */
+    public static final String SUSPENDED = "highlander.plexobject.io/suspended";
+    /** Annotation of Jobs: {@link #PENDING}, then the time at which the leader let the Job start. */
+    public static final String ADMITTED = "highlander.plexobject.io/admitted";
+    /** Value of {@link #ADMITTED}. */
+    public static final String PENDING = "pending";
+    /** Scheduling gate of a service's pods, which the leader removes when the pod may start. */
+    public static final String GATE = "highlander.plexobject.io/singleton";
+    /** Stands for the WorkloadRecord that owns the pods of a config file's processes, where an owner's uid is expected. */
+    public static final String FILE_OWNER = "config-file";
+
     private static final Set<String> OURS = Set.of(APP, MANAGED_BY, CONTROLLER_ID, CLUSTER_NAME, CONTROLLED_SHUTDOWN);
 
     /** Finalizer of custom resources: the objects made for them go first. */

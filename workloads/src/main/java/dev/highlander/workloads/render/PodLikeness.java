@@ -5,13 +5,9 @@ import static java.util.Objects.requireNonNullElse;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.fabric8.kubernetes.api.model.Container;
-import io.fabric8.kubernetes.api.model.LocalObjectReference;
 import io.fabric8.kubernetes.api.model.HasMetadata;
-import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.LocalObjectReference;
 import io.fabric8.kubernetes.api.model.PodSpec;
-import io.fabric8.kubernetes.api.model.apps.Deployment;
-import io.fabric8.kubernetes.api.model.apps.StatefulSet;
-import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import io.fabric8.kubernetes.api.model.Probe;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.Toleration;
@@ -50,14 +46,7 @@ public record PodLikeness(Map<String, Part> containers, Map<String, String> node
 
     /** What the pods say that an object is or has made; nothing of an object without pods. */
     public static Optional<PodLikeness> ofMain(HasMetadata object) {
-        return switch (object) {
-            case Pod pod -> Optional.of(of(pod.getSpec()));
-            case Deployment deployment -> Optional.of(of(deployment.getSpec().getTemplate().getSpec()));
-            case StatefulSet set -> Optional.of(of(set.getSpec().getTemplate().getSpec()));
-            case CronJob cron ->
-                Optional.of(of(cron.getSpec().getJobTemplate().getSpec().getTemplate().getSpec()));
-            default -> Optional.empty();
-        };
+        return PodTemplates.of(object).map(pod -> of(pod.getSpec()));
     }
 
     /** What the spec says. */

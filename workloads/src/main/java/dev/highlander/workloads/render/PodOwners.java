@@ -9,8 +9,6 @@ import dev.highlander.resources.ServiceSpec;
 import dev.highlander.resources.WorkloadKey;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
-import io.fabric8.kubernetes.api.model.PodTemplateSpec;
-import io.fabric8.kubernetes.api.model.PodTemplateSpecBuilder;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.DeploymentBuilder;
@@ -21,8 +19,8 @@ import io.fabric8.kubernetes.api.model.batch.v1.CronJobBuilder;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /** The objects for which the cluster's own controllers make pods. */
 final class PodOwners {
@@ -33,11 +31,16 @@ final class PodOwners {
         return new CronJobBuilder().withMetadata(shape.metadata(key.name())).withNewSpec()
                 .withSchedule(spec.schedule()).withTimeZone(spec.timeZone().orElse(null))
                 .withConcurrencyPolicy(spec.concurrencyPolicy().name()).withSuspend(spec.template().suspend())
+                .withStartingDeadlineSeconds(spec.limits().startingDeadlineSeconds().orElse(null))
+                .withSuccessfulJobsHistoryLimit(spec.limits().successfulJobsHistoryLimit().orElse(null))
+                .withFailedJobsHistoryLimit(spec.limits().failedJobsHistoryLimit().orElse(null))
                 .withNewJobTemplate().withNewMetadata().withLabels(shape.podLabels())
                 .withAnnotations(shape.annotations()).endMetadata().withNewSpec()
                 // Unless told so, a job makes its next pod while the last one still ends.
                 .withPodReplacementPolicy("Failed")
-                .withTemplate(template(shape, spec.restartPolicy()))
+                .withActiveDeadlineSeconds(spec.limits().activeDeadlineSeconds().orElse(null))
+                .withBackoffLimit(spec.limits().backoffLimit().orElse(null))
+                .withTemplate(shape.pod(spec.restartPolicy()))
                 .endSpec().endJobTemplate().endSpec().build();
     }
 
@@ -51,7 +54,7 @@ final class PodOwners {
                 .withNewStrategy().withType(spec.strategy().name()).endStrategy()
                 .withProgressDeadlineSeconds(deadline(spec.readinessTimeout()))
                 .withNewSelector().withMatchLabels(selector(key)).endSelector()
-                .withTemplate(template(shape, RestartPolicy.Always))
+                .withTemplate(shape.pod(RestartPolicy.Always))
                 .endSpec().build();
     }
 
@@ -64,7 +67,7 @@ final class PodOwners {
                 .withReplicas(replicas(spec.template(), spec.replicas()))
                 .withServiceName(spec.serviceName().orElse(key.name()))
                 .withNewSelector().withMatchLabels(selector(key)).endSelector()
-                .withTemplate(template(shape, RestartPolicy.Always))
+                .withTemplate(shape.pod(RestartPolicy.Always))
                 .withVolumeClaimTemplates(spec.persistentVolumes().stream().map(PodOwners::claim).toList())
                 .endSpec().build();
     }
@@ -81,12 +84,6 @@ final class PodOwners {
 
     private static int deadline(Duration patience) {
         return Math.toIntExact(Math.max(1, patience.toSeconds()));
-    }
-
-    /** Says nothing that changes from owner to owner: whatever changes here starts pods anew. */
-    private static PodTemplateSpec template(PodShape shape, RestartPolicy policy) {
-        return new PodTemplateSpecBuilder().withNewMetadata().withLabels(shape.podLabels())
-                .withAnnotations(shape.annotations()).endMetadata().withSpec(shape.spec(policy)).build();
     }
 
     private static PersistentVolumeClaim claim(PersistentVolume volume) {

@@ -23,6 +23,7 @@ import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.PodSpecBuilder;
+import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.ResourceRequirements;
 import io.fabric8.kubernetes.api.model.ResourceRequirementsBuilder;
@@ -97,7 +98,14 @@ final class PodShape {
         return annotations;
     }
 
-    PodSpec spec(RestartPolicy policy) {
+    /** The pod, with the short fields merged over {@code template} if there is one. */
+    PodTemplateSpec pod(RestartPolicy policy) {
+        PodTemplateSpec pod = new PodTemplateSpec(
+                new ObjectMetaBuilder().withLabels(podLabels()).withAnnotations(annotations()).build(), spec(policy));
+        return template.template().map(whole -> TemplateMerge.merge(whole, pod)).orElse(pod);
+    }
+
+    private PodSpec spec(RestartPolicy policy) {
         List<Container> containers = new ArrayList<>();
         containers.add(main());
         template.sidecars().forEach(sidecar -> containers.add(sidecar(sidecar)));
@@ -118,7 +126,8 @@ final class PodShape {
         template.secrets().forEach(name -> mounts.add(readOnly(secretVolume(name), "/etc/secrets/" + name)));
         claims.forEach(claim -> mounts.add(
                 new VolumeMountBuilder().withName(claim.name()).withMountPath(claim.mountPath()).build()));
-        return new ContainerBuilder().withName(MAIN).withImage(template.image()).withCommand(command).withArgs(args)
+        return new ContainerBuilder().withName(template.mainContainer().map(Container::getName).orElse(MAIN))
+                .withImage(template.image().isEmpty() ? null : template.image()).withCommand(command).withArgs(args)
                 .withEnv(variables(template.env())).withEnvFrom(each(template.envFrom(), EnvFromSource.class))
                 .withResources(amounts(template.resources()))
                 .withPorts(ports(template.ports()))

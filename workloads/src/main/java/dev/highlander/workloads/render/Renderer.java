@@ -8,14 +8,20 @@ import dev.highlander.resources.Workload;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadSpec;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
-import io.fabric8.kubernetes.api.model.PodBuilder;
+import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Renders workloads as Kubernetes objects. */
+/**
+ * Renders workloads as Kubernetes objects, as their authors wrote them. Fingerprints are taken of this form, and a changed fingerprint replaces pods, so it
+ * must stay the same from version to version. What the controller adds of its own belongs in {@link Safeguards}.
+ */
 public final class Renderer {
     private Renderer() {}
 
@@ -60,10 +66,15 @@ public final class Renderer {
     /** A process is one pod, whose name is a function of the workload's, so that a second one cannot exist. */
     private static Pod pod(WorkloadKey key, ProcessSpec spec, RenderIdentity identity) {
         PodShape shape = new PodShape(key, spec.template(), identity, Optional.empty(), List.of());
-        return new PodBuilder().withNewMetadata().withName(podName(key.name()))
-                .withNamespace(key.namespace()).withLabels(shape.labels())
-                .withAnnotations(shape.annotations()).endMetadata()
-                .withSpec(shape.spec(spec.restartPolicy())).build();
+        PodTemplateSpec template = shape.pod(spec.restartPolicy());
+        Map<String, String> labels = new TreeMap<>(template.getMetadata().getLabels());
+        labels.put(Marks.CONTROLLER_ID, identity.controllerId());
+        Pod pod = new Pod();
+        pod.setMetadata(new ObjectMetaBuilder(template.getMetadata()).withName(podName(key.name()))
+                .withNamespace(key.namespace())
+                .withLabels(labels).build());
+        pod.setSpec(template.getSpec());
+        return pod;
     }
 
     /** The name of a process's pod. */

@@ -27,6 +27,11 @@ public record Finding(Phase phase, String reason, String message, boolean active
         return new Finding(Phase.Refused, reason, message, false, false, false, message, Optional.empty());
     }
 
+    /** The same, unhealthy for this cause. */
+    public Finding with(Fault fault) {
+        return new Finding(phase, fault.reason(), fault.message(), active, ready, false, fault.message(), since);
+    }
+
     /**
      * The status that says so.
      *

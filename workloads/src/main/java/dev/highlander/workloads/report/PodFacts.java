@@ -8,15 +8,18 @@ import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** What a pod says of itself, with the gaps that an API server may leave filled in. */
 public record PodFacts(Pod pod) {
     private static final String MAIN = "main";
+    private static final Set<String> DISRUPTIONS = Set.of("Evicted", "Preempting", "Terminated", "Shutdown",
+            "NodeShutdown", "NodeLost");
 
     /** {@code Pending}, {@code Running}, {@code Succeeded}, {@code Failed} or {@code Unknown}. */
     public String phase() {
@@ -31,6 +34,55 @@ public record PodFacts(Pod pod) {
     /** Whether all its containers have ended for good. */
     public boolean ended() {
         return phase().equals("Succeeded") || phase().equals("Failed");
+    }
+
+    /** Whether its main container will not run again in this pod, whatever its sidecars do. */
+    public boolean finished() {
+        return ended() || exit().filter(
+                exit -> restartPolicy().equals("Never") || (restartPolicy().equals("OnFailure") && isZero(exit)))
+                .isPresent();
+    }
+
+    /** Whether its main container has finished with exit code 0, for whatever cause. */
+    public boolean exitedWithZero() {
+        return phase().equals("Succeeded") || (finished() && exit().filter(PodFacts::isZero).isPresent());
+    }
+
+    /** Whether its main container has exited with 0 of its own accord. */
+    public boolean completed() {
+        return exitedWithZero() && !restartPolicy().equals("Always") && !interrupted()
+                && blank(pod.getStatus().getReason());
+    }
+
+    /** Whether it was stopped from outside: deleted, evicted, preempted, or shut down with its node. */
+    public boolean interrupted() {
+        return ending()
+                || (pod.getStatus() != null && (DISRUPTIONS.contains(String.valueOf(pod.getStatus().getReason()))
+                        || pod.getStatus().getConditions().stream()
+                                .anyMatch(condition -> "DisruptionTarget".equals(condition.getType())
+                                        && "True".equals(condition.getStatus()))));
+    }
+
+    /** Whether its main container has finished while another regular container, which the kubelet does not stop, keeps the pod alive. */
+    public boolean keptAliveBySidecar() {
+        return finished() && !ended() && !ending() && pod.getStatus().getContainerStatuses().stream()
+                .anyMatch(status -> status.getState() == null || status.getState().getTerminated() == null);
+    }
+
+    /** The name of its main container. */
+    public String mainName() {
+        String name = annotation(Marks.MAIN_CONTAINER);
+        return name.isEmpty() ? MAIN : name;
+    }
+
+    /** How its main container ended, if it has and was not started again. */
+    public Optional<ContainerStateTerminated> exit() {
+        return main().map(ContainerStatus::getState).map(ContainerState::getTerminated);
+    }
+
+    /** How its main container last ended, also before a restart in place. */
+    public Optional<ContainerStateTerminated> lastEnd() {
+        return exit().or(() -> main().map(ContainerStatus::getLastState).map(ContainerState::getTerminated));
     }
 
     /** Whether its main container runs at this moment. */
@@ -67,8 +119,8 @@ public record PodFacts(Pod pod) {
     /** How long its main container ran the last time it ended, by its node's own clock; nothing if that cannot be told. */
     public Optional<Duration> lastRun() {
         return lastEnd().flatMap(end -> {
-            Optional<Instant> from = instant(end.getStartedAt());
-            Optional<Instant> to = instant(end.getFinishedAt());
+            Optional<Instant> from = Timestamps.parse(end.getStartedAt());
+            Optional<Instant> to = Timestamps.parse(end.getFinishedAt());
             return from.isPresent() && to.isPresent()
                     ? Optional.of(Duration.between(from.get(), to.get()))
                     : Optional.empty();
@@ -87,15 +139,9 @@ public record PodFacts(Pod pod) {
                     return "main " + how + (telling ? " (" + ended.getReason() + ")" : "")
                             + (blank(ended.getMessage()) ? "" : ": " + ended.getMessage());
                 });
-        return end.orElseGet(() -> {
-            String waiting = waitingFor();
-            String message = main().map(ContainerStatus::getState).map(ContainerState::getWaiting)
-                    .map(w -> w.getMessage()).orElse("");
-            if (!waiting.isEmpty() && !waiting.equals("ContainerCreating") && !waiting.equals("PodInitializing")) {
-                return "main waits: " + waiting + (blank(message) ? "" : ": " + message);
-            }
-            return phase().equals("Failed") ? podMessage() : unschedulable();
-        });
+        return end.or(() -> main().flatMap(status -> error(status.getState())).map(error -> "main " + error))
+                .or(this::otherContainerError)
+                .orElseGet(() -> phase().equals("Failed") ? podMessage() : unschedulable());
     }
 
     /** An annotation; empty if it is not there. */
@@ -131,14 +177,37 @@ public record PodFacts(Pod pod) {
         List<ContainerStatus> statuses = pod.getStatus() == null ? null : pod.getStatus().getContainerStatuses();
         return statuses == null
                 ? Optional.empty()
-                : statuses.stream().filter(status -> MAIN.equals(status.getName()) && status.getState() != null)
+                : statuses.stream().filter(status -> mainName().equals(status.getName()) && status.getState() != null)
                         .findFirst();
     }
 
-    private Optional<ContainerStateTerminated> lastEnd() {
-        Optional<ContainerStateTerminated> now = main().map(ContainerStatus::getState)
-                .map(ContainerState::getTerminated);
-        return now.isPresent() ? now : main().map(ContainerStatus::getLastState).map(ContainerState::getTerminated);
+    private String restartPolicy() {
+        return pod.getSpec() == null ? "" : Objects.requireNonNullElse(pod.getSpec().getRestartPolicy(), "");
+    }
+
+    private static boolean isZero(ContainerStateTerminated exit) {
+        return Objects.requireNonNullElse(exit.getExitCode(), 0) == 0;
+    }
+
+    /** The first init container or sidecar that has failed or cannot start. */
+    private Optional<String> otherContainerError() {
+        return Stream.ofNullable(pod.getStatus())
+                .flatMap(status -> Stream.concat(status.getInitContainerStatuses().stream(),
+                        status.getContainerStatuses().stream()))
+                .filter(status -> !mainName().equals(status.getName()) && status.getState() != null && exit().isEmpty())
+                .flatMap(status -> error(status.getState()).map(error -> "container " + status.getName() + " " + error)
+                        .stream())
+                .findFirst();
+    }
+
+    private static Optional<String> error(ContainerState state) {
+        return Optional.ofNullable(state.getTerminated()).filter(exit -> !isZero(exit))
+                .map(exit -> "exited with code " + exit.getExitCode())
+                .or(() -> Optional.ofNullable(state.getWaiting())
+                        .filter(waiting -> !blank(waiting.getReason())
+                                && !Set.of("ContainerCreating", "PodInitializing").contains(waiting.getReason()))
+                        .map(waiting -> "waits: " + waiting.getReason()
+                                + (blank(waiting.getMessage()) ? "" : ": " + waiting.getMessage())));
     }
 
     private String podMessage() {
@@ -153,7 +222,7 @@ public record PodFacts(Pod pod) {
         }
         return pod.getStatus().getConditions().stream()
                 .filter(condition -> "PodScheduled".equals(condition.getType())
-                        && "False".equals(condition.getStatus()))
+                        && "False".equals(condition.getStatus()) && !"SchedulingGated".equals(condition.getReason()))
                 .findFirst()
                 .map(condition -> "cannot be scheduled: " + Objects.requireNonNullElse(condition.getMessage(), ""))
                 .orElse("");
@@ -163,11 +232,4 @@ public record PodFacts(Pod pod) {
         return text == null || text.isBlank();
     }
 
-    private static Optional<Instant> instant(@Nullable String text) {
-        try {
-            return text == null ? Optional.empty() : Optional.of(Instant.parse(text));
-        } catch (DateTimeParseException e) {
-            return Optional.empty();
-        }
-    }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.highlander.resources.Workload;
 import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.WorkloadSpec;
+import dev.highlander.resources.schema.Inline;
 import dev.highlander.workloads.Workloads;
 import java.lang.reflect.RecordComponent;
 import java.util.LinkedHashMap;
@@ -68,6 +69,12 @@ class EveryFieldTest {
         EXAMPLES.put("updateStrategy", "RollingUpdate");
         EXAMPLES.put("serviceName", "other");
         EXAMPLES.put("persistentVolumes", "[{name: data, mountPath: /data, storageClassName: fast, size: 1Gi}]");
+        EXAMPLES.put("template", "{spec: {priorityClassName: high}}");
+        EXAMPLES.put("startingDeadlineSeconds", "60");
+        EXAMPLES.put("activeDeadlineSeconds", "600");
+        EXAMPLES.put("backoffLimit", "2");
+        EXAMPLES.put("successfulJobsHistoryLimit", "5");
+        EXAMPLES.put("failedJobsHistoryLimit", "4");
         EXAMPLES.put("maxRestarts", "7");
         EXAMPLES.put("nodeLossPolicy", "replace");
     }
@@ -158,7 +165,7 @@ class EveryFieldTest {
     private static Set<String> fields(Class<?> type) {
         Set<String> names = new TreeSet<>();
         for (RecordComponent component : type.getRecordComponents()) {
-            if (component.getName().equals("template")) {
+            if (component.isAnnotationPresent(Inline.class)) {
                 names.addAll(fields(component.getType()));
             } else {
                 names.add(component.getName());

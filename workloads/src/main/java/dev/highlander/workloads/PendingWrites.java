@@ -5,6 +5,7 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
@@ -12,29 +13,29 @@ import java.util.function.Supplier;
  * What the API server has answered to our writes, until the view shows it: who decides again in between decides on what is, and writes nothing
  * twice. Thread-safe.
  */
-final class Answers {
+final class PendingWrites {
     private final WorkloadView view;
-    private final ConcurrentHashMap<WorkloadKey, Map<String, Answer>> unseen = new ConcurrentHashMap<>();
+    private final ConcurrentHashMap<WorkloadKey, Map<String, Write>> unseen = new ConcurrentHashMap<>();
 
     /**
      * An object after a write.
      *
      * @param gone whether the write has removed it
      */
-    private record Answer(HasMetadata object, boolean gone) {}
+    private record Write(HasMetadata object, boolean gone) {}
 
-    Answers(WorkloadView view) {
+    PendingWrites(WorkloadView view) {
         this.view = view;
     }
 
     /** An object is like this now. */
     void is(WorkloadKey key, HasMetadata object) {
-        of(key).put(name(object), new Answer(object, false));
+        of(key).put(name(object), new Write(object, false));
     }
 
     /** An object is not there any more. */
     void gone(WorkloadKey key, HasMetadata object) {
-        of(key).put(name(object), new Answer(object, true));
+        of(key).put(name(object), new Write(object, true));
     }
 
     /**
@@ -43,16 +44,16 @@ final class Answers {
      * @param look looks at the view
      */
     <T extends HasMetadata> List<T> newest(WorkloadKey key, Class<T> type, Supplier<List<T>> look) {
-        Map<String, Answer> answers = unseen.get(key);
-        if (answers == null) {
+        Map<String, Write> pending = unseen.get(key);
+        if (pending == null) {
             return look.get();
         }
         // In this order: what the view has come to before is in what it shows after.
-        answers.values().removeIf(answer -> !answer.gone && view.hasSeen(answer.object));
+        pending.values().removeIf(answer -> !answer.gone && view.hasSeen(answer.object));
         List<T> newest = new ArrayList<>(look.get());
-        answers.values().removeIf(answer -> answer.gone && type.isInstance(answer.object)
+        pending.values().removeIf(answer -> answer.gone && type.isInstance(answer.object) && view.hasSeen(answer.object)
                 && newest.stream().noneMatch(object -> isSame(object, answer.object)));
-        answers.values().stream().filter(answer -> type.isInstance(answer.object)).forEach(answer -> {
+        pending.values().stream().filter(answer -> type.isInstance(answer.object)).forEach(answer -> {
             newest.removeIf(object -> answer.gone
                     ? isSame(object, answer.object)
                     : name(object).equals(name(answer.object)));
@@ -63,11 +64,16 @@ final class Answers {
         return newest;
     }
 
+    /** The workloads that were written for. */
+    Set<WorkloadKey> keys() {
+        return unseen.keySet();
+    }
+
     void forget(WorkloadKey key) {
         unseen.remove(key);
     }
 
-    private Map<String, Answer> of(WorkloadKey key) {
+    private Map<String, Write> of(WorkloadKey key) {
         return unseen.computeIfAbsent(key, _ -> new ConcurrentHashMap<>());
     }
 

@@ -19,137 +19,147 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Carries out what {@link ProcessRules} decide: at most one change to a pod a turn, after which the world is looked at again. */
-final class ProcessWork {
-    private static final Logger log = LoggerFactory.getLogger(ProcessWork.class);
+final class ProcessExecutor {
+    private static final Logger log = LoggerFactory.getLogger(ProcessExecutor.class);
 
     private final Applier applier;
     private final Ledger ledger;
-    private final Answers answers;
+    private final PendingWrites pending;
     private final Reporter reporter;
     private final Stopwatch stopwatch;
+    private final Records records;
 
-    ProcessWork(Applier applier, Ledger ledger, Answers answers, Reporter reporter, Stopwatch stopwatch) {
+    ProcessExecutor(Applier applier, Ledger ledger, PendingWrites pending, Reporter reporter, Stopwatch stopwatch,
+            Records records) {
+        this.records = records;
         this.applier = applier;
         this.ledger = ledger;
-        this.answers = answers;
+        this.pending = pending;
         this.reporter = reporter;
         this.stopwatch = stopwatch;
     }
 
-    Outcome carryOut(Sight sight, Plan.OfProcess plan) {
+    Outcome carryOut(Snapshot snapshot, Plan.OfProcess plan) {
         Verdict verdict = plan.verdict();
         if (verdict.step() instanceof Step.Create create) {
-            return create(sight, plan, create);
+            return create(snapshot, plan, create);
         }
-        reporter.report(sight);
+        reporter.report(snapshot);
         return switch (verdict.step()) {
             case Step.Rest _ -> verdict.phase() == Phase.Replacing || verdict.phase() == Phase.Refused
-                    ? Outcome.again(WorkloadReconciler.PATROL)
+                    ? Outcome.again(WorkloadReconciler.RESYNC)
                     : Outcome.done();
             case Step.Wait(Duration span) -> Outcome.again(span);
             case Step.Create _ -> throw new IllegalStateException("creation is carried out before");
             case Step.Adopt(Pod pod) -> {
-                adopt(sight, plan, pod);
+                adopt(snapshot, plan, pod);
                 yield Outcome.done();
             }
             case Step.Touch(Pod pod) -> {
-                answers.is(sight.key(), applier.touch(pod));
+                pending.is(snapshot.key(), applier.touch(pod));
                 yield Outcome.done();
             }
             case Step.Retire retire -> {
-                retire(sight, retire);
+                retire(snapshot, retire);
                 yield Outcome.done();
             }
             case Step.LetGo(Pod pod) -> {
                 applier.letGo(pod);
                 yield Outcome.done();
             }
-            case Step.Abandon(Pod pod) -> abandon(sight, pod);
+            case Step.Abandon(Pod pod) -> abandon(snapshot, pod);
             case Step.Gone _ -> Outcome.done();
         };
     }
 
-    void forget(Sight sight) {
-        ledger.forget(sight.key());
-        answers.forget(sight.key());
+    void forget(Snapshot snapshot) {
+        ledger.forget(snapshot.key());
+        pending.forget(snapshot.key());
     }
 
-    private void adopt(Sight sight, Plan.OfProcess plan, Pod pod) {
-        answers.is(sight.key(), applier.adopt(pod, wanted(plan).fingerprint(), sight.owner()));
-        stopwatch.adopted(sight.key());
-        log.info("workload=\"{}\" pod={} adopted epoch={}", sight.key(), name(pod), applier.epoch());
+    private void adopt(Snapshot snapshot, Plan.OfProcess plan, Pod pod) {
+        pending.is(snapshot.key(), applier.adopt(pod, wanted(plan).fingerprint(), owner(snapshot)));
+        stopwatch.adopted(snapshot.key());
+        log.info("workload=\"{}\" pod={} adopted epoch={}", snapshot.key(), name(pod), applier.epoch());
     }
 
-    private Outcome create(Sight sight, Plan.OfProcess plan, Step.Create create) {
+    private Outcome create(Snapshot snapshot, Plan.OfProcess plan, Step.Create create) {
         Rendered desired = wanted(plan);
         Counters counters = create.counters();
         try {
             Pod made = (Pod) applier.create(desired, Map.of(Marks.RESTARTS, Integer.toString(counters.restarts()),
-                    Marks.FAILURES, Integer.toString(counters.failures())), sight.owner());
-            answers.is(sight.key(), made);
-            stopwatch.created(sight.key());
-            log.info("workload=\"{}\" pod={} created restarts={} epoch={}", sight.key(), name(made),
+                    Marks.FAILURES, Integer.toString(counters.failures())), owner(snapshot));
+            pending.is(snapshot.key(), made);
+            stopwatch.created(snapshot.key());
+            log.info("workload=\"{}\" pod={} created restarts={} epoch={}", snapshot.key(), name(made),
                     counters.restarts(), applier.epoch());
-            reporter.tell(sight, made, "Created", "created pod " + name(made));
+            reporter.tell(snapshot, made, "Created", "created pod " + name(made));
             return Outcome.done();
         } catch (KubernetesClientException e) {
             if (e.getCode() == 409) {
-                return occupied(sight, plan, desired);
+                return occupied(snapshot, plan, desired);
             }
-            reporter.report(sight, plan, new Verdict(create, WorkloadReconciler.phaseAfter(e), "CreateFailed",
+            reporter.report(snapshot, plan, new Verdict(create, WorkloadReconciler.phaseAfter(e), "CreateFailed",
                     "the pod cannot be made: " + WorkloadReconciler.words(e)));
             throw e;
         }
     }
 
     /** A pod of the name is there although the view shows none: the view is behind, or the pod is somebody else's. */
-    private Outcome occupied(Sight sight, Plan.OfProcess plan, Rendered desired) {
+    private Outcome occupied(Snapshot snapshot, Plan.OfProcess plan, Rendered desired) {
         Optional<HasMetadata> there = applier.look(desired.object());
         if (there.isPresent()) {
             Situation situation = plan.situation().orElseThrow();
-            Verdict verdict = ProcessRules.decide(sight.key().name(),
+            Verdict verdict = ProcessRules.decide(snapshot.key().name(),
                     new Situation(situation.wanted(), there.map(Pod.class::cast), situation.elsewhere(),
                             situation.tenant(), situation.controllerId(), situation.epoch(), situation.next(),
                             situation.sinceFailure(), situation.sinceEnding()));
             if (verdict.phase() == Phase.Refused) {
-                reporter.report(sight, plan, verdict);
-                return Outcome.again(WorkloadReconciler.PATROL);
+                reporter.report(snapshot, plan, verdict);
+                return Outcome.again(WorkloadReconciler.RESYNC);
             }
         }
         return Outcome.again(WorkloadReconciler.BEHIND);
     }
 
-    private void retire(Sight sight, Step.Retire retire) {
-        ledger.retire(sight.key(), retire);
+    private void retire(Snapshot snapshot, Step.Retire retire) {
+        ledger.retire(snapshot.key(), retire);
         Pod pod = retire.pod();
-        applier.delete(applier.mark(pod)).ifPresent(ending -> answers.is(sight.key(), ending));
-        stopwatch.stopping(sight.key());
+        applier.delete(applier.mark(pod)).ifPresent(ending -> pending.is(snapshot.key(), ending));
+        stopwatch.stopping(snapshot.key());
         if (retire.cause() == Step.Cause.FAILED) {
-            stopwatch.broke(sight.key(), "process-failed");
+            stopwatch.broke(snapshot.key(), "process-failed");
         }
         String why = switch (retire.cause()) {
             case CHANGED -> "its spec has changed";
             case FAILED -> "it failed and is tried again";
+            case INTERRUPTED -> "it was evicted, preempted or shut down";
+            case COMPLETED -> "its main container has completed and a sidecar runs on";
             case SUSPENDED -> "it is suspended";
             case UNWANTED -> "nobody wants it any more";
         };
-        log.info("workload=\"{}\" pod={} stopping cause={} epoch={}", sight.key(), name(pod), retire.cause(),
+        log.info("workload=\"{}\" pod={} stopping cause={} epoch={}", snapshot.key(), name(pod), retire.cause(),
                 applier.epoch());
-        reporter.tell(sight, pod, "Stopping", "stopping pod " + name(pod) + ": " + why);
+        reporter.tell(snapshot, pod, "Stopping", "stopping pod " + name(pod) + ": " + why);
     }
 
     /** Only a node that the cluster itself has given up is taken for lost; any other is waited for. */
-    private Outcome abandon(Sight sight, Pod pod) {
+    private Outcome abandon(Snapshot snapshot, Pod pod) {
         String node = pod.getSpec().getNodeName();
         if (node != null && !applier.isLost(node)) {
-            return Outcome.again(WorkloadReconciler.PATROL);
+            return Outcome.again(WorkloadReconciler.RESYNC);
         }
         applier.abandon(pod);
         log.warn("workload=\"{}\" pod={} node={} given up with its node, as nodeLossPolicy is replace epoch={}",
-                sight.key(), name(pod), node, applier.epoch());
-        reporter.warn(sight, "NodeLost", "pod " + name(pod) + " is given up with node " + node
+                snapshot.key(), name(pod), node, applier.epoch());
+        reporter.warn(snapshot, "NodeLost", "pod " + name(pod) + " is given up with node " + node
                 + ", which does not answer; if its process still runs there, there will be two");
         return Outcome.done();
+    }
+
+    private Optional<HasMetadata> owner(Snapshot snapshot) {
+        return Optional.of(snapshot.owner().map(HasMetadata.class::cast)
+                .orElseGet(() -> records.fileOwner(applier, snapshot.key().namespace())));
     }
 
     private static Rendered wanted(Plan.OfProcess plan) {

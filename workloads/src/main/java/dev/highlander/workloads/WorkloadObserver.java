@@ -4,59 +4,69 @@ import dev.highlander.resources.Origin;
 import dev.highlander.resources.Workload;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
+import dev.highlander.resources.custom.Condition;
 import dev.highlander.resources.custom.WorkloadResource;
 import dev.highlander.resources.custom.WorkloadStatus;
 import dev.highlander.workloads.report.Figures;
 import dev.highlander.workloads.report.Finding;
 import java.time.InstantSource;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Looks at a workload from all sides, reading only: what is wanted, what is there, what follows from it. Owners and onlookers look alike.
  */
-final class Outlook {
-    private final Wishes wishes;
+final class WorkloadObserver {
+    private final DesiredStates desiredStates;
     private final ProcessPlanner processes;
     private final ObjectPlanner objects;
-    private final Leaving leaving;
+    private final Predecessors predecessors;
     private final Renderings renderings;
     private final InstantSource clock;
     /** What was last said of each workload; the only memory of transitions for those without a custom resource. */
     private final ConcurrentHashMap<WorkloadKey, WorkloadStatus> latest = new ConcurrentHashMap<>();
     private volatile boolean leading;
+    private volatile boolean leaderless;
 
-    Outlook(Wishes wishes, ProcessPlanner processes, ObjectPlanner objects, Leaving leaving, Renderings renderings,
+    WorkloadObserver(DesiredStates desiredStates, ProcessPlanner processes, ObjectPlanner objects,
+            Predecessors predecessors, Renderings renderings,
             InstantSource clock) {
-        this.wishes = wishes;
+        this.desiredStates = desiredStates;
         this.processes = processes;
         this.objects = objects;
-        this.leaving = leaving;
+        this.predecessors = predecessors;
         this.renderings = renderings;
         this.clock = clock;
     }
 
     /** Looks with the eyes of an owner of that epoch; {@link Long#MAX_VALUE} for an onlooker, who has nothing to do. */
-    Sight look(WorkloadKey key, long epoch) {
-        Optional<WorkloadResource> resource = wishes.resource(key);
-        Wish wish = wishes.of(key);
-        Optional<String> clash = wishes.clash(key);
+    Snapshot look(WorkloadKey key, long epoch) {
+        Optional<WorkloadResource> resource = desiredStates.resource(key);
+        DesiredState desired = desiredStates.of(key);
+        Optional<String> clash = desiredStates.clash(key);
         WorkloadStatus previous = previous(key, resource);
-        boolean byResource = switch (wish) {
-            case Wish.Nothing _ -> false;
-            case Wish.Run(Workload workload) -> workload.origin() instanceof Origin.CustomResource;
-            case Wish.Flawed _ -> resource.isPresent() && clash.isEmpty();
+        boolean byResource = switch (desired) {
+            case DesiredState.Nothing _ -> false;
+            case DesiredState.Run(Workload workload) -> workload.origin() instanceof Origin.CustomResource;
+            case DesiredState.Flawed _ -> resource.isPresent() && clash.isEmpty();
         };
-        String origin = switch (wish) {
-            case Wish.Nothing _ -> "";
-            case Wish.Run(Workload workload) -> workload.origin().describe();
-            case Wish.Flawed flawed -> flawed.origin();
+        String origin = switch (desired) {
+            case DesiredState.Nothing _ -> "";
+            case DesiredState.Run(Workload workload) -> workload.origin().describe();
+            case DesiredState.Flawed flawed -> flawed.origin();
         };
         String owner = byResource ? resource.map(r -> r.getMetadata().getUid()).orElse("") : "";
         Plan plan = key.kind() == WorkloadKind.PROCESS
-                ? processes.plan(key, wish, owner, previous, epoch)
-                : objects.plan(key, wish, owner, epoch);
-        return new Sight(key, plan, resource, byResource, clash, origin, previous);
+                ? processes.plan(key, desired, owner, previous, epoch, clock.instant())
+                : objects.plan(key, desired, owner, epoch, clock.instant());
+        return new Snapshot(key, plan, resource, byResource, clash, origin, previous);
+    }
+
+    /** Whether the workloads are to run in another cluster. */
+    boolean evacuated() {
+        return desiredStates.evacuated();
     }
 
     /** Remembers what is said of a workload. */
@@ -77,15 +87,26 @@ final class Outlook {
 
     /** The report of a workload: what its owner says of it, or what an onlooker sees if nobody has said it yet. */
     WorkloadReport report(WorkloadKey key) {
-        Sight sight = look(key, Long.MAX_VALUE);
+        Snapshot snapshot = look(key, Long.MAX_VALUE);
         Optional<WorkloadStatus> said = Optional.ofNullable(leading ? latest.get(key) : null)
-                .or(() -> sight.owner().map(WorkloadResource::getStatus));
+                .or(() -> snapshot.owner().map(WorkloadResource::getStatus));
         WorkloadStatus status = said.orElseGet(() -> {
-            WorkloadStatus seen = sight.status(clock.instant());
-            remember(key, seen);
+            WorkloadStatus seen = snapshot.status(clock.instant());
+            if (!leading) {
+                remember(key, seen);
+            }
             return seen;
         });
-        return new WorkloadReport(key, sight.origin(), status, sight.plan().details());
+        Map<String, Object> details = new LinkedHashMap<>(snapshot.plan().details());
+        WorkloadStatus shown = leaderless && !leading ? UnknownStatus.of(status, clock.instant()) : status;
+        shown.condition(Condition.HEALTHY).filter(_ -> !shown.healthy())
+                .ifPresent(condition -> details.put("reason", condition.reason()));
+        return new WorkloadReport(key, snapshot.origin(), shown, details);
+    }
+
+    /** While no controller leads, every status is reported as unknown. */
+    void leaderless(boolean nobodyLeads) {
+        leaderless = nobodyLeads;
     }
 
     /** From now on what is recorded is said by this controller as the owner, or no longer. */
@@ -97,9 +118,9 @@ final class Outlook {
     /** There is nothing of it any more, and nothing is wanted. */
     void forget(WorkloadKey key) {
         latest.remove(key);
-        leaving.gone(key);
+        predecessors.gone(key);
         renderings.forget(key);
-        wishes.forget(key);
+        desiredStates.forget(key);
     }
 
     private WorkloadStatus previous(WorkloadKey key, Optional<WorkloadResource> resource) {

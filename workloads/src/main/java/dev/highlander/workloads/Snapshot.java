@@ -15,7 +15,7 @@ import java.util.Optional;
  * @param origin who wants it, for people; empty if nobody does
  * @param previous what was last said of it
  */
-record Sight(WorkloadKey key, Plan plan, Optional<WorkloadResource> resource, boolean wantedByResource,
+record Snapshot(WorkloadKey key, Plan plan, Optional<WorkloadResource> resource, boolean wantedByResource,
         Optional<String> clash, String origin, WorkloadStatus previous) {
     /** The custom resource that owns what is made, if one does. */
     Optional<WorkloadResource> owner() {
@@ -23,7 +23,7 @@ record Sight(WorkloadKey key, Plan plan, Optional<WorkloadResource> resource, bo
     }
 
     long generation() {
-        return owner().map(resource -> resource.getMetadata().getGeneration()).orElse(0L);
+        return resource.filter(_ -> clash.isEmpty()).map(own -> own.getMetadata().getGeneration()).orElse(0L);
     }
 
     /** How it stands, if the plan is carried out. */

@@ -3,12 +3,12 @@ package dev.highlander.workloads;
 import dev.highlander.resources.Workload;
 
 /** What is wanted under a key. */
-sealed interface Wish {
+sealed interface DesiredState {
     /** Nothing. */
-    record Nothing() implements Wish {}
+    record Nothing() implements DesiredState {}
 
     /** A workload with its spec at hand. */
-    record Run(Workload workload) implements Wish {}
+    record Run(Workload workload) implements DesiredState {}
 
     /**
      * Something that cannot be run as it is written. What runs is left as it is: a slip must not stop what works.
@@ -16,5 +16,5 @@ sealed interface Wish {
      * @param reason in one word
      * @param message for people
      */
-    record Flawed(String origin, String reason, String message) implements Wish {}
+    record Flawed(String origin, String reason, String message) implements DesiredState {}
 }

@@ -9,6 +9,8 @@ import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.custom.WorkloadResource;
 import dev.highlander.resources.document.Problem;
 import dev.highlander.resources.document.Problems;
+import dev.highlander.workloads.render.MarkedObject;
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectReference;
 import java.util.Arrays;
 import java.util.Collections;
@@ -30,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * What is wanted, from both sources. The config file's entry wins a clash of names: whoever can create a custom resource must not be
  * able to displace what the operator has configured.
  */
-final class Wishes {
+final class DesiredStates {
     private final WorkloadView view;
     private volatile Map<WorkloadKey, Workload> configured = Map.of();
     /** From a custom resource to the entries of the config file that take their spec from it. */
@@ -40,9 +42,11 @@ final class Wishes {
     private final Map<WorkloadKey, Read> read = new ConcurrentHashMap<>();
     /** Whether nothing may run here, whatever is configured. */
     private volatile boolean evacuated;
+    /** Whether what an entry of a config file once made is removed when no entry here wants it. */
+    private volatile boolean prune = true;
 
     /** What a custom resource in that state wants. */
-    private record Read(String uid, @Nullable Long generation, @Nullable JsonNode spec, Wish wish) {
+    private record Read(String uid, @Nullable Long generation, @Nullable JsonNode spec, DesiredState desired) {
         boolean isOf(WorkloadResource resource) {
             return uid.equals(resource.getMetadata().getUid())
                     && Objects.equals(generation, resource.getMetadata().getGeneration())
@@ -50,7 +54,7 @@ final class Wishes {
         }
     }
 
-    Wishes(WorkloadView view) {
+    DesiredStates(WorkloadView view) {
         this.view = view;
     }
 
@@ -71,6 +75,30 @@ final class Wishes {
         return concerned;
     }
 
+    Set<WorkloadKey> configuredKeys() {
+        return configured.keySet();
+    }
+
+    void pruneFileWorkloads(boolean allowed) {
+        prune = allowed;
+    }
+
+    boolean evacuated() {
+        return evacuated;
+    }
+
+    /** Whether something of a config file is there that this controller must neither run nor remove. */
+    private boolean retained(WorkloadKey key) {
+        return !prune && !configured.containsKey(key) && view.resource(key).isEmpty()
+                && Stream.concat(view.mainOf(key), view.objectsOf(key))
+                        .anyMatch(object -> view.saysOurs(object) && new MarkedObject(object).fromFile());
+    }
+
+    /** Whether an unwanted workload was removed for good, so that its record goes too. */
+    boolean removed(WorkloadKey key) {
+        return view.resource(key).map(HasMetadata::isMarkedForDeletion).orElse(prune) && !configured.containsKey(key);
+    }
+
     Set<WorkloadKey> referrers(WorkloadKey resource) {
         return referrers.getOrDefault(resource, Set.of());
     }
@@ -82,8 +110,9 @@ final class Wishes {
 
     /** The same for who cannot wait for all of them; some may come twice. */
     Stream<WorkloadKey> unsortedKeys() {
-        return Stream.concat(configured.keySet().stream(),
+        Stream<WorkloadKey> wanted = Stream.concat(configured.keySet().stream(),
                 view.resources().filter(view::isOurs).map(WorkloadResource::key));
+        return prune ? wanted : Stream.concat(wanted, view.present().filter(this::retained));
     }
 
     /** From now on nothing is wanted here, because workloads run in another cluster; or what is configured again. */
@@ -116,11 +145,11 @@ final class Wishes {
     }
 
     /** What is wanted under a key, with what operators have told of it since. */
-    Wish of(WorkloadKey key) {
+    DesiredState of(WorkloadKey key) {
         if (evacuated) {
-            return new Wish.Nothing();
+            return new DesiredState.Nothing();
         }
-        Wish written = written(key);
+        DesiredState written = written(key);
         return entry(key).isPresent() ? view.interventions().on(key, written) : written;
     }
 
@@ -130,14 +159,19 @@ final class Wishes {
     }
 
     /** What is wanted under a key, as it is written. */
-    Wish written(WorkloadKey key) {
+    DesiredState written(WorkloadKey key) {
+        if (retained(key)) {
+            return new DesiredState.Flawed("a config file that this controller does not have", "NotConfigured",
+                    "it is left as it is, because this controller has no config file that lists workloads; give it the file, or `workloads: {}` to remove them all");
+        }
         Workload entry = configured.get(key);
         if (entry != null && !pointsAtItsOwn(entry)) {
-            return entry.reference().map(reference -> resolve(entry, reference)).orElseGet(() -> new Wish.Run(entry));
+            return entry.reference().map(reference -> resolve(entry, reference))
+                    .orElseGet(() -> new DesiredState.Run(entry));
         }
         return resource(key).filter(resource -> resource.getMetadata().getDeletionTimestamp() == null).map(this::read)
                 .orElseGet(() -> entry == null
-                        ? new Wish.Nothing()
+                        ? new DesiredState.Nothing()
                         : missing(entry, target(key, entry.reference().orElseThrow())));
     }
 
@@ -158,35 +192,40 @@ final class Wishes {
         return entry.reference().map(reference -> target(entry.key(), reference).equals(entry.key())).orElse(false);
     }
 
-    private Wish resolve(Workload entry, ResourceReference reference) {
+    private DesiredState resolve(Workload entry, ResourceReference reference) {
         WorkloadKey target = target(entry.key(), reference);
         Optional<WorkloadResource> resource = view.resource(target).filter(found -> !view.isAnothers(found));
         if (resource.isEmpty()) {
             return missing(entry, target);
         }
         return switch (read(resource.get())) {
-            case Wish.Run run -> new Wish.Run(
+            case DesiredState.Run run -> new DesiredState.Run(
                     Workload.of(entry.key(), entry.origin(), run.workload().spec().orElseThrow()));
-            case Wish.Flawed flawed -> new Wish.Flawed(entry.origin().describe(), flawed.reason(), flawed.message());
-            case Wish.Nothing nothing -> nothing;
+            case DesiredState.Flawed flawed ->
+                new DesiredState.Flawed(entry.origin().describe(), flawed.reason(), flawed.message());
+            case DesiredState.Nothing nothing -> nothing;
         };
     }
 
-    private static Wish missing(Workload entry, WorkloadKey target) {
-        return new Wish.Flawed(entry.origin().describe(), "ReferenceMissing",
+    /** Fields beside a reference are the fallback while the resource does not exist. */
+    private static DesiredState missing(Workload entry, WorkloadKey target) {
+        if (entry.spec().isPresent()) {
+            return new DesiredState.Run(entry);
+        }
+        return new DesiredState.Flawed(entry.origin().describe(), "ReferenceMissing",
                 "takes its spec from " + target.kind().resourceKind() + " "
                         + target.namespace() + "/" + target.name() + ", which does not exist or is another tenant's");
     }
 
-    private Wish read(WorkloadResource resource) {
+    private DesiredState read(WorkloadResource resource) {
         Read before = read.get(resource.key());
         if (before != null && before.isOf(resource)) {
-            return before.wish;
+            return before.desired;
         }
-        Wish wish = readAnew(resource);
+        DesiredState desired = readAnew(resource);
         String uid = Objects.requireNonNullElse(resource.getMetadata().getUid(), "");
-        read.put(resource.key(), new Read(uid, resource.getMetadata().getGeneration(), resource.getSpec(), wish));
-        return wish;
+        read.put(resource.key(), new Read(uid, resource.getMetadata().getGeneration(), resource.getSpec(), desired));
+        return desired;
     }
 
     /** There is no such custom resource any more. */
@@ -194,14 +233,15 @@ final class Wishes {
         read.remove(key);
     }
 
-    private static Wish readAnew(WorkloadResource resource) {
+    private static DesiredState readAnew(WorkloadResource resource) {
         Problems problems = new Problems();
         Optional<Workload> workload = resource.read(problems);
         if (workload.isPresent()) {
-            return new Wish.Run(workload.get());
+            return new DesiredState.Run(workload.get());
         }
-        String message = problems.list().stream().map(Wishes::tell).collect(Collectors.joining("; "));
-        return new Wish.Flawed(new Origin.CustomResource(resource.key(), "", 0).describe(), "InvalidSpec", message);
+        String message = problems.list().stream().map(DesiredStates::tell).collect(Collectors.joining("; "));
+        return new DesiredState.Flawed(new Origin.CustomResource(resource.key(), "", 0).describe(), "InvalidSpec",
+                message);
     }
 
     private static String tell(Problem problem) {

@@ -1,0 +1,76 @@
+package dev.highlander.workloads.cron;
+
+import static java.util.Objects.requireNonNullElse;
+
+import dev.highlander.resources.ConcurrencyPolicy;
+import dev.highlander.resources.custom.RunHistory;
+import dev.highlander.workloads.render.PodTemplates;
+import dev.highlander.workloads.report.Fault;
+import dev.highlander.workloads.report.PodFacts;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** Finds out why a cron job is unhealthy. */
+public final class CronHealth {
+    private CronHealth() {}
+
+    /**
+     * The most telling fault, if there is any.
+     *
+     * @param warnings the latest warning event of a Job or pod
+     */
+    public static Optional<Fault> fault(CronState state, Function<HasMetadata, Optional<Fault>> warnings) {
+        return state.unfinished().stream().filter(run -> !run.held() && !run.deleting() && !run.hasSucceededPod())
+                .flatMap(run -> notRunning(state, run, warnings).stream()).findFirst()
+                .or(() -> Optional.of(state.history().lastRun()).filter(last -> !last.error().isEmpty())
+                        .map(last -> new Fault("LastRunFailed",
+                                "its last run, Job " + last.job() + ", did not succeed: " + last.error())))
+                .or(() -> missed(state));
+    }
+
+    /** Why a finished run failed; empty if it succeeded. */
+    static String failure(CronState state, Run run) {
+        if (state.wasInterrupted(run)) {
+            return "it was interrupted, and backoffLimit allows no further try";
+        }
+        RunHistory.Exit exit = state.history().lastExit();
+        return !run.succeeded() && exit.exitCode() != 0 && exit.pod().startsWith(run.name())
+                ? run.failure() + "; main exited with code " + exit.exitCode()
+                : run.failure();
+    }
+
+    private static Optional<Fault> notRunning(CronState state, Run run,
+            Function<HasMetadata, Optional<Fault>> warnings) {
+        List<PodFacts> pods = state.podsOf(run);
+        if (pods.isEmpty()) {
+            return warnings.apply(run.job())
+                    .or(() -> Optional.of(new Fault("NoPod", "Job " + run.name() + " has no pod"))
+                            .filter(_ -> state.now().isAfter(run.startedAt().plus(CronRules.ON_TIME))));
+        }
+        if (pods.stream().anyMatch(pod -> pod.running() || pod.exitedWithZero())) {
+            return Optional.empty();
+        }
+        return pods.stream().filter(pod -> !pod.ending())
+                .flatMap(pod -> pod.lastError().isEmpty()
+                        ? warnings.apply(pod.pod()).stream()
+                        : Stream.of(new Fault("RunFailing", "Job " + run.name() + ": " + pod.lastError())))
+                .findFirst();
+    }
+
+    private static Optional<Fault> missed(CronState state) {
+        // With Replace, the old run may use its whole grace period.
+        long grace = requireNonNullElse(
+                PodTemplates.of(state.cron()).orElseThrow().getSpec().getTerminationGracePeriodSeconds(), 0L);
+        Duration tolerance = CronRules.ON_TIME.plusSeconds(state.policy() == ConcurrencyPolicy.Replace ? grace : 0);
+        return state.due().stream().findFirst().filter(time -> state.now().isAfter(time.plus(tolerance)))
+                .map(time -> "the run of " + time + " has not started"
+                        + (state.busy() ? ": an earlier run has not ended" : ""))
+                .or(() -> Optional.of(state.history().schedule().missed()).filter(time -> !time.isEmpty())
+                        .map(time -> "missed the scheduled time " + time))
+                .map(message -> new Fault("MissedSchedule", message));
+    }
+}

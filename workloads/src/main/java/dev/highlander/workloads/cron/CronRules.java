@@ -1,0 +1,231 @@
+package dev.highlander.workloads.cron;
+
+import static java.util.Objects.requireNonNullElse;
+import static java.util.Objects.requireNonNullElseGet;
+
+import dev.highlander.reconcile.Events;
+import dev.highlander.resources.ConcurrencyPolicy;
+import dev.highlander.resources.custom.RunHistory;
+import dev.highlander.resources.custom.RunHistory.LastRun;
+import dev.highlander.resources.custom.RunHistory.Schedule;
+import dev.highlander.workloads.render.MarkedObject;
+import dev.highlander.workloads.render.Marks;
+import dev.highlander.workloads.report.PodFacts;
+import dev.highlander.workloads.report.Timestamps;
+import io.fabric8.kubernetes.api.model.ObjectReference;
+import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
+import io.fabric8.kubernetes.api.model.batch.v1.CronJobStatus;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides the next write for a cron job. A scheduled time runs exactly once by three writes, between any two of which the leader may change:
+ *
+ * <ol>
+ * <li>Its Job is created suspended, under a name that follows from the time, so there is at most one.
+ * <li>The recorded cursor moves to the time, so no Job is created for it again, even after this one is deleted.
+ * <li>The Job is admitted when no process of another run can be alive. Manual runs and retries pass this step too.
+ * </ol>
+ */
+public final class CronRules {
+    /** How late a time is still run although a later one has come. Longer than a change of leaders takes. */
+    private static final Duration CATCH_UP = Duration.ofMinutes(2);
+    /** A run that starts within this time counts as punctual. */
+    static final Duration ON_TIME = Duration.ofSeconds(30);
+    /** How long a run may take to start before a changed template replaces it. */
+    private static final Duration STUCK = Duration.ofSeconds(10);
+
+    private CronRules() {}
+
+    /** The next action; empty if there is nothing to do now. */
+    public static Optional<CronAction> decide(CronState state) {
+        return followSchedule(state).or(() -> advanceCursor(state))
+                .or(() -> state.runs().stream().filter(run -> !run.deleting())
+                        .flatMap(run -> repair(state, run).stream()).findFirst())
+                .or(() -> recordResult(state)).or(() -> admit(state)).or(() -> start(state)).or(() -> publish(state))
+                .or(() -> prune(state, true,
+                        requireNonNullElse(state.cron().getSpec().getSuccessfulJobsHistoryLimit(), 3)))
+                .or(() -> prune(state, false,
+                        requireNonNullElse(state.cron().getSpec().getFailedJobsHistoryLimit(), 1)));
+    }
+
+    /** An edited or resumed schedule counts from now, so the edit causes no run. A pending time that both schedules share stays due. */
+    private static Optional<CronAction> followSchedule(CronState state) {
+        CronJob cron = state.cron();
+        Schedule old = state.history().schedule();
+        Schedule next = new Schedule(CronState.isSuspended(cron) ? "" : cron.getSpec().getSchedule(),
+                requireNonNullElse(cron.getSpec().getTimeZone(), ""), "", "");
+        if (!old.cursor().isEmpty() && old.expression().equals(next.expression())
+                && old.timeZone().equals(next.timeZone())) {
+            return Optional.empty();
+        }
+        Instant cursor;
+        if (old.cursor().isEmpty()) {
+            // Go on where Kubernetes, or a record that was lost, left off.
+            cursor = Timestamps.parse(status(cron).getLastScheduleTime())
+                    .or(() -> Timestamps.parse(cron.getMetadata().getCreationTimestamp())).orElse(state.now());
+        } else {
+            Set<Instant> pending = Set.copyOf(state.due());
+            cursor = state.schedule(next).stream()
+                    .flatMap(schedule -> schedule.recent(state.cursor(), state.now()).reversed().stream())
+                    .takeWhile(pending::contains).min(Comparator.naturalOrder()).map(shared -> shared.minusSeconds(1))
+                    .orElse(state.now().isAfter(state.cursor()) ? state.now() : state.cursor());
+        }
+        return Optional.of(new CronAction.Save(state.history().with(moved(next, cursor, ""))));
+    }
+
+    private static Optional<CronAction> advanceCursor(CronState state) {
+        Schedule schedule = state.history().schedule();
+        return lastScheduled(state).filter(state.cursor()::isBefore).map(time -> new CronAction.Save(
+                state.history().with(
+                        moved(schedule, time, state.now().isBefore(time.plus(ON_TIME)) ? "" : schedule.missed()))));
+    }
+
+    /** Ends or repeats a run that Kubernetes would leave open or count wrongly. */
+    private static Optional<CronAction> repair(CronState state, Run run) {
+        if (state.runs().stream().anyMatch(other -> other.annotation(Run.RETRY_OF).equals(run.uid()))) {
+            return Optional.of(new CronAction.Delete(run.job(), "another Job repeats it"));
+        }
+        if (state.wasInterrupted(run) && run.mayRetry()) {
+            return Optional.of(new CronAction.Create(run.retry(state.cron(), run.attempt() + 1),
+                    "Job " + run.name() + " was interrupted"));
+        }
+        if (run.finished() || run.held()) {
+            return Optional.empty();
+        }
+        if (isStuckOnOldTemplate(state, run)) {
+            return Optional.of(new CronAction.Create(run.retry(state.cron(), run.attempt()),
+                    "Job " + run.name() + " was not running, and the spec has changed"));
+        }
+        return state.podsOf(run).stream().filter(PodFacts::keptAliveBySidecar).findFirst().map(pod -> pod.completed()
+                ? new CronAction.Complete(run.job())
+                : new CronAction.Delete(pod.pod(), "its main container failed and a sidecar runs on"));
+    }
+
+    private static boolean isStuckOnOldTemplate(CronState state, Run run) {
+        List<PodFacts> pods = state.podsOf(run);
+        String template = run.annotation(Marks.TEMPLATE);
+        // A Job of an earlier version has no digest. It is left alone while its pod may just be starting.
+        Duration timeout = template.isEmpty() ? CATCH_UP : STUCK;
+        return !template.equals(new MarkedObject(state.cron()).annotation(Marks.TEMPLATE))
+                && state.now().isAfter(run.startedAt().plus(timeout))
+                && !run.hasSucceededPod() && pods.stream().noneMatch(pod -> pod.running() || pod.exitedWithZero());
+    }
+
+    private static Optional<CronAction> recordResult(CronState state) {
+        LastRun recorded = state.history().lastRun();
+        Optional<Run> newest = state.runs().reversed().stream().filter(run -> run.finished() && !run.deleting())
+                .max(Comparator.comparing(Run::finishedAt))
+                .filter(run -> !run.finishedAt().isBefore(Timestamps.orEpoch(recorded.time())))
+                .filter(run -> !run.name().equals(recorded.job())
+                        || (state.wasInterrupted(run) && recorded.error().isEmpty()));
+        return newest.map(run -> {
+            String error = CronHealth.failure(state, run);
+            RunHistory history = state.history().with(new LastRun(run.name(), run.finishedAt().toString(), error));
+            boolean madeUpFor = error.isEmpty() && run.scheduledTime().isEmpty()
+                    && run.startedAt().isAfter(Timestamps.orEpoch(history.schedule().missed()));
+            return new CronAction.Save(
+                    madeUpFor ? history.with(moved(history.schedule(), state.cursor(), "")) : history);
+        });
+    }
+
+    private static Optional<CronAction> admit(CronState state) {
+        if (state.policy() != ConcurrencyPolicy.Allow && state.busy()) {
+            return Optional.empty();
+        }
+        return state.runs().stream().filter(run -> run.held() && !run.deleting())
+                .filter(run -> state.runs().stream()
+                        .noneMatch(other -> other.uid().equals(run.annotation(Run.RETRY_OF))))
+                .findFirst().map(run -> new CronAction.Admit(run.job()));
+    }
+
+    private static Optional<CronAction> start(CronState state) {
+        List<Instant> due = state.due();
+        if (due.isEmpty()) {
+            return Optional.empty();
+        }
+        List<Instant> missed = due.stream().takeWhile(time -> whyMissed(state, time, due.getLast()).isPresent())
+                .toList();
+        if (!missed.isEmpty()) {
+            Instant last = missed.getLast();
+            return Optional.of(
+                    new CronAction.Miss(state.history().with(moved(state.history().schedule(), last, last.toString())),
+                            "missed the scheduled time " + last + (missed.size() > 1 ? " and earlier ones" : "") + ": "
+                                    + whyMissed(state, last, due.getLast()).orElseThrow()));
+        }
+        if (state.policy() == ConcurrencyPolicy.Allow || (!state.busy() && state.unfinished().isEmpty())) {
+            return Optional.of(new CronAction.Create(Run.scheduled(state.cron(), due.getFirst()),
+                    "scheduled for " + due.getFirst()));
+        }
+        return state.unfinished().stream()
+                .filter(run -> state.policy() == ConcurrencyPolicy.Replace && !run.deleting()
+                        && run.startedAt().isBefore(due.getLast()))
+                .findFirst()
+                .map(run -> new CronAction.Delete(run.job(), "the run of " + due.getLast() + " replaces it"));
+    }
+
+    /** Only a deadline gives up the latest time. Earlier ones are given up so that no backlog builds. */
+    private static Optional<String> whyMissed(CronState state, Instant time, Instant latest) {
+        Long deadline = state.cron().getSpec().getStartingDeadlineSeconds();
+        if (deadline != null && state.now().isAfter(time.plusSeconds(deadline))) {
+            return Optional.of("it could not start within startingDeadlineSeconds (" + deadline + ")");
+        }
+        if (time.equals(latest)) {
+            return Optional.empty();
+        }
+        Instant blockedSince = state.policy() == ConcurrencyPolicy.Replace ? latest : time;
+        return state.unfinished().stream()
+                .filter(run -> state.policy() != ConcurrencyPolicy.Allow && run.startedAt().isBefore(blockedSince))
+                .findFirst().map(run -> "Job " + run.name() + " had not ended by the next time")
+                .or(() -> Optional.of("it could not start before the next time")
+                        .filter(_ -> state.now().isAfter(time.plus(CATCH_UP))));
+    }
+
+    private static Optional<CronAction> publish(CronState state) {
+        CronJobStatus old = status(state.cron());
+        List<Run> active = state.unfinished().stream().filter(run -> !run.deleting()).toList();
+        String scheduled = later(old.getLastScheduleTime(), lastScheduled(state));
+        String succeeded = later(old.getLastSuccessfulTime(), Timestamps.parse(state.history().lastRun().time())
+                .filter(_ -> state.history().lastRun().error().isEmpty()));
+        boolean same = old.getActive().stream().map(ObjectReference::getUid).collect(Collectors.toSet())
+                .equals(active.stream().map(Run::uid).collect(Collectors.toSet()))
+                && Objects.equals(scheduled, old.getLastScheduleTime())
+                && Objects.equals(succeeded, old.getLastSuccessfulTime());
+        return same
+                ? Optional.empty()
+                : Optional.of(new CronAction.Publish(new CronJobStatus(
+                        active.stream().map(run -> Events.reference(run.job())).toList(), scheduled, succeeded)));
+    }
+
+    private static Optional<CronAction> prune(CronState state, boolean succeeded, int limit) {
+        return state.runs().reversed().stream()
+                .filter(run -> run.finished() && run.succeeded() == succeeded && !run.deleting()).skip(limit)
+                .findFirst().map(run -> new CronAction.Delete(run.job(), "it is past the history limit"));
+    }
+
+    private static Optional<Instant> lastScheduled(CronState state) {
+        return state.runs().stream().flatMap(run -> run.scheduledTime().stream()).max(Comparator.naturalOrder());
+    }
+
+    private static @Nullable String later(@Nullable String known, Optional<Instant> time) {
+        return time.map(exact -> exact.truncatedTo(ChronoUnit.SECONDS)).filter(Timestamps.orEpoch(known)::isBefore)
+                .map(Instant::toString).orElse(known);
+    }
+
+    private static Schedule moved(Schedule schedule, Instant cursor, String missed) {
+        return new Schedule(schedule.expression(), schedule.timeZone(),
+                cursor.truncatedTo(ChronoUnit.SECONDS).toString(), missed);
+    }
+
+    private static CronJobStatus status(CronJob cron) {
+        return requireNonNullElseGet(cron.getStatus(), CronJobStatus::new);
+    }
+}

@@ -1,0 +1,57 @@
+package dev.highlander.workloads.objects;
+
+import dev.highlander.workloads.render.MarkedObject;
+import dev.highlander.workloads.render.Marks;
+import dev.highlander.workloads.render.PodTemplates;
+import dev.highlander.workloads.render.Rendered;
+import dev.highlander.workloads.report.PodFacts;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
+import java.util.List;
+import java.util.function.Supplier;
+
+/**
+ * Keeps an upgrade of the controller from restarting pods. A Deployment or StatefulSet that an earlier version or the Go controller wrote gets the
+ * {@link dev.highlander.workloads.render.Safeguards} only when its pods are replaced anyway.
+ */
+public final class TemplateUpgrade {
+    private static final String DEFERRED = "-plain";
+
+    private TemplateUpgrade() {}
+
+    /**
+     * The objects to write, the main one first.
+     *
+     * @param present the main object as it is
+     * @param current the workload's objects with safeguards
+     * @param plain renders them without
+     */
+    public static List<Rendered> choose(HasMetadata present, List<Pod> pods, List<Rendered> current,
+            Supplier<List<Rendered>> plain) {
+        if (present instanceof CronJob || PodTemplates.hasSafeguards(present) || isBeingReplaced(present, pods)) {
+            return current;
+        }
+        List<Rendered> objects = plain.get();
+        Rendered main = objects.getFirst();
+        MarkedObject marked = new MarkedObject(present);
+        String template = new MarkedObject(current.getFirst().object()).annotation(Marks.TEMPLATE) + DEFERRED;
+        boolean unchanged = marked.annotation(Marks.FINGERPRINT).isEmpty()
+                ? Likeness.ofPods(present, main.object())
+                : marked.annotation(Marks.FINGERPRINT).equals(main.fingerprint())
+                        || marked.annotation(Marks.TEMPLATE).equals(template);
+        PodTemplates.annotate(main.object().getMetadata(), Marks.TEMPLATE, template);
+        return unchanged ? objects : current;
+    }
+
+    static boolean isDeferred(HasMetadata wanted) {
+        return new MarkedObject(wanted).annotation(Marks.TEMPLATE).endsWith(DEFERRED);
+    }
+
+    private static boolean isBeingReplaced(HasMetadata present, List<Pod> pods) {
+        List<PodFacts> facts = pods.stream().map(PodFacts::new).toList();
+        return Progress.of(present).filter(progress -> progress.wanted() == 0).isPresent()
+                || (facts.stream().anyMatch(PodFacts::ending)
+                        && facts.stream().noneMatch(pod -> pod.phase().equals("Running") && !pod.ending()));
+    }
+}

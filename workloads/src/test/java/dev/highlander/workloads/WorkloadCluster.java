@@ -1,0 +1,185 @@
+package dev.highlander.workloads;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.highlander.controlplane.controllers.cronjob.CronJobController;
+import dev.highlander.controlplane.controllers.deployment.DeploymentController;
+import dev.highlander.controlplane.controllers.discovery.MetadataClient;
+import dev.highlander.controlplane.controllers.garbage.GarbageCollector;
+import dev.highlander.controlplane.controllers.job.JobController;
+import dev.highlander.controlplane.controllers.job.LeftPods;
+import dev.highlander.controlplane.controllers.loop.ClusterView;
+import dev.highlander.controlplane.controllers.loop.ControlLoop;
+import dev.highlander.controlplane.controllers.replica.ReplicaController;
+import dev.highlander.controlplane.controllers.stateful.StatefulSetController;
+import dev.highlander.controlplane.controllers.volume.ProtectionController;
+import dev.highlander.ownership.time.SystemTime;
+import dev.highlander.ownership.time.TimeSource;
+import dev.highlander.ownership.time.TimeSource.Cancellable;
+import dev.highlander.reconcile.informer.Informers;
+import dev.highlander.resources.Workload;
+import dev.highlander.resources.WorkloadKind;
+import dev.highlander.resources.custom.Condition;
+import dev.highlander.resources.custom.CustomResources;
+import dev.highlander.resources.custom.WorkloadStatus;
+import dev.highlander.testkit.TestCluster;
+import dev.highlander.workloads.render.RenderIdentity;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.NodeBuilder;
+import io.fabric8.kubernetes.api.model.apiextensions.v1.CustomResourceDefinition;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
+
+/**
+ * The real reconciler on the embedded API server with Kubernetes' workload controllers, and a {@link FakeKubelet}. The time of day moves only when a test
+ * moves it; timers fire early, so that what waits for the time of day notices soon.
+ */
+final class WorkloadCluster implements AutoCloseable {
+    static final Instant START = Instant.parse("2027-03-01T12:00:30Z");
+    private static final Duration LONGEST_TIMER = Duration.ofMillis(100);
+
+    private final AtomicReference<Instant> now = new AtomicReference<>(START);
+    private final InstantSource clock = () -> requireNonNull(now.get());
+    private final SystemTime realTime = new SystemTime("test-time");
+    private final TimeSource time = new TimeSource() {
+        @Override
+        public long nanos() {
+            return realTime.nanos() + Duration.between(START, clock.instant()).toNanos();
+        }
+
+        @Override
+        public Cancellable after(Duration delay, Runnable action) {
+            return realTime.after(delay.compareTo(LONGEST_TIMER) < 0 ? delay : LONGEST_TIMER, action);
+        }
+    };
+    private final TestCluster.Options defaults = TestCluster.Options.defaults();
+    private final TestCluster cluster = TestCluster.start(
+            new TestCluster.Options(clock, null, defaults.store(), defaults.namespaces(), null, defaults.services()));
+    final KubernetesClient client = cluster.client();
+    final FakeKubelet kubelet = new FakeKubelet(client, clock);
+    private final Informers informers = new Informers();
+    /** Kubernetes' controllers time out their expectations by this clock, so it must not jump. */
+    private final ClusterView view = new ClusterView(client, informers, new TimeSource() {
+        @Override
+        public long nanos() {
+            return realTime.nanos();
+        }
+
+        @Override
+        public Cancellable after(Duration delay, Runnable action) {
+            return time.after(delay, action);
+        }
+    }, clock);
+    private final List<ControlLoop> loops;
+    private final GarbageCollector garbage;
+    private final List<WorkloadController> controllers = new ArrayList<>();
+    private List<Workload> file = List.of();
+    private long epoch;
+
+    WorkloadCluster() throws InterruptedException {
+        CustomResources.definitions(CustomResources.GROUP).forEach(definition -> client.resource(definition).create());
+        client.resource(new NodeBuilder().withNewMetadata().withName("node").endMetadata().withNewStatus()
+                .addNewCondition().withType("Ready").withStatus("True").endCondition().endStatus().build()).create();
+        loops = List.of(ReplicaController.ofReplicaSets(view), new DeploymentController(view),
+                new StatefulSetController(view), new JobController(view),
+                new LeftPods(view), new CronJobController(view, ZoneOffset.UTC), new ProtectionController(view));
+        garbage = new GarbageCollector(client, new MetadataClient(client),
+                informers.watch(client, CustomResourceDefinition.class).start(), realTime, 2);
+        assertThat(informers.awaitSync(Duration.ofMinutes(1))).isTrue();
+        loops.forEach(ControlLoop::start);
+        garbage.start();
+    }
+
+    /** Gives every controller this config file. */
+    void configure(Workload... workloads) {
+        file = List.of(workloads);
+        controllers.forEach(controller -> controller.configure(file));
+    }
+
+    /** Starts a controller that watches only. */
+    WorkloadController standby() {
+        WorkloadController controller = WorkloadController.start(client,
+                WorkloadSettings.of(new RenderIdentity("c-" + (epoch + controllers.size()), "test", "default"),
+                        "default", true),
+                file, clock, time, new WorkloadListener() {});
+        controllers.add(controller);
+        await().pollInterval(Duration.ofMillis(5)).atMost(Duration.ofMinutes(1)).until(controller::synced);
+        return controller;
+    }
+
+    /** Lets the oldest controller lead; starts one if there is none. */
+    void lead() {
+        (controllers.isEmpty() ? standby() : leader()).lead(new Believer(++epoch));
+    }
+
+    WorkloadController leader() {
+        return controllers.getFirst();
+    }
+
+    void stopLeader() {
+        controllers.removeFirst().close();
+    }
+
+    void pass(Duration span) {
+        now.set(clock.instant().plus(span));
+    }
+
+    /** Runs the kubelet until a condition holds. */
+    void until(String what, BooleanSupplier condition) {
+        await(what).pollInSameThread().pollInterval(Duration.ofMillis(5)).atMost(Duration.ofMinutes(1))
+                .untilAsserted(() -> {
+                    kubelet.sync();
+                    assertThat(condition.getAsBoolean()).as(() -> kubelet + "\n"
+                            + controllers.stream().limit(1).map(WorkloadController::reports).toList()).isTrue();
+                });
+    }
+
+    /** Runs the kubelet for a few of the controller's timers, to give something that must not happen the chance to. */
+    void idle() {
+        long began = realTime.nanos();
+        until("idle", () -> realTime.since(began).compareTo(LONGEST_TIMER.multipliedBy(3)) > 0);
+    }
+
+    /** The status of the workload of that name. */
+    WorkloadStatus status(String name) {
+        return leader().reports().stream().filter(report -> report.key().name().equals(name))
+                .map(WorkloadReport::status).findFirst().orElse(WorkloadStatus.UNKNOWN);
+    }
+
+    String reason(String name) {
+        return status(name).condition(Condition.HEALTHY).map(Condition::reason).orElse("");
+    }
+
+    <T extends HasMetadata> List<T> all(Class<T> type) {
+        return client.resources(type).inAnyNamespace().list().getItems();
+    }
+
+    /** Creates or changes a custom resource. */
+    void apply(WorkloadKind kind, String name, String spec) {
+        client.resource(client.getKubernetesSerialization().unmarshal(
+                "apiVersion: highlander.plexobject.io/v1\nkind: %s\nmetadata: {name: %s, namespace: default}\nspec: {%s}"
+                        .formatted(kind.resourceKind(), name, spec),
+                CustomResources.type(kind))).forceConflicts().serverSideApply();
+    }
+
+    @Override
+    public void close() {
+        controllers.forEach(WorkloadController::close);
+        garbage.close();
+        loops.forEach(ControlLoop::close);
+        view.close();
+        informers.close();
+        cluster.close();
+        realTime.close();
+        assertThat(kubelet.overlaps()).as("programs that ran twice at once: %s", kubelet).isEmpty();
+    }
+}
