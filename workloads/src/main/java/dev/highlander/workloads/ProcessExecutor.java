@@ -90,6 +90,7 @@ final class ProcessExecutor {
             Pod made = (Pod) applier.create(desired, Map.of(Marks.RESTARTS, Integer.toString(counters.restarts()),
                     Marks.FAILURES, Integer.toString(counters.failures())), owner(snapshot));
             pending.is(snapshot.key(), made);
+            ledger.observe(snapshot.key(), Optional.of(made));
             stopwatch.created(snapshot.key());
             log.info("workload=\"{}\" pod={} created restarts={} epoch={}", snapshot.key(), name(made),
                     counters.restarts(), applier.epoch());

@@ -40,10 +40,12 @@ final class Records {
     private final String tenant;
     private final String tenantSuffix;
     private final PendingWrites pending;
+    private final Runnable changed;
     /** What another cluster has recorded, in the form of {@link #export}. */
     private final Map<String, String> imported = new ConcurrentHashMap<>();
 
-    Records(WorkloadView view, String tenant) {
+    Records(WorkloadView view, String tenant, Runnable changed) {
+        this.changed = changed;
         this.view = view;
         this.tenant = tenant;
         this.tenantSuffix = "." + KubernetesFence.suffix(tenant);
@@ -113,6 +115,7 @@ final class Records {
                     Map.of(Marks.APP, key.name(), Marks.KIND, key.kind().type()));
             next.setSpec(history);
             pending.is(key, record(key).map(old -> applier.replace(old, next)).orElseGet(() -> applier.create(next)));
+            changed.run();
         }
     }
 
@@ -123,6 +126,7 @@ final class Records {
         if (record.isPresent()) {
             applier.delete(record.get());
             pending.gone(key, record.get());
+            changed.run();
         } else if (view.record(key.namespace(), name(key)).isEmpty()) {
             pending.forget(key);
         }

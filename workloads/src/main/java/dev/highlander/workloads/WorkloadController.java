@@ -3,6 +3,7 @@ package dev.highlander.workloads;
 import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.reconcile.Controller;
 import dev.highlander.reconcile.Events;
+import dev.highlander.reconcile.Outcome;
 import dev.highlander.resources.Workload;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
@@ -10,6 +11,7 @@ import dev.highlander.workloads.render.Marks;
 import io.fabric8.kubernetes.api.model.ObjectReference;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -17,7 +19,9 @@ import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -74,7 +78,7 @@ public final class WorkloadController implements AutoCloseable {
         this.pending = new PendingWrites(view);
         this.renderings = new Renderings(settings.identity());
         this.predecessors = new Predecessors(view, desiredStates, renderings);
-        this.records = new Records(view, settings.identity().tenant());
+        this.records = new Records(view, settings.identity().tenant(), listener::recorded);
         this.objectPlanner = new ObjectPlanner(view, objectLedger, pending, predecessors, renderings,
                 settings.identity(), records);
         this.observer = new WorkloadObserver(desiredStates,
@@ -153,6 +157,11 @@ public final class WorkloadController implements AutoCloseable {
     /** Takes the {@link #runRecords} of another cluster, before {@link #lead}. For each workload the newer record counts. */
     public void importRunRecords(Map<String, String> exported) {
         records.importFrom(exported);
+    }
+
+    /** Whether any custom resource is this tenant's. */
+    public boolean hasResources() {
+        return view.resources().anyMatch(view::isOurs);
     }
 
     /** While no controller of the tenant leads, {@link #reports} show every status as unknown. */
@@ -276,6 +285,14 @@ public final class WorkloadController implements AutoCloseable {
         return now == null ? 0 : now.controller.failing();
     }
 
+    /** Why one of the {@link #failing} workloads fails; empty if none does. */
+    public Optional<String> failure() {
+        Acting now = acting.get();
+        return now == null
+                ? Optional.empty()
+                : now.failures.entrySet().stream().findFirst().map(entry -> entry.getKey() + ": " + entry.getValue());
+    }
+
     @Override
     public void close() {
         onlooker.interrupt();
@@ -301,6 +318,7 @@ public final class WorkloadController implements AutoCloseable {
         private final Controller<WorkloadKey> controller;
         private final Thread starter;
         private final long epoch;
+        private final Map<WorkloadKey, String> failures = new ConcurrentSkipListMap<>();
 
         Acting(Authority authority) {
             epoch = authority.epoch();
@@ -316,7 +334,15 @@ public final class WorkloadController implements AutoCloseable {
                     stopwatch, this::superseded);
             controller = Controller.named("workloads").<WorkloadKey>reconciler(key -> {
                 try {
-                    return authority.turn(key, () -> reconciler.reconcile(key));
+                    Outcome outcome = authority.turn(key, () -> reconciler.reconcile(key));
+                    failures.remove(key);
+                    return outcome;
+                } catch (RuntimeException e) {
+                    failures.put(key,
+                            e instanceof KubernetesClientException refusal
+                                    ? WorkloadReconciler.words(refusal)
+                                    : e.toString());
+                    throw e;
                 } finally {
                     listener.changed();
                 }

@@ -40,6 +40,9 @@ public interface WorkloadListener {
      */
     default void verified(int workloads, int troubled, Duration time) {}
 
+    /** What {@link WorkloadController#runRecords} returns may have changed. */
+    default void recorded() {}
+
     /** A turn succeeded after one or more that failed. */
     default void recovered(WorkloadKey key) {}
 

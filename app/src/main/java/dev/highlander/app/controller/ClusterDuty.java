@@ -9,19 +9,28 @@ import dev.highlander.ownership.LeaseStore;
 import dev.highlander.ownership.Ownership;
 import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.resources.NodeLossPolicy;
+import dev.highlander.resources.WorkloadKey;
+import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.config.HighlanderConfig;
 import dev.highlander.workloads.Authority;
 import dev.highlander.workloads.WorkloadController;
 import dev.highlander.workloads.clusters.ActiveCluster;
+import dev.highlander.workloads.clusters.ClusterAffinity;
 import dev.highlander.workloads.clusters.ClusterId;
 import dev.highlander.workloads.clusters.LossPolicy;
 import dev.highlander.workloads.clusters.Neighbours;
+import dev.highlander.workloads.clusters.SharedRunRecords;
 import dev.highlander.workloads.clusters.Stance;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.UUID;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Semaphore;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,20 +43,27 @@ final class ClusterDuty implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterDuty.class);
     /** How often to look while something is waited for. */
     private static final Duration SOON = Duration.ofSeconds(1);
+    private static final Duration UNTIL_SYNCED = Duration.ofMillis(50);
 
     private final Parts parts;
     private final HighlanderConfig config;
     private final ActiveCluster cluster;
+    private final ClusterAffinity affinity;
+    private final SharedRunRecords records;
+    /** Not this object's monitor, which is held while waiting for the threads that wake it. */
+    private final Semaphore woken = new Semaphore(0);
     private final Duration interval;
     private final Thread watch;
     private final LeaseStore.Subscription freed;
+    private volatile String active = "";
+    private volatile String waitsFor = "";
+    private volatile String trouble = "";
+    private volatile boolean passive;
     // Guarded by this: all of them.
     private @Nullable Ownership ownership;
     private Doing doing = Doing.NOTHING;
-    private boolean woken;
+    private boolean invited;
     private boolean closed;
-    private String active = "";
-    private String waitsFor = "";
 
     private enum Doing {
         NOTHING, LEADING, EVACUATING
@@ -58,21 +74,25 @@ final class ClusterDuty implements AutoCloseable {
      *
      * @param store where leases are kept
      * @param fence this cluster's
+     * @param leaderless whether nobody has led for longer than a failover takes
+     * @param stepDown gives up the leader lease; must not block
      * @param spoken told what happens, a line each; must not block
      */
     record Parts(WorkloadController workloads, LeaseStore store, Fence fence, TimeSource time,
-            HighlanderMetrics metrics,
-            Consumer<String> spoken) {}
+            HighlanderMetrics metrics, BooleanSupplier leaderless, Runnable stepDown, Consumer<String> spoken) {}
 
     private ClusterDuty(Parts parts, HighlanderConfig config, ClusterId id, Neighbours neighbours) {
         this.parts = parts;
         this.config = config;
         this.interval = config.leader().renewInterval();
         boolean replaces = config.cluster().lossPolicy() == NodeLossPolicy.REPLACE;
-        this.cluster = new ActiveCluster(new ActiveCluster.Member(config.tenant(), id, config.id(),
+        ActiveCluster.Member member = new ActiveCluster.Member(config.tenant(), id, config.id(),
                 replaces ? LossPolicy.replaceAfter(config.cluster().lossTimeout()) : LossPolicy.WAIT,
-                config.leader().lockTtl()), parts.store(), parts.time(), neighbours,
-                () -> UUID.randomUUID().toString().substring(0, 8));
+                config.leader().lockTtl());
+        Supplier<String> tokens = () -> UUID.randomUUID().toString().substring(0, 8);
+        this.cluster = new ActiveCluster(member, parts.store(), parts.time(), neighbours, tokens);
+        this.affinity = new ClusterAffinity(member, parts.store(), tokens);
+        this.records = new SharedRunRecords(member, parts.store(), tokens);
         this.watch = Thread.ofVirtual().name("active-cluster").unstarted(this::watch);
         this.freed = parts.store().changes(List.of(ActiveCluster.right(config.tenant())), _ -> wake());
     }
@@ -84,50 +104,71 @@ final class ClusterDuty implements AutoCloseable {
         return duty;
     }
 
+    /** The store for this controller's elector. */
+    ClusterAffinity affinity() {
+        return affinity;
+    }
+
     /** This controller owns the tenant from now on. Returns at once. */
     synchronized void gained(Ownership gained) {
         ownership = gained;
+        invited = affinity.invited();
         wake();
     }
 
     /** It does no longer; returns when it has stopped to act. */
     synchronized void lost() {
         ownership = null;
+        invited = false;
         waitsFor = "";
         rest();
     }
 
     /** The cluster in which workloads may run, as far as is known; empty for none. */
-    synchronized String active() {
+    String active() {
         return active;
     }
 
-    /** The cluster whose workloads this owner waits for; empty for none. */
-    synchronized String waitsFor() {
+    /** The cluster whose workloads this controller waits for, as the owner or because nobody there leads; empty for none. */
+    String waitsFor() {
         return waitsFor;
     }
 
-    private synchronized void wake() {
-        woken = true;
-        notifyAll();
+    /** Whether the workloads run in another cluster. */
+    boolean passive() {
+        return passive;
+    }
+
+    /** Why the last look failed; empty if it did not. */
+    String trouble() {
+        return trouble;
+    }
+
+    /** Looks again at once. Never blocks. */
+    void wake() {
+        woken.release();
     }
 
     private void watch() {
         try {
-            while (true) {
+            while (!closed()) {
                 Ownership owned = owned();
                 Duration pause = SOON;
                 try {
                     Stance stance = cluster.look(owned == null
                             ? OptionalLong.empty()
-                            : OptionalLong.of(owned.epoch().value()));
+                            : OptionalLong.of(owned.epoch().value()), invited());
                     pause = take(stance, owned);
+                    report(cluster.failure());
                 } catch (RuntimeException e) {
-                    LOG.warn("event=active-cluster-not-known cluster={}: {}", config.cluster().name(), e.toString());
+                    report(String.valueOf(
+                            (e instanceof CompletionException ? Objects.requireNonNullElse(e.getCause(), e) : e)
+                                    .getMessage()));
                 }
-                if (!await(pause)) {
-                    return;
-                }
+                TimeSource.Cancellable timer = parts.time().after(pause, this::wake);
+                woken.acquire();
+                woken.drainPermits();
+                timer.cancel();
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt(); // closed
@@ -138,15 +179,23 @@ final class ClusterDuty implements AutoCloseable {
         return ownership;
     }
 
-    /** Waits until it is time to look again; false if there is nothing to look for any more. */
-    private synchronized boolean await(Duration pause) throws InterruptedException {
-        TimeSource.Cancellable timer = parts.time().after(pause, this::wake);
-        while (!woken && !closed) {
-            wait();
+    private synchronized boolean invited() {
+        return invited;
+    }
+
+    private synchronized boolean closed() {
+        return closed;
+    }
+
+    private void report(String failure) {
+        if (!failure.isEmpty() && trouble.isEmpty() && !closed()) {
+            LOG.warn("cannot find out or change which cluster is active cluster={} error=\"{}\"",
+                    config.cluster().name(), failure);
         }
-        timer.cancel();
-        woken = false;
-        return !closed;
+        trouble = failure.isEmpty()
+                ? ""
+                : "cannot find out or change which cluster is active (" + ActiveCluster.right(config.tenant()) + "): "
+                        + failure;
     }
 
     /** Does what the stance says, and tells when to look again. */
@@ -155,22 +204,47 @@ final class ClusterDuty implements AutoCloseable {
             return Duration.ZERO; // it was found out for somebody else
         }
         moved(cluster.active());
-        waitsFor = stance instanceof Stance.Waiting(String other) ? told(other) : "";
+        passive = cluster.activeElsewhere();
+        waitsFor = passive && cluster.failure().isEmpty() && (invited || parts.leaderless().getAsBoolean())
+                ? told(cluster.active())
+                : "";
         return switch (stance) {
             case Stance.Active _ -> {
                 if (doing == Doing.EVACUATING) {
                     rest();
                 }
-                if (owned != null && doing == Doing.NOTHING) {
-                    parts.workloads().lead(Authority.of(owned));
-                    doing = Doing.LEADING;
-                }
-                yield interval;
+                yield owned == null ? interval : lead(owned);
             }
             case Stance.Idle _ -> doing == Doing.EVACUATING || owned != null ? SOON : interval;
-            case Stance.Waiting _ -> SOON;
+            case Stance.Waiting _ -> {
+                if (!invited) {
+                    parts.stepDown().run(); // it got the lease while the right was changing hands
+                }
+                yield SOON;
+            }
             case Stance.Evacuate evacuate -> evacuate(evacuate);
         };
+    }
+
+    /** Acts, but not before it knows what has already run in other clusters; and tells them what runs here. */
+    private Duration lead(Ownership owned) {
+        if (!parts.workloads().synced()) {
+            return UNTIL_SYNCED;
+        }
+        if (doing == Doing.NOTHING) {
+            parts.workloads().importRunRecords(records.load(recordable()));
+            parts.workloads().lead(Authority.of(owned));
+            doing = Doing.LEADING;
+            invited = false;
+        }
+        records.publish(recordable(), parts.workloads().runRecords());
+        return interval;
+    }
+
+    private List<String> recordable() {
+        return parts.workloads().workloads().stream()
+                .filter(key -> key.kind() == WorkloadKind.PROCESS || key.kind() == WorkloadKind.CRON_JOB)
+                .map(WorkloadKey::toString).toList();
     }
 
     private Duration evacuate(Stance.Evacuate why) {
@@ -179,6 +253,10 @@ final class ClusterDuty implements AutoCloseable {
         }
         if (parts.workloads().vacant()) {
             rest();
+            if (cluster.activeHere() && why.epoch() != 0) {
+                parts.workloads().importRunRecords(records.load(recordable()));
+                records.publish(recordable(), parts.workloads().runRecords());
+            }
             cluster.evacuated();
             return interval;
         }
@@ -229,7 +307,8 @@ final class ClusterDuty implements AutoCloseable {
 
     private String told(String other) {
         if (!other.equals(waitsFor)) {
-            parts.spoken().accept("owns the tenant, and waits until cluster " + other
+            parts.spoken().accept((invited ? "owns the tenant, and" : "sees no leader, and") + " waits until cluster "
+                    + other
                     + " has stopped its workloads; if that cluster is off for certain, say so with: highlander epoch advance "
                     + ActiveCluster.right(config.tenant()) + " --to " + (cluster.epoch() + 1));
         }
@@ -241,7 +320,6 @@ final class ClusterDuty implements AutoCloseable {
         freed.close();
         synchronized (this) {
             closed = true;
-            notifyAll();
             rest();
         }
         watch.interrupt();

@@ -90,7 +90,7 @@ public final class ControllerView implements StatusSource, LeaderControl {
                 controller.history().count(), controller.history().failovers(), config.leader().lockTtl(),
                 remaining.orElse(Duration.ZERO));
         String trouble = trouble(election);
-        boolean degraded = !trouble.isEmpty() || controller.workloads().failing() > 0;
+        boolean degraded = !trouble.isEmpty();
         return new ControllerStatus(config.id(), config.tenant(), config.cluster().name(), Version.text(),
                 "java" + Runtime.version().feature(), startedAt,
                 degraded ? ControllerStatus.State.Degraded : ControllerStatus.State.Normal, leadership, store(),
@@ -101,10 +101,10 @@ public final class ControllerView implements StatusSource, LeaderControl {
     private String trouble(ElectorStatus election) {
         return Stream.of(Optional.ofNullable(election.regression()).map(EpochRegression::message),
                 Optional.ofNullable(election.trouble()), clusterTrouble.get(),
-                controller.waitsForCluster()
-                        .map(other -> "waits until cluster " + other + " has stopped its workloads"),
+                controller.trouble(),
                 configuration().map(ConfigurationView::refused).filter(refused -> !refused.isEmpty())
-                        .map(refused -> "the changed configuration is not followed: " + refused))
+                        .map(refused -> "the changed configuration is not followed: " + refused),
+                controller.workloads().failure().map(why -> "cannot reconcile " + why))
                 .flatMap(Optional::stream).findFirst().orElse("");
     }
 
@@ -124,7 +124,9 @@ public final class ControllerView implements StatusSource, LeaderControl {
                     : "error: the store " + store.type() + " does not answer");
         }
         // Who waits while another leads is ready, too: it takes over when it must.
-        return controller.leader().isPresent() ? Readiness.READY : Readiness.not("recent leadership change");
+        return controller.leader().isPresent() || controller.passive()
+                ? Readiness.READY
+                : Readiness.not("recent leadership change");
     }
 
     @Override

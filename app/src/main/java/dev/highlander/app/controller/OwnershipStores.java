@@ -15,6 +15,7 @@ import dev.highlander.ownership.raft.RaftReplica;
 import dev.highlander.ownership.redis.RedisLeaseStore;
 import dev.highlander.ownership.redis.RedisLeaseStoreConfig;
 import dev.highlander.ownership.time.TimeSource;
+import dev.highlander.resources.NodeLossPolicy;
 import dev.highlander.resources.config.DatabaseUrl;
 import dev.highlander.resources.config.HighlanderConfig;
 import dev.highlander.resources.config.StorageType;
@@ -114,6 +115,9 @@ public final class OwnershipStores {
         PostgresLeaseStoreConfig settings = PostgresLeaseStoreConfig.builder(url.withoutPassword())
                 .password(url.password().reveal())
                 .clusterName(config.cluster().name())
+                // The right to run workloads must outlast the controller that renewed it last.
+                .sessionWatch(config.cluster().lossPolicy() != NodeLossPolicy.REPLACE
+                        || config.cluster().lossTimeout().compareTo(Duration.ofMinutes(1)) > 0)
                 .answerTimeout(answerTime(config, Duration.ofSeconds(2))).build();
         PostgresLeaseStore store = PostgresLeaseStore.open(settings, time);
         return new OwnershipStore(store, fence, StorageType.DATABASE, url.toString(), store::isConnected);

@@ -1,12 +1,5 @@
 package dev.highlander.app.controller;
 
-import dev.highlander.ownership.LeaseStore;
-import dev.highlander.resources.NodeLossPolicy;
-import dev.highlander.resources.config.StorageType;
-import dev.highlander.workloads.KubernetesFence;
-import dev.highlander.workloads.clusters.ClusterId;
-import dev.highlander.workloads.clusters.Neighbours;
-import dev.highlander.workloads.clusters.NotesInCluster;
 import dev.highlander.console.metrics.HighlanderMetrics;
 import dev.highlander.ownership.Elector;
 import dev.highlander.ownership.ElectorConfig;
@@ -15,15 +8,22 @@ import dev.highlander.ownership.Epoch;
 import dev.highlander.ownership.EpochRegression;
 import dev.highlander.ownership.HolderId;
 import dev.highlander.ownership.LeaseName;
+import dev.highlander.ownership.LeaseStore;
 import dev.highlander.ownership.Loss;
 import dev.highlander.ownership.Ownership;
 import dev.highlander.ownership.OwnershipListener;
 import dev.highlander.ownership.Surroundings;
 import dev.highlander.ownership.time.TimeSource;
+import dev.highlander.resources.NodeLossPolicy;
 import dev.highlander.resources.config.HighlanderConfig;
+import dev.highlander.resources.config.StorageType;
 import dev.highlander.workloads.Authority;
+import dev.highlander.workloads.KubernetesFence;
 import dev.highlander.workloads.WorkloadController;
 import dev.highlander.workloads.WorkloadSettings;
+import dev.highlander.workloads.clusters.ClusterId;
+import dev.highlander.workloads.clusters.Neighbours;
+import dev.highlander.workloads.clusters.NotesInCluster;
 import dev.highlander.workloads.render.RenderIdentity;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.time.Duration;
@@ -33,6 +33,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,9 +47,11 @@ public final class SingletonController implements AutoCloseable {
     private final LeadershipHistory history;
     private final OwnershipStore store;
     private final Optional<ClusterDuty> clusters;
+    private final LeaderlessWatch leaderless;
 
     private SingletonController(WorkloadController workloads, Elector elector, LeadershipHistory history,
-            OwnershipStore store, Optional<ClusterDuty> clusters) {
+            OwnershipStore store, Optional<ClusterDuty> clusters, LeaderlessWatch leaderless) {
+        this.leaderless = leaderless;
         this.workloads = workloads;
         this.elector = elector;
         this.history = history;
@@ -77,11 +80,14 @@ public final class SingletonController implements AutoCloseable {
                 new RenderIdentity(config.id(), config.cluster().name(), config.tenant()), config.namespace(), alone)
                 .within(config.leader().lockTtl());
         CompletableFuture<Elector> candidate = new CompletableFuture<>();
+        AtomicReference<Optional<SingletonController>> started = new AtomicReference<>(Optional.empty());
         WorkloadController workloads = WorkloadController.start(client, settings, config.workloads(), clock, time,
-                new WorkloadMetrics(metrics, changed, (seen, why) -> {
-                    spoken.accept("is not the owner any more, says the cluster: " + why);
-                    CompletableFuture<Void> _ = candidate.thenAccept(elector -> giveUp(elector, seen));
-                }));
+                new WorkloadMetrics(metrics, changed,
+                        () -> started.get().flatMap(self -> self.clusters).ifPresent(ClusterDuty::wake),
+                        (seen, why) -> {
+                            spoken.accept("is not the owner any more, says the cluster: " + why);
+                            CompletableFuture<Void> _ = candidate.thenAccept(elector -> giveUp(elector, seen));
+                        }));
         // A new owner shows its epoch first; it need not wait for connections and classes then.
         store.fence().highest(lease(config.tenant())).whenComplete((_, failure) -> {
             if (failure != null) {
@@ -100,15 +106,24 @@ public final class SingletonController implements AutoCloseable {
         });
         Optional<ClusterDuty> clusters = mayHaveOthers(store)
                 ? Optional.of(ClusterDuty.start(
-                        new ClusterDuty.Parts(workloads, leases, store.fence(), time, metrics, spoken), config,
+                        new ClusterDuty.Parts(workloads, leases, store.fence(), time, metrics,
+                                () -> started.get().filter(self -> self.leaderless.leaderless()).isPresent(),
+                                () -> started.get().ifPresent(self -> self.elector.handOver()), spoken),
+                        config,
                         ClusterId.of(client, config.cluster().name()), neighbours(config, client)))
                 : Optional.empty();
-        Elector elector = Elector.start(election, Surroundings.of(leases, time).withFence(store.fence()),
+        Elector elector = Elector.start(election,
+                Surroundings.of(clusters.<LeaseStore>map(ClusterDuty::affinity).orElse(leases), time)
+                        .withFence(store.fence()),
                 new Office(workloads, clusters, history, farewell(config, client, store), spoken, changed));
         candidate.complete(elector);
         store.place().onElsewhere(elector::handOver);
         store.place().meter(metrics);
-        return new SingletonController(workloads, elector, history, store, clusters);
+        SingletonController controller = new SingletonController(workloads, elector, history, store, clusters,
+                LeaderlessWatch.start(elector, workloads, time, config.leader().lockTtl(), leases,
+                        lease(config.tenant())));
+        started.set(Optional.of(controller));
+        return controller;
     }
 
     /** Whether controllers of several clusters may share the store. A Raft group is not one of them: each of its owners must lead it. */
@@ -175,6 +190,19 @@ public final class SingletonController implements AutoCloseable {
         return clusters.map(ClusterDuty::waitsFor).filter(name -> !name.isEmpty());
     }
 
+    /** Whether the workloads run in another cluster, so that this controller does not stand for election. */
+    boolean passive() {
+        return clusters.filter(ClusterDuty::passive).isPresent();
+    }
+
+    /** What keeps the tenant's workloads from being looked after, beyond what the elector reports. */
+    Optional<String> trouble() {
+        return clusters.map(ClusterDuty::trouble).filter(text -> !text.isEmpty())
+                .or(() -> waitsForCluster().map(other -> "waits until cluster " + other + " has stopped its workloads"))
+                .or(() -> Optional.of("no controller leads")
+                        .filter(_ -> leaderless.leaderless() && !elector.isOwner()));
+    }
+
     /** Who leads, as far as this controller knows. */
     Optional<String> leader() {
         return Optional.ofNullable(elector.status().owner()).map(HolderId::name);
@@ -196,17 +224,25 @@ public final class SingletonController implements AutoCloseable {
      * @return completes when the lease is released, or was lost on the way
      */
     CompletionStage<Void> handOver(Optional<String> successor) {
-        return store.place().giveWay(successor)
+        CompletionStage<?> invited = successor.filter(_ -> elector.isOwner())
+                .<CompletionStage<?>>flatMap(name -> clusters.map(duty -> duty.affinity().invite(name)))
+                .orElseGet(() -> CompletableFuture.completedFuture(null));
+        return invited.thenCompose(_ -> store.place().giveWay(successor))
                 .thenCompose(_ -> successor.map(elector::handOver).orElseGet(elector::handOver));
     }
 
     @Override
     public void close() {
-        if (elector.isOwner()) {
+        leaderless.close();
+        boolean led = elector.isOwner();
+        if (led) {
             store.place().giveWay(Optional.empty()).toCompletableFuture().join();
         }
         elector.close();
         clusters.ifPresent(ClusterDuty::close);
+        if (led) {
+            leaderless.markUnlessSucceeded(store.type() == StorageType.MEMORY);
+        }
         workloads.close();
     }
 

@@ -10,15 +10,18 @@ import java.util.OptionalLong;
 final class WorkloadMetrics implements WorkloadListener {
     private final HighlanderMetrics metrics;
     private final Runnable changed;
+    private final Runnable recorded;
     private final Superseded superseded;
 
     /**
      * Tells these.
      *
      * @param changed told of every change that the console shows
+     * @param recorded told when a run record has changed
      * @param superseded told when the cluster knows a newer owner
      */
-    WorkloadMetrics(HighlanderMetrics metrics, Runnable changed, Superseded superseded) {
+    WorkloadMetrics(HighlanderMetrics metrics, Runnable changed, Runnable recorded, Superseded superseded) {
+        this.recorded = recorded;
         this.metrics = metrics;
         this.changed = changed;
         this.superseded = superseded;
@@ -27,6 +30,11 @@ final class WorkloadMetrics implements WorkloadListener {
     @Override
     public void changed() {
         changed.run();
+    }
+
+    @Override
+    public void recorded() {
+        recorded.run();
     }
 
     @Override

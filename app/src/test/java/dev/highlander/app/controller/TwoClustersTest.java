@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.highlander.console.metrics.HighlanderMetrics;
+import dev.highlander.ownership.Epoch;
 import dev.highlander.ownership.InProcessLeaseStore;
 import dev.highlander.ownership.LeaseAnswer;
 import dev.highlander.ownership.LeaseName;
@@ -16,16 +17,27 @@ import dev.highlander.resources.config.ConfigSources;
 import dev.highlander.resources.config.HighlanderConfig;
 import dev.highlander.resources.config.InvalidConfigException;
 import dev.highlander.resources.config.StorageType;
+import dev.highlander.resources.custom.Condition;
 import dev.highlander.resources.custom.CustomResources;
+import dev.highlander.resources.custom.Phase;
+import dev.highlander.resources.custom.WorkloadProcess;
+import dev.highlander.resources.custom.WorkloadRecord;
 import dev.highlander.testkit.TestCluster;
 import dev.highlander.workloads.KubernetesFence;
+import dev.highlander.workloads.clusters.ActiveCluster;
+import dev.highlander.workloads.render.Marks;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.dsl.Resource;
+import io.fabric8.kubernetes.client.dsl.base.PatchContext;
+import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -37,6 +49,8 @@ import org.junit.jupiter.api.Timeout;
 /** Active and passive: two clusters with an API server each, and one store. */
 @Timeout(120)
 class TwoClustersTest {
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
     private final SystemTime time = new SystemTime("test-time");
     private final InProcessLeaseStore leases = new InProcessLeaseStore(time);
     private final Side east = new Side("east");
@@ -95,13 +109,94 @@ class TwoClustersTest {
         });
     }
 
+    @Test
+    void restartingTheLeaderMovesNothing() throws Exception {
+        east.start("wait");
+        await().atMost(TIMEOUT).until(() -> east.pods().size() == 1);
+        String uid = east.pods().getFirst().getMetadata().getUid();
+        west.start("wait");
+        east.controller().close();
+
+        await().atMost(TIMEOUT).until(() -> west.controller().waitsForCluster().equals(Optional.of("east")));
+        assertThat(west.controller().ownership()).isEmpty();
+        assertThat(west.spoken)
+                .anyMatch(line -> line.contains("highlander epoch advance highlander-active-cluster:default --to "));
+        assertThat(west.controller().workloads().reports()).extracting(report -> report.status().phase())
+                .containsExactly(Phase.Unknown);
+
+        east.start("wait");
+        await().atMost(TIMEOUT)
+                .until(() -> "2".equals(east.pods().getFirst().getMetadata().getAnnotations().get(Marks.EPOCH)));
+        await().atMost(TIMEOUT).until(() -> west.controller().trouble().isEmpty());
+        assertThat(east.pods()).extracting(pod -> pod.getMetadata().getUid()).containsExactly(uid);
+        assertThat(west.pods()).isEmpty();
+    }
+
+    @Test
+    void aClusterThatIsDeclaredOffIsReplaced() throws Exception {
+        east.start("wait");
+        await().atMost(TIMEOUT).until(() -> east.pods().size() == 1);
+        west.start("wait");
+        east.controller().close();
+        leases.advance(ActiveCluster.right("default"), new Epoch(100)).toCompletableFuture().join();
+        await().atMost(TIMEOUT).until(() -> west.pods().size() == 1);
+    }
+
+    @Test
+    void aCompletedProcessDoesNotRunAgainInTheOtherCluster() throws Exception {
+        east.start("wait");
+        await().atMost(TIMEOUT).until(() -> east.pods().size() == 1);
+        east.cluster.client().resource(east.pods().getFirst()).subresource("status").patch(
+                PatchContext.of(PatchType.JSON_MERGE),
+                """
+                        {"status": {"phase": "Succeeded", "containerStatuses": [{"name": "main", "image": "busybox", "imageID": "",
+                         "ready": false, "restartCount": 0, "state": {"terminated": {"exitCode": 0}}}]}}""");
+        await().atMost(TIMEOUT).until(() -> !east.controller().workloads().runRecords().isEmpty());
+        west.start("wait");
+
+        for (Side next : List.of(west, east)) {
+            Side last = next == west ? east : west;
+            last.controller().handOver(Optional.of(next.name)).toCompletableFuture().join();
+            await().atMost(TIMEOUT).untilAsserted(() -> {
+                assertThat(last.controller().activeCluster()).contains(next.name);
+                assertThat(
+                        next.cluster.client().resources(WorkloadRecord.class).inNamespace("default").list().getItems())
+                        .anyMatch(record -> record.getSpec() != null
+                                && !record.getSpec().completion().fingerprint().isEmpty());
+                assertThat(next.controller().workloads().reports()).extracting(report -> report.status().phase())
+                        .containsExactly(Phase.Completed);
+            });
+            assertThat(next.pods()).isEmpty();
+        }
+    }
+
+    @Test
+    void theLastControllerToStopMarksTheStatusOfCustomResourcesUnknown() throws Exception {
+        east.start("wait");
+        KubernetesClient client = east.cluster.client();
+        Resource<WorkloadProcess> resource = client.resource(client.getKubernetesSerialization().unmarshal("""
+                apiVersion: highlander.plexobject.io/v1
+                kind: WorkloadProcess
+                metadata: {name: q, namespace: default}
+                spec: {image: busybox}""", WorkloadProcess.class));
+        resource.create();
+        Callable<String> reason = () -> Optional.ofNullable(resource.get().getStatus())
+                .flatMap(status -> status.condition(Condition.HEALTHY))
+                .map(condition -> condition.status() + " " + condition.reason()).orElse("");
+        await().atMost(TIMEOUT).until(reason, "False Pending"::equals);
+        east.controller().close();
+        assertThat(reason.call()).isEqualTo("Unknown NoLeader");
+        east.start("wait");
+        await().atMost(TIMEOUT).until(reason, "False Pending"::equals);
+    }
+
     /** A cluster with a controller, which may be cut off from the store. */
     private final class Side implements LeaseStore {
         private final String name;
         private final TestCluster cluster = TestCluster.start();
         private final List<String> spoken = new CopyOnWriteArrayList<>();
-        private final HighlanderMetrics metrics = new HighlanderMetrics(false);
-        private final CompletableFuture<SingletonController> running = new CompletableFuture<>();
+        private HighlanderMetrics metrics = new HighlanderMetrics(false);
+        private CompletableFuture<SingletonController> running = new CompletableFuture<>();
         private volatile boolean cut;
 
         Side(String name) {
@@ -109,7 +204,12 @@ class TwoClustersTest {
         }
 
         void start(String policy) throws InvalidConfigException {
-            CustomResources.definitions().forEach(definition -> cluster.client().resource(definition).create());
+            if (running.isDone()) {
+                metrics = new HighlanderMetrics(false);
+                running = new CompletableFuture<>();
+            } else {
+                CustomResources.definitions().forEach(definition -> cluster.client().resource(definition).create());
+            }
             HighlanderConfig config = ConfigReader.read("c.yaml", """
                     id: %1$s
                     storageType: redis

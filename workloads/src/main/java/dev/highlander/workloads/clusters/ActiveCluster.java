@@ -11,6 +11,7 @@ import dev.highlander.ownership.time.TimeSource;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
@@ -44,6 +45,7 @@ public final class ActiveCluster {
     private long provenUntil;
     private @Nullable String question;
     private long askedAt;
+    private String failure = "";
 
     /**
      * Who looks.
@@ -51,7 +53,12 @@ public final class ActiveCluster {
      * @param controller its id
      * @param claimTtl how long its wish to have the right stands without being looked after
      */
-    public record Member(String tenant, ClusterId cluster, String controller, LossPolicy policy, Duration claimTtl) {}
+    public record Member(String tenant, ClusterId cluster, String controller, LossPolicy policy, Duration claimTtl) {
+        /** Whether a holder's token names this member's cluster. */
+        boolean isHere(HolderId holder) {
+            return holder.token().startsWith(cluster.uid().toString());
+        }
+    }
 
     /**
      * Begins to look.
@@ -81,6 +88,21 @@ public final class ActiveCluster {
         return known == null || known.holder() == null ? "" : known.holder().name();
     }
 
+    /** Whether another cluster has the right, as far as is known. */
+    public boolean activeElsewhere() {
+        return known != null && known.holder() != null && !isHere(known.holder());
+    }
+
+    /** Whether this cluster has the right, as far as is known. */
+    public boolean activeHere() {
+        return known != null && isHere(known.holder());
+    }
+
+    /** Why the store did not answer the last look; empty if it did. */
+    public String failure() {
+        return failure;
+    }
+
     /** The epoch of the right when this was last heard: raising it by hand takes the right away from who has it. */
     public long epoch() {
         return known == null ? 0 : known.epoch().value();
@@ -92,7 +114,17 @@ public final class ActiveCluster {
      * @param owner the epoch of the tenant's ownership, if this controller has it
      */
     public Stance look(OptionalLong owner) {
+        return look(owner, true);
+    }
+
+    /**
+     * The same for an owner that may not be meant to move the workloads.
+     *
+     * @param mayMove whether the owner asks another cluster for the right; if not, it takes only a right that is free
+     */
+    public Stance look(OptionalLong owner, boolean mayMove) {
         long sent = time.nanos();
+        failure = "";
         try {
             // Questions first: an answer must prove a renewal that came after them.
             Map<String, String> questions = member.policy().replaces() ? neighbours.open() : Map.of();
@@ -105,8 +137,12 @@ public final class ActiveCluster {
             if (isHere(now.holder())) {
                 return prolong(now, sent, questions) ? here(owner, lease(read.get(1))) : new Stance.Idle();
             }
+            if (owner.isPresent() && !mayMove && now.holder() != null) {
+                return new Stance.Waiting(holder(now).name());
+            }
             return owner.isPresent() ? want(now, owner.getAsLong(), sent) : elsewhere(now);
         } catch (CompletionException e) {
+            failure = String.valueOf(Objects.requireNonNullElse(e.getCause(), e).getMessage());
             return unheard();
         }
     }
@@ -201,8 +237,7 @@ public final class ActiveCluster {
 
     /** The store does not answer. Who is replaced after a while must have stopped by then, unless a neighbour hears it. */
     private Stance unheard() {
-        boolean others = known != null && known.holder() != null && !isHere(known.holder());
-        if (!member.policy().replaces() || others) {
+        if (!member.policy().replaces() || activeElsewhere()) {
             return new Stance.Idle();
         }
         long now = time.nanos();
@@ -237,7 +272,7 @@ public final class ActiveCluster {
     }
 
     private boolean isHere(@Nullable HolderId holder) {
-        return holder != null && holder.token().startsWith(member.cluster().uid().toString());
+        return holder != null && member.isHere(holder);
     }
 
     private static long epoch(HolderId holder) {
@@ -258,7 +293,7 @@ public final class ActiveCluster {
         return holder;
     }
 
-    private static Lease lease(LeaseAnswer answer) {
+    static Lease lease(LeaseAnswer answer) {
         return answer instanceof LeaseAnswer.State(Lease lease) ? lease : Lease.untouched(LeaseName.of("none"));
     }
 
