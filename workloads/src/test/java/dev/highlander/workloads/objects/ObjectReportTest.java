@@ -7,6 +7,7 @@ import dev.highlander.resources.custom.Phase;
 import dev.highlander.resources.custom.WorkloadStatus;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodConditionBuilder;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
@@ -70,8 +71,13 @@ class ObjectReportTest {
                 status: {updateRevision: b}
                 """);
         Pod stuck = pod(1, "a", 0, "waiting: {reason: ImagePullBackOff}");
-        assertThat(StuckPods.of(set, List.of(stuck, pod(1, "b", 0, "waiting: {reason: ImagePullBackOff}"),
-                pod(1, "a", 0, "running: {}")))).containsExactly(stuck);
+        Pod neverReady = pod(2, "a", 0, "running: {}");
+        Pod ready = pod(3, "a", 0, "running: {}");
+        ready.getStatus()
+                .setConditions(List.of(new PodConditionBuilder().withType("Ready").withStatus("True").build()));
+        assertThat(StuckPods.of(set,
+                List.of(stuck, neverReady, ready, pod(1, "b", 0, "waiting: {reason: ImagePullBackOff}"))))
+                .containsExactly(stuck, neverReady);
     }
 
     private static WorkloadStatus report(HasMetadata main, Pod... pods) {

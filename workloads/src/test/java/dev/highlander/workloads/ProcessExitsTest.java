@@ -1,0 +1,115 @@
+package dev.highlander.workloads;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.highlander.resources.WorkloadKey;
+import dev.highlander.resources.WorkloadKind;
+import dev.highlander.resources.custom.Phase;
+import dev.highlander.resources.custom.WorkloadProcess;
+import dev.highlander.resources.custom.WorkloadRecord;
+import io.fabric8.kubernetes.api.model.OwnerReference;
+import io.fabric8.kubernetes.api.model.Pod;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Optional;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Which exits of a process are completions, and what outlives its pod. */
+@Timeout(180)
+@ParameterizedClass(name = "from the file: {0}")
+@ValueSource(booleans = {true, false})
+class ProcessExitsTest {
+    private static final String SIDECAR = "template: {spec: {containers: [{name: main}, {name: injected, image: proxy}]}}";
+
+    @AutoClose
+    private final WorkloadCluster cluster = new WorkloadCluster();
+    @Parameter
+    boolean inFile;
+
+    ProcessExitsTest() throws InterruptedException {}
+
+    @Test
+    void aCompletionOutlivesThePodAndTheLeaderButNotTheSpec() {
+        Pod pod = start("");
+        assertThat(pod.getMetadata().getOwnerReferences()).as("kubectl drain wants a controller")
+                .extracting(OwnerReference::getController).containsExactly(true);
+        cluster.kubelet.exit(pod, 0);
+        cluster.until("it has completed",
+                () -> cluster.status("p").phase() == Phase.Completed && !cluster.leader().runRecords().isEmpty());
+        cluster.stopLeader();
+        cluster.client.resource(pod).delete();
+        cluster.until("the pod is gone", () -> cluster.all(Pod.class).isEmpty());
+        cluster.lead();
+        cluster.idle();
+        assertThat(cluster.kubelet.started("p")).hasSize(1);
+        assertThat(cluster.status("p").phase()).isEqualTo(Phase.Completed);
+
+        write("env: {A: b}");
+        cluster.until("the changed spec runs", () -> cluster.kubelet.started("p").size() == 2);
+    }
+
+    @Test
+    void anEvictionIsNeitherCompletionNorFailure() {
+        cluster.kubelet.evict(start("maxRestarts: 0"));
+        cluster.until("it runs again", () -> cluster.kubelet.started("p").size() == 2 && cluster.status("p").healthy());
+    }
+
+    @Test
+    void aSidecarHidesNoCrashAndTheExitOutlivesThePod() throws IOException {
+        cluster.kubelet.exit(start(SIDECAR), 7);
+        cluster.until("it runs again", () -> cluster.kubelet.started("p").size() == 2);
+
+        try (InputStream log = cluster.leader().logs().open(new WorkloadKey(WorkloadKind.PROCESS, "default", "p"),
+                new WorkloadLogs.Part(Optional.empty(), Optional.empty(), true, Optional.empty(), Optional.empty(),
+                        Optional.empty(), false))
+                .text()) {
+            assertThat(new String(log.readAllBytes(), StandardCharsets.UTF_8)).contains("pod p-pod exited with code 7");
+        }
+    }
+
+    @Test
+    void aSidecarIsStoppedWhenTheMainContainerCompletes() {
+        cluster.kubelet.exit(start(SIDECAR), 0);
+        cluster.until("the pod is gone",
+                () -> cluster.all(Pod.class).isEmpty() && cluster.status("p").phase() == Phase.Completed);
+        cluster.pass(Duration.ofHours(1));
+        cluster.idle();
+        assertThat(cluster.kubelet.started("p")).hasSize(1);
+    }
+
+    @Test
+    void aWorkloadThatIsRemovedAndAddedAgainRunsAgain() {
+        cluster.kubelet.exit(start(""), 0);
+        cluster.until("it has completed", () -> !cluster.leader().runRecords().isEmpty());
+        cluster.configure();
+        cluster.all(WorkloadProcess.class).forEach(resource -> cluster.client.resource(resource).delete());
+        cluster.until("its record is gone", () -> cluster.leader().workloads().isEmpty()
+                && cluster.all(WorkloadRecord.class).stream()
+                        .noneMatch(record -> record.getMetadata().getName().startsWith("process.")));
+        write("");
+        cluster.until("it runs again", () -> cluster.kubelet.started("p").size() == 2);
+    }
+
+    private Pod start(String more) {
+        write(more);
+        cluster.lead();
+        cluster.until("it runs", () -> cluster.status("p").healthy());
+        return cluster.kubelet.running("p").getFirst();
+    }
+
+    private void write(String more) {
+        String spec = "image: app, args: [p], " + more;
+        if (inFile) {
+            cluster.configure(Workloads.process("{name: p, " + spec + "}"));
+        } else {
+            cluster.apply(WorkloadKind.PROCESS, "p", spec);
+        }
+    }
+}
