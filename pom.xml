@@ -608,6 +608,7 @@
       <modules>
         <module>deploy</module>
         <module>deploy/image</module>
+        <module>e2e</module>
       </modules>
     </profile>
     <profile>
