@@ -10,6 +10,7 @@ import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** Where the API server is, for those who are clients of one. */
@@ -17,21 +18,34 @@ final class ConnectionOptions {
     /** More than any part asks for by itself: what one may ask is the API server's to say. */
     private static final int UNLIMITED = 1_000_000;
     private static final int REQUEST_MILLIS = 70_000;
+    private static final Path SERVICE_ACCOUNT_TOKEN = Path.of("/var/run/secrets/kubernetes.io/serviceaccount/token");
 
-    @Option(names = "--kubeconfig", required = true, paramLabel = "FILE", description = "The way to the API server, with the rights of this part (see highlander kubeconfig).")
-    Path kubeconfig = Path.of("kubeconfig");
+    @Option(names = "--kubeconfig", paramLabel = "FILE", description = "The way to the API server, with the rights of this part (see highlander kubeconfig). Default: the pod's service account; a node always needs a file.")
+    @Nullable
+    Path kubeconfig;
 
-    /** What the kubeconfig says. */
+    /** What the kubeconfig says, or without one the service account of the pod. */
     Config config() {
-        if (!Files.isReadable(kubeconfig)) {
-            throw new UserError("--kubeconfig: `" + kubeconfig + "` cannot be read; expected a kubeconfig");
+        return new ConfigBuilder(kubeconfig == null ? inCluster() : read(kubeconfig))
+                .withRequestRetryBackoffLimit(0).withRequestTimeout(REQUEST_MILLIS)
+                .withMaxConcurrentRequests(UNLIMITED).withMaxConcurrentRequestsPerHost(UNLIMITED).build();
+    }
+
+    private static Config inCluster() {
+        if (!Files.isReadable(SERVICE_ACCOUNT_TOKEN)) {
+            throw new UserError("--kubeconfig is missing, and this is not a pod with a service account; pass --kubeconfig FILE");
+        }
+        return Config.autoConfigure(null);
+    }
+
+    private static Config read(Path file) {
+        if (!Files.isReadable(file)) {
+            throw new UserError("--kubeconfig: `" + file + "` cannot be read; expected a kubeconfig");
         }
         try {
-            return new ConfigBuilder(Config.fromKubeconfig(kubeconfig.toFile()))
-                    .withRequestRetryBackoffLimit(0).withRequestTimeout(REQUEST_MILLIS)
-                    .withMaxConcurrentRequests(UNLIMITED).withMaxConcurrentRequestsPerHost(UNLIMITED).build();
+            return Config.fromKubeconfig(file.toFile());
         } catch (RuntimeException e) {
-            throw new UserError("--kubeconfig: `" + kubeconfig + "` is no kubeconfig: " + e.getMessage());
+            throw new UserError("--kubeconfig: `" + file + "` is no kubeconfig: " + e.getMessage());
         }
     }
 

@@ -98,6 +98,10 @@ public final class NodeCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
+        if (connection.kubeconfig == null) {
+            throw new UserError("--kubeconfig is missing; expected one of a node, made by \"highlander kubeconfig node:"
+                    + Configuration.hostName() + "\"");
+        }
         Config config = connection.config();
         ShutdownGrace grace = grace();
         Thresholds thresholds = thresholds();
@@ -174,7 +178,7 @@ public final class NodeCommand implements Callable<Integer> {
 
     /** The node is a client of the API server and a server to it, by the same certificate. */
     private Tls tls(Config config) throws IOException {
-        String source = connection.kubeconfig.toString();
+        String source = String.valueOf(connection.kubeconfig);
         return new Tls(
                 Pem.privateKey(source, pem(config.getClientKeyData(), config.getClientKeyFile(), "client key")),
                 Pem.certificates(source,

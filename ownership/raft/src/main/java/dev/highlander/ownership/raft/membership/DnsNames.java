@@ -6,6 +6,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Hashtable;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import javax.naming.Context;
 import javax.naming.NameNotFoundException;
 import javax.naming.NamingEnumeration;
@@ -13,34 +15,51 @@ import javax.naming.NamingException;
 import javax.naming.directory.Attribute;
 import javax.naming.directory.DirContext;
 import javax.naming.directory.InitialDirContext;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * The machine's DNS servers, asked anew each time: the JVM's own look-up keeps answers for half a minute and knows no SRV records. The search
- * domains of {@code resolv.conf} are tried as the C library does, as names within a Kubernetes cluster count on them.
+ * The machine's DNS servers, queried each time: the JVM's own look-up caches for half a minute and knows no SRV records. The {@code search}
+ * list and the {@code ndots} option of {@code resolv.conf} apply as in the C library, because names within a Kubernetes cluster rely on them.
  */
 public final class DnsNames implements Names {
+    private static final Logger LOG = LoggerFactory.getLogger(DnsNames.class);
     private static final Path RESOLVER = Path.of("/etc/resolv.conf");
+    private static final Pattern NDOTS = Pattern.compile("ndots:([0-9]{1,9})");
+    private static final int DEFAULT_NDOTS = 1;
     private static final String FIRST_WAIT_MILLIS = "500";
     private static final String TRIES = "3";
 
     private final String server;
     private final List<String> domains;
+    private final int ndots;
 
     /** The servers and search domains of this machine. */
     public static DnsNames ofMachine() {
-        List<String> domains = new ArrayList<>();
         try {
-            for (String line : Files.readAllLines(RESOLVER)) {
-                String[] words = line.strip().split("\\s+", -1);
-                if (words[0].equals("search")) {
-                    domains.clear();
-                    domains.addAll(List.of(words).subList(1, words.length));
-                }
-            }
+            return configured("dns:", Files.readAllLines(RESOLVER));
         } catch (IOException e) {
             // No such file: then names are asked for as they are.
+            return new DnsNames("dns:", List.of());
         }
-        return new DnsNames("dns:", domains);
+    }
+
+    /** With the search list and {@code ndots} that the lines of a {@code resolv.conf} give. */
+    static DnsNames configured(String server, List<String> resolvConf) {
+        List<String> domains = List.of();
+        int ndots = DEFAULT_NDOTS;
+        for (String line : resolvConf) {
+            List<String> words = List.of(line.strip().split("\\s+", -1));
+            if (words.getFirst().equals("search") || words.getFirst().equals("domain")) {
+                domains = words.stream().skip(1).filter(domain -> !domain.equals(".")).toList();
+            } else if (words.getFirst().equals("options")) {
+                Matcher option = NDOTS.matcher(line);
+                while (option.find()) {
+                    ndots = Integer.parseInt(option.group(1));
+                }
+            }
+        }
+        return new DnsNames(server, domains, ndots);
     }
 
     /**
@@ -50,8 +69,13 @@ public final class DnsNames implements Names {
      * @param domains tried one after the other behind a name that does not exist
      */
     public DnsNames(String server, List<String> domains) {
+        this(server, domains, DEFAULT_NDOTS);
+    }
+
+    private DnsNames(String server, List<String> domains, int ndots) {
         this.server = server;
         this.domains = List.copyOf(domains);
+        this.ndots = ndots;
     }
 
     @Override
@@ -82,20 +106,51 @@ public final class DnsNames implements Names {
         try {
             DirContext context = new InitialDirContext(environment);
             try {
-                List<String> found = records(context, name, types);
-                for (String domain : domains) {
-                    if (!found.isEmpty() || name.endsWith(".")) {
-                        break;
-                    }
-                    found = records(context, name + "." + domain, types);
-                }
-                return found;
+                return search(context, name, types);
             } finally {
                 context.close();
             }
         } catch (NamingException e) {
             throw new IOException("DNS does not answer for " + name + ": " + e.getMessage(), e);
         }
+    }
+
+    /**
+     * The records of the first candidate that has any. A cluster's DNS server may fail every name outside the cluster, so the search goes on
+     * after a failure. If nothing is found, that counts as "no such name" only if the first search domain, the cluster's own, has answered.
+     */
+    private List<String> search(DirContext context, String name, String... types) throws NamingException {
+        String local = domains.isEmpty() || name.endsWith(".") ? name : name + "." + domains.getFirst();
+        NamingException failure = null;
+        for (String candidate : candidates(name)) {
+            try {
+                List<String> found = records(context, candidate, types);
+                if (!found.isEmpty()) {
+                    return found;
+                }
+            } catch (NamingException e) {
+                if (candidate.equals(local)) {
+                    failure = e;
+                } else {
+                    LOG.debug("DNS query failed, search continues: name={} cause={}", candidate, e.getMessage());
+                }
+            }
+        }
+        if (failure != null) {
+            throw failure;
+        }
+        return List.of();
+    }
+
+    /** As resolv.conf(5) says: a name with fewer than {@code ndots} dots is tried with the search domains first. */
+    private List<String> candidates(String name) {
+        if (name.endsWith(".")) {
+            return List.of(name);
+        }
+        List<String> candidates = new ArrayList<>(domains.stream().map(domain -> name + "." + domain).toList());
+        long dots = name.chars().filter(character -> character == '.').count();
+        candidates.add(dots >= ndots ? 0 : candidates.size(), name);
+        return candidates;
     }
 
     /** One question for each type: asked for two at once, JNDI asks for any type, which servers refuse (RFC 8482). */

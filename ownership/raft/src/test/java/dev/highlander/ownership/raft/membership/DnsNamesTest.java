@@ -15,7 +15,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Against a name server of the test's own, which answers as RFC 1035 and RFC 2782 say. */
 class DnsNamesTest {
@@ -34,6 +37,38 @@ class DnsNamesTest {
     }
 
     @Test
+    void aNameWithFewerDotsThanNdotsIsTriedWithTheSearchDomainsFirst() throws IOException {
+        try (Server server = new Server(Map.of("operator.ns.svc", List.of("192.0.2.1"),
+                "operator.ns.svc.cluster.local", List.of("10.1.2.3")))) {
+            assertThat(inPod(server, "options timeout:2 ndots:5").addresses("operator.ns.svc")).containsExactly("10.1.2.3");
+            assertThat(inPod(server, "options ndots:2").addresses("operator.ns.svc")).containsExactly("192.0.2.1");
+            assertThat(inPod(server, "# options ndots:5").addresses("operator.ns.svc")).containsExactly("192.0.2.1");
+            assertThat(inPod(server, "options ndots:5").addresses("operator.ns.svc.")).containsExactly("192.0.2.1");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"options ndots:1", "options ndots:5"})
+    void theSearchGoesOnAfterServfailForNamesOutsideTheCluster(String options) throws IOException {
+        try (Server server = new Server(Map.of("_raft._tcp.operator.ns.svc.cluster.local",
+                List.of("operator-0.operator.ns.svc.cluster.local")), name -> !name.endsWith(".cluster.local"))) {
+            DnsNames names = inPod(server, options);
+
+            assertThat(names.services("_raft._tcp.operator.ns.svc"))
+                    .containsExactly("operator-0.operator.ns.svc.cluster.local");
+            assertThat(names.addresses("operator-7.operator.ns.svc")).isEmpty();
+        }
+    }
+
+    @Test
+    void servfailForTheClustersOwnNamesIsNotAnEmptyAnswer() throws IOException {
+        try (Server server = new Server(Map.of(), name -> name.endsWith(".cluster.local"))) {
+            assertThatThrownBy(() -> inPod(server, "options ndots:5").addresses("operator.ns.svc"))
+                    .isInstanceOf(IOException.class).hasMessageContaining("DNS does not answer for operator.ns.svc");
+        }
+    }
+
+    @Test
     void aServerThatDoesNotAnswerIsNotAnEmptyAnswer() throws IOException {
         try (DatagramSocket silent = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
             DnsNames names = new DnsNames("dns://127.0.0.1:" + silent.getLocalPort(), List.of());
@@ -43,13 +78,25 @@ class DnsNamesTest {
         }
     }
 
+    private static DnsNames inPod(Server server, String options) {
+        return DnsNames.configured(server.url(),
+                List.of("search ns.svc.cluster.local corp.example svc.cluster.local cluster.local", options));
+    }
+
     private static final class Server implements AutoCloseable {
+        private static final int SERVFAIL = 2;
         private static final int NOT_THERE = 3;
         private final Map<String, List<String>> records;
+        private final Predicate<String> failing;
         private final DatagramSocket socket = new DatagramSocket(0, InetAddress.getLoopbackAddress());
 
         Server(Map<String, List<String>> records) throws SocketException {
+            this(records, _ -> false);
+        }
+
+        Server(Map<String, List<String>> records, Predicate<String> failing) throws SocketException {
             this.records = records;
+            this.failing = failing;
             Thread.ofVirtual().start(this::serve);
         }
 
@@ -85,7 +132,8 @@ class DnsNamesTest {
             ByteArrayOutputStream bytes = new ByteArrayOutputStream();
             DataOutputStream out = new DataOutputStream(bytes);
             out.writeShort(id);
-            out.writeShort(0x8580 | (found.isEmpty() ? NOT_THERE : 0));
+            int code = found.isEmpty() ? NOT_THERE : 0;
+            out.writeShort(0x8580 | (failing.test(name.toString()) ? SERVFAIL : code));
             out.writeShort(1);
             out.writeShort(fitting.size());
             out.writeInt(0);
