@@ -81,7 +81,27 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.type }} {{ $labels.namespace }}/{{ $labels.name }} does not run as wanted"
-          description: "`kubectl describe` of its custom resource, or the console, says why."
+          # The reason is no label of the alert: it changes while a pod crashes, which would restart the ten minutes.
+          description: >-
+            {{ with printf "k8_highlander_workload_unhealthy{instance=%q,type=%q,namespace=%q,name=%q}" $labels.instance $labels.type $labels.namespace $labels.name | query -}}
+            The reason is {{ . | first | label "reason" }}. {{ end }}`kubectl describe` of its custom resource, or the console, says why.
+      - alert: HighlanderWorkloadCrashing
+        expr: increase(k8_highlander_workload_errors_total{error_type="process-failed"}[15m]) > 3
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.type }} {{ $labels.name }} fails again and again"
+          description: "`highlander logs {{ $labels.name }} --previous` shows its exit code and last lines."
+      - alert: HighlanderCronRunLost
+        expr: >-
+          increase(k8_highlander_workload_errors_total{error_type=~"missed-schedule|run-failed"}[10m]) > 0
+          or k8_highlander_workload_errors_total{error_type=~"missed-schedule|run-failed"}
+          unless k8_highlander_workload_errors_total offset 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Cron job {{ $labels.name }} has lost a run ({{ $labels.error_type }})"
+          description: Its events say which time was missed, or why the run failed.
       - alert: HighlanderWorkloadGivenUp
         # A counter begins with its first error, which is no increase yet.
         expr: >-

@@ -85,17 +85,19 @@ final class Cluster {
     void addVolumes(int count) {
         for (int i = 0; i < count; i++) {
             Path directory = newDirectory("volume-");
-            apply("default", """
-                    apiVersion: v1
-                    kind: PersistentVolume
-                    metadata: {name: %s}
-                    spec:
-                      capacity: {storage: 1Gi}
-                      accessModes: [ReadWriteOnce]
-                      local: {path: %s}
-                      nodeAffinity:
-                        required: {nodeSelectorTerms: [{matchExpressions: [{key: kubernetes.io/hostname, operator: Exists}]}]}
-                    """.formatted(directory.getFileName(), directory));
+            apply("default",
+                    """
+                            apiVersion: v1
+                            kind: PersistentVolume
+                            metadata: {name: %s}
+                            spec:
+                              capacity: {storage: 1Gi}
+                              accessModes: [ReadWriteOnce]
+                              local: {path: %s}
+                              nodeAffinity:
+                                required: {nodeSelectorTerms: [{matchExpressions: [{key: kubernetes.io/hostname, operator: Exists}]}]}
+                            """
+                            .formatted(directory.getFileName(), directory));
         }
     }
 
@@ -142,7 +144,8 @@ final class Cluster {
     }
 
     private void deleteAllButBuiltIn(String namespace, String kinds) {
-        kubectl("delete " + kinds + " -n " + namespace + " -l kubernetes.io/bootstrapping!=rbac-defaults --field-selector "
+        kubectl("delete " + kinds + " -n " + namespace
+                + " -l kubernetes.io/bootstrapping!=rbac-defaults --field-selector "
                 + "metadata.name!=kubernetes,metadata.name!=kube-root-ca.crt,"
                 + "metadata.name!=system-node-critical,metadata.name!=system-cluster-critical");
     }
