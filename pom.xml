@@ -26,6 +26,7 @@
     <module>ownership/raft</module>
     <module>ownership/simulator</module>
     <module>cron</module>
+    <module>guard</module>
     <module>reconcile</module>
     <module>resources</module>
     <module>controlplane/store</module>
@@ -160,6 +161,11 @@
       <dependency>
         <groupId>dev.highlander</groupId>
         <artifactId>highlander-ownership-raft</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.highlander</groupId>
+        <artifactId>highlander-guard</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -78,6 +78,10 @@
     </dependency>
     <dependency>
       <groupId>dev.highlander</groupId>
+      <artifactId>highlander-guard</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.highlander</groupId>
       <artifactId>highlander-workloads</artifactId>
     </dependency>
     <dependency>

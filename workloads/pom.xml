@@ -18,6 +18,10 @@
   <dependencies>
     <dependency>
       <groupId>dev.highlander</groupId>
+      <artifactId>highlander-guard</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.highlander</groupId>
       <artifactId>highlander-reconcile</artifactId>
     </dependency>
     <dependency>

@@ -1,0 +1,72 @@
+package dev.highlander.guard.agent;
+
+import dev.highlander.guard.lease.Json;
+import dev.highlander.guard.lease.KubernetesApi;
+import dev.highlander.ownership.time.TimeSource;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.OptionalLong;
+
+/** The agent's own pod: whether the cluster still wants it, and its role label. Not thread-safe. */
+final class OwnPod {
+    /** A ReplicaSet removes the pod with the higher cost last, so an update hands over once. */
+    private static final String DELETION_COST = "controller.kubernetes.io/pod-deletion-cost";
+
+    private final KubernetesApi api;
+    private final String pods;
+    private final String name;
+    private final String uid;
+    private final TimeSource time;
+    private OptionalLong terminatingSince = OptionalLong.empty();
+    private boolean labelled;
+    private String demoted = "";
+
+    OwnPod(KubernetesApi api, String namespace, String name, String uid, TimeSource time) {
+        this.api = api;
+        this.pods = "/api/v1/namespaces/" + namespace + "/pods/";
+        this.name = name;
+        this.uid = uid;
+        this.time = time;
+    }
+
+    /** Whether the pod was deleted, and no kubelet has stopped it in its grace period. */
+    boolean abandoned() throws IOException {
+        KubernetesApi.Response response = api.send("GET", pods + name, "");
+        if (response.status() == 404) {
+            return true;
+        }
+        Map<String, String> pod = Json.flatten(response.succeeded());
+        labelled = pod.containsKey("/metadata/labels/" + PodLayout.ROLE_LABEL.replace("/", "~1"));
+        String grace = pod.get("/metadata/deletionGracePeriodSeconds");
+        if (grace != null && terminatingSince.isEmpty()) {
+            terminatingSince = OptionalLong.of(time.nanos());
+        }
+        return !uid.equals(pod.get("/metadata/uid"))
+                || (grace != null && time.since(terminatingSince.getAsLong()).compareTo(Duration.ofSeconds(Long.parseLong(grace))) > 0);
+    }
+
+    /**
+     * Makes the label say whether this pod holds the lease.
+     *
+     * @param previousHolder loses its label if this pod holds the lease: it may be unable to remove it itself
+     */
+    void label(boolean holder, String previousHolder) throws IOException {
+        if (holder != labelled) {
+            patch(name, holder);
+            labelled = holder;
+        }
+        if (holder && !previousHolder.isEmpty() && !previousHolder.equals(name) && !previousHolder.equals(demoted)) {
+            patch(previousHolder, false);
+        }
+        demoted = holder ? previousHolder : "";
+    }
+
+    private void patch(String pod, boolean holder) throws IOException {
+        KubernetesApi.Response response = api.send("PATCH", pods + pod, Json.write(Map.of("metadata",
+                Map.of("labels", Map.of(PodLayout.ROLE_LABEL, holder ? PodLayout.HOLDER : ""), "annotations", Map.of(DELETION_COST, holder ? "1000" : "")))));
+        if (response.status() != 404) {
+            String _ = response.succeeded();
+        }
+    }
+}

@@ -1,0 +1,16 @@
+package dev.highlander.guard.gate;
+
+import java.io.IOException;
+import java.util.Optional;
+
+/** A gate as its agent sees it. */
+public interface Gate {
+    /** The exit code of a gate that stopped its program because the lease was lost or handed over. */
+    int LEASE_LOST = 213;
+
+    /** Its latest report; empty if there is none, or it was being written. */
+    Optional<GateStatus> status() throws IOException;
+
+    /** Replaces the grant that it sees. */
+    void grant(Grant grant) throws IOException;
+}

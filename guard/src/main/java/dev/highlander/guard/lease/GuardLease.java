@@ -1,0 +1,54 @@
+package dev.highlander.guard.lease;
+
+import java.io.IOException;
+import java.time.Duration;
+
+/**
+ * The lease of a guarded program, for one agent.
+ *
+ * <ol>
+ * <li>After {@link Result.Held}, no other claim is granted for a lease duration from the moment of the call, unless this one is released.
+ * <li>That holds even if the lease's record is deleted or shortened meanwhile.
+ * <li>Each claim that is granted has a higher epoch than all before it.
+ * </ol>
+ *
+ * <p>Methods wait for the store for a bounded time. Only {@link #changed} may be called while another runs.
+ */
+public interface GuardLease {
+    /**
+     * Renews the lease if the claim has it.
+     *
+     * @param claim the id of a gate
+     * @param acquire whether to take the lease otherwise, if that is safe
+     */
+    Result hold(String claim, boolean acquire) throws IOException;
+
+    /**
+     * Frees the lease if the claim has it.
+     *
+     * @param completed whether the program has done its work
+     * @param reserved for how long nobody is to get the lease all the same
+     */
+    void release(String claim, boolean completed, Duration reserved) throws IOException;
+
+    /** Whether somebody else has written since the last call, as far as is known without a request. A hint. */
+    boolean changed();
+
+    /** What came of an attempt. */
+    sealed interface Result {
+        /**
+         * The claim has the lease.
+         *
+         * @param stop whether somebody has asked for a switchover
+         */
+        record Held(long epoch, boolean stop) implements Result {}
+
+        /**
+         * It does not.
+         *
+         * @param holder who is at work; empty if only an unknown or silent holder is being waited out
+         * @param retry when it may be granted at the earliest, unless it is released before
+         */
+        record Denied(String holder, Duration retry) implements Result {}
+    }
+}

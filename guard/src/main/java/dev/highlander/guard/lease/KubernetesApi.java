@@ -1,0 +1,36 @@
+package dev.highlander.guard.lease;
+
+import java.io.IOException;
+
+/** Requests to an API server, with a bound on their time. */
+@FunctionalInterface
+public interface KubernetesApi {
+    /**
+     * Sends a request.
+     *
+     * @param path from the root, such as {@code /api/v1/…}
+     * @param body JSON, for {@code PATCH} a merge patch; empty for none
+     * @throws IOException if there is no response
+     */
+    Response send(String method, String path, String body) throws IOException;
+
+    /** The content type of a request's body. */
+    static String contentType(String method) {
+        return method.equals("PATCH") ? "application/merge-patch+json" : "application/json";
+    }
+
+    /** A response of any status. */
+    record Response(int status, String body) {
+        /**
+         * The body of a success.
+         *
+         * @throws IOException with the API server's message otherwise
+         */
+        public String succeeded() throws IOException {
+            if (status / 100 != 2) {
+                throw new IOException("the API server responded with " + status + (body.startsWith("{") ? ": " + Json.flatten(body).getOrDefault("/message", "") : ""));
+            }
+            return body;
+        }
+    }
+}

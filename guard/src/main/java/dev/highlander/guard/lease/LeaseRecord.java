@@ -1,0 +1,211 @@
+package dev.highlander.guard.lease;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeParseException;
+import java.time.temporal.ChronoUnit;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Map;
+
+/**
+ * The content of a guard's Lease object, and its transitions. A record that is derived from another keeps its version, so writing it is a compare-and-swap.
+ *
+ * @param version the resource version; empty for an object that is yet to be created
+ */
+public record LeaseRecord(String version, Map<Field, String> fields) {
+    /** The label, with the value {@code true}, of every guard's Lease. */
+    public static final String LABEL = "highlander.plexobject.io/guard";
+    /** The {@link Field#SWITCHOVER} that names no successor. */
+    public static final String ANYBODY = "*";
+    private static final String ANNOTATION = "guard.highlander.plexobject.io/";
+    private static final DateTimeFormatter MICRO_TIME = DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSSSS'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
+
+    /** A field of the spec or an annotation. All are empty if they are missing. */
+    public enum Field {
+        /** The holder's pod or host. */
+        HOLDER("holderIdentity"),
+        /** For people and tools; {@link #DURATION_MILLIS} counts too, so that an edit cannot shorten the lease. */
+        DURATION_SECONDS("leaseDurationSeconds"),
+        /** When the holder got the lease, by its own clock. */
+        ACQUIRED("acquireTime"),
+        /** Changes with each renewal and at the release. Safety never depends on its value. */
+        RENEWED("renewTime"),
+        /** The fencing token. */
+        EPOCH,
+        /** The id of the holder's gate. */
+        CLAIM,
+        /** The uid of the holder's pod. */
+        POD_UID,
+        /** The holder's node. */
+        NODE,
+        /** The duration that the holder relies on. */
+        DURATION_MILLIS,
+        /** The epoch, if its program is known to have stopped. Without it the lease is not free, whatever else it says. */
+        RELEASED,
+        /** Asks the holder to hand over, to this pod or to {@link #ANYBODY}. */
+        SWITCHOVER,
+        /** Until when nobody is to take a released lease. */
+        RESERVED_UNTIL,
+        /** The work that has been done, and that no standby is to start again. */
+        COMPLETED,
+        /** Who held the lease before. */
+        PREVIOUS_HOLDER,
+        /** Why it changed hands: {@code released}, {@code switchover}, {@code expired} or {@code vanished}. */
+        CAUSE,
+        /** From the previous holder's last sign of life to the present holder's grant. */
+        GAP_MILLIS,
+        /** The uid of the last pod whose lease expired. */
+        LOST_POD_UID,
+        /** That pod's node. */
+        LOST_NODE,
+        /** When that was noticed. */
+        LOST_AT;
+
+        private final String specName;
+
+        Field() {
+            this("");
+        }
+
+        Field(String specName) {
+            this.specName = specName;
+        }
+
+        private String annotation() {
+            return ANNOTATION + name().toLowerCase(Locale.ROOT).replace('_', '-');
+        }
+    }
+
+    /**
+     * Who asks for the lease.
+     *
+     * @param podUid empty outside a pod, as is {@code node}
+     */
+    public record Candidate(String name, String podUid, String node, Duration duration) {}
+
+    /** Leaves out empty fields. */
+    public LeaseRecord {
+        Map<Field, String> present = new HashMap<>(fields);
+        present.values().removeIf(String::isEmpty);
+        fields = Map.copyOf(present);
+    }
+
+    /** The first record of a lease that is known never to have had a holder. */
+    public static LeaseRecord fresh() {
+        return new LeaseRecord("", Map.of(Field.EPOCH, "0", Field.RELEASED, "0"));
+    }
+
+    /** The record that stands in for one that is missing: not free, and with an epoch above any that a count of hand-overs can have reached. */
+    public static LeaseRecord placeholder(long highestEpoch, Duration duration, Instant now) {
+        return new LeaseRecord("", Map.of(Field.EPOCH, Long.toString(Math.max(highestEpoch, now.getEpochSecond())), Field.CAUSE, "vanished",
+                Field.DURATION_MILLIS, Long.toString(duration.toMillis()), Field.RENEWED, MICRO_TIME.format(now)));
+    }
+
+    /** Reads a Lease object. */
+    public static LeaseRecord parse(String json) throws IOException {
+        Map<String, String> values = Json.flatten(json);
+        Map<Field, String> fields = new EnumMap<>(Field.class);
+        for (Field field : Field.values()) {
+            fields.put(field, values.getOrDefault(field.specName.isEmpty() ? "/metadata/annotations/" + field.annotation().replace("/", "~1") : "/spec/" + field.specName, ""));
+        }
+        return new LeaseRecord(values.getOrDefault("/metadata/resourceVersion", ""), fields);
+    }
+
+    /** The Lease object to create, or the merge patch that makes the stored one this record. */
+    public String json(String name) {
+        Map<String, Object> spec = new HashMap<>();
+        Map<String, Object> annotations = new HashMap<>();
+        for (Field field : Field.values()) {
+            if (version.isEmpty() && get(field).isEmpty()) {
+                continue;
+            }
+            if (field.specName.isEmpty()) {
+                annotations.put(field.annotation(), get(field));
+            } else {
+                spec.put(field.specName, field == Field.DURATION_SECONDS && number(field) > 0 ? (Object) number(field) : get(field));
+            }
+        }
+        return Json.write(Map.of("apiVersion", "coordination.k8s.io/v1", "kind", "Lease", "spec", spec,
+                "metadata", Map.of("name", name, "resourceVersion", version, "labels", Map.of(LABEL, "true"), "annotations", annotations)));
+    }
+
+    /** A field; empty if it is missing. */
+    public String get(Field field) {
+        return fields.getOrDefault(field, "");
+    }
+
+    /** A field as a number; 0 if it is none. */
+    public long number(Field field) {
+        String text = get(field);
+        return !text.isEmpty() && text.length() < 19 && text.chars().allMatch(digit -> digit >= '0' && digit <= '9') ? Long.parseLong(text) : 0;
+    }
+
+    /** A field as a time; the epoch of 1970 if it is none. */
+    public Instant time(Field field) {
+        try {
+            return Instant.parse(get(field));
+        } catch (DateTimeParseException _) {
+            return Instant.EPOCH;
+        }
+    }
+
+    /** The epoch of the present or last holder. */
+    public long epoch() {
+        return number(Field.EPOCH);
+    }
+
+    /** Whether the last holder's program is known to have stopped. */
+    public boolean isFree() {
+        return get(Field.HOLDER).isEmpty() && !get(Field.RELEASED).isEmpty() && get(Field.RELEASED).equals(get(Field.EPOCH));
+    }
+
+    /** For how long its holder may rely on it. */
+    public Duration duration() {
+        return Duration.ofMillis(Math.min(Math.max(number(Field.DURATION_MILLIS), number(Field.DURATION_SECONDS) * 1000), Duration.ofDays(1).toMillis()));
+    }
+
+    /** The same with one field changed. */
+    public LeaseRecord with(Field field, String value) {
+        Map<Field, String> next = new HashMap<>(fields);
+        next.put(field, value);
+        return new LeaseRecord(version, next);
+    }
+
+    /** Freed because it was not renewed for a whole duration. */
+    public LeaseRecord expired(Instant now) {
+        return get(Field.HOLDER).isEmpty()
+                ? freed(get(Field.CAUSE).equals("vanished") ? "vanished" : "expired")
+                : freed("expired").with(Field.LOST_POD_UID, get(Field.POD_UID)).with(Field.LOST_NODE, get(Field.NODE)).with(Field.LOST_AT, MICRO_TIME.format(now));
+    }
+
+    LeaseRecord released(String completed, Duration reserved, Instant now) {
+        return freed(get(Field.SWITCHOVER).isEmpty() ? "released" : "switchover").with(Field.COMPLETED, completed)
+                .with(Field.RESERVED_UNTIL, reserved.isPositive() ? MICRO_TIME.format(now.plus(reserved)) : "").renewed(now);
+    }
+
+    /** Taken, from a free record. */
+    LeaseRecord acquired(Candidate by, String claim, long epoch, Instant now) {
+        String gap = get(Field.RENEWED).isEmpty() ? "" : Long.toString(Math.max(0, Duration.between(time(Field.RENEWED), now).toMillis()));
+        return with(Field.HOLDER, by.name()).with(Field.CLAIM, claim).with(Field.POD_UID, by.podUid()).with(Field.NODE, by.node())
+                .with(Field.EPOCH, Long.toString(epoch)).with(Field.ACQUIRED, MICRO_TIME.format(now)).with(Field.GAP_MILLIS, gap)
+                .with(Field.DURATION_MILLIS, Long.toString(by.duration().toMillis()))
+                .with(Field.DURATION_SECONDS, Long.toString(Math.ceilDiv(by.duration().toMillis(), 1000)))
+                .with(Field.RELEASED, "").with(Field.SWITCHOVER, "").with(Field.COMPLETED, "").with(Field.RESERVED_UNTIL, "").renewed(now);
+    }
+
+    /** Differs from this record even if the time of day does not move. */
+    LeaseRecord renewed(Instant now) {
+        Instant next = time(Field.RENEWED).plus(1, ChronoUnit.MICROS);
+        return with(Field.RENEWED, MICRO_TIME.format(now.isBefore(next) ? next : now));
+    }
+
+    private LeaseRecord freed(String cause) {
+        return with(Field.PREVIOUS_HOLDER, get(Field.HOLDER)).with(Field.CAUSE, cause).with(Field.EPOCH, Long.toString(epoch()))
+                .with(Field.RELEASED, Long.toString(epoch())).with(Field.HOLDER, "").with(Field.CLAIM, "").with(Field.POD_UID, "").with(Field.NODE, "");
+    }
+}
