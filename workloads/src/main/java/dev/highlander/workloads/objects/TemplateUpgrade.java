@@ -10,6 +10,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Keeps an upgrade of the controller from restarting pods. A Deployment or StatefulSet that an earlier version or the Go controller wrote gets the
@@ -48,10 +49,15 @@ public final class TemplateUpgrade {
         return new MarkedObject(wanted).annotation(Marks.TEMPLATE).endsWith(DEFERRED);
     }
 
+    /** With a grace period of 0 the old pod is gone at once, and only its successor shows that it was replaced. */
     private static boolean isBeingReplaced(HasMetadata present, List<Pod> pods) {
-        List<PodFacts> facts = pods.stream().map(PodFacts::new).toList();
         return Progress.of(present).filter(progress -> progress.wanted() == 0).isPresent()
-                || (facts.stream().anyMatch(PodFacts::ending)
-                        && facts.stream().noneMatch(pod -> pod.phase().equals("Running") && !pod.ending()));
+                || (!pods.isEmpty() && pods.stream().allMatch(pod -> pod.isMarkedForDeletion() || !hasStarted(pod)));
+    }
+
+    private static boolean hasStarted(Pod pod) {
+        return !new PodFacts(pod).phase().equals("Pending") || Stream.ofNullable(pod.getStatus())
+                .flatMap(status -> status.getInitContainerStatuses().stream())
+                .anyMatch(status -> status.getState() != null && status.getState().getWaiting() == null);
     }
 }
