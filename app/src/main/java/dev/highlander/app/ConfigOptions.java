@@ -26,6 +26,10 @@ public final class ConfigOptions {
     @Nullable
     String namespace;
 
+    @Option(names = "--all-namespaces", paramLabel = "BOOLEAN", arity = "0..1", fallbackValue = "true", description = "Serve custom resources without a tenant label in every namespace. Default: only in --namespace.")
+    @Nullable
+    String allNamespaces;
+
     @Option(names = "--cluster-name", paramLabel = "NAME", description = "What the cluster is called in labels and metrics. Default: default.")
     @Nullable
     String clusterName;
@@ -97,6 +101,7 @@ public final class ConfigOptions {
         put(flags, "--id", id);
         put(flags, "--tenant", tenant);
         put(flags, "--namespace", namespace);
+        put(flags, "--all-namespaces", allNamespaces);
         put(flags, "--cluster-name", clusterName);
         put(flags, "--port", port);
         put(flags, "--console-bind", consoleBind);

@@ -79,8 +79,8 @@ public final class RunningController implements AutoCloseable {
         HighlanderMetrics metrics = new HighlanderMetrics(place.store().type() == StorageType.REDIS);
         // The console comes after what tells it of changes; until then there is nobody to tell.
         AtomicReference<Runnable> changed = new AtomicReference<>(() -> {});
-        SingletonController controller = closing.add("controller", SingletonController.start(config, place.alone(),
-                place.client(), place.store(), time, clock, metrics, leadership, () -> changed.get().run()));
+        SingletonController controller = closing.add("controller", SingletonController.start(config,
+                place.alone() || config.allNamespaces(), place.client(), place.store(), time, clock, metrics, leadership, () -> changed.get().run()));
         RecentEvents recent = closing.add("events", new RecentEvents(place.client(), clock,
                 place.alone() ? RecentEvents.Scope.ALL : RecentEvents.Scope.of(controller.workloads()), event -> {
                     events.accept(event);

@@ -77,7 +77,9 @@ final class ConfigAssembly {
                         read(Setting.LOG_LEVEL, LogLevel.info, choice(LogLevel.values()), expected(LogLevel.values())),
                         read(Setting.LOG_FORMAT, LogFormat.text, choice(LogFormat.values()),
                                 expected(LogFormat.values()))),
-                leader(storage), metrics(), workloads(namespace));
+                leader(storage), metrics(), workloads(namespace), file.workloads().isPresent(),
+                read(Setting.ALL_NAMESPACES, false, ConfigAssembly::flag, "expected true or false"),
+                read(Setting.REMAINS_FOLLOWER, false, ConfigAssembly::flag, "expected true or false"));
         return problems.hasErrors() ? Optional.empty() : Optional.of(config);
     }
 

@@ -24,14 +24,25 @@ import java.util.Optional;
  * @param leader how ownership is timed
  * @param metrics where metrics are served
  * @param workloads what is to run; no two have the same key
+ * @param workloadsDeclared whether a file has a {@code workloads} section; without one, nothing that an earlier file created is removed
+ * @param allNamespaces whether custom resources without a tenant label are served in every namespace, not only in {@code namespace}
+ * @param remainsFollower whether this controller never tries to lead
  */
 public record HighlanderConfig(String id, String tenant, int port, Console console, String namespace,
         StorageType storageType,
         Redis redis,
         Optional<DatabaseUrl> databaseUrl, Raft raft, Cluster cluster, Logging logging, Leader leader, Metrics metrics,
-        List<Workload> workloads) {
+        List<Workload> workloads, boolean workloadsDeclared, boolean allNamespaces, boolean remainsFollower) {
     public HighlanderConfig {
         workloads = List.copyOf(workloads);
+    }
+
+    /** A controller that may lead and serves its own namespace; its workloads count as declared if there are any. */
+    public HighlanderConfig(String id, String tenant, int port, Console console, String namespace,
+            StorageType storageType, Redis redis, Optional<DatabaseUrl> databaseUrl, Raft raft, Cluster cluster,
+            Logging logging, Leader leader, Metrics metrics, List<Workload> workloads) {
+        this(id, tenant, port, console, namespace, storageType, redis, databaseUrl, raft, cluster, logging, leader,
+                metrics, workloads, !workloads.isEmpty(), false, false);
     }
 
     /**
@@ -115,9 +126,13 @@ public record HighlanderConfig(String id, String tenant, int port, Console conso
     /** The same settings with other workloads. */
     public HighlanderConfig with(List<Workload> others) {
         return new HighlanderConfig(id, tenant, port, console, namespace, storageType, redis, databaseUrl, raft,
-                cluster,
-                logging,
-                leader, metrics, others);
+                cluster, logging, leader, metrics, others, true, allNamespaces, remainsFollower);
+    }
+
+    /** The same settings as if there were no {@code workloads} section. */
+    public HighlanderConfig withoutWorkloads() {
+        return new HighlanderConfig(id, tenant, port, console, namespace, storageType, redis, databaseUrl, raft,
+                cluster, logging, leader, metrics, List.of(), false, allNamespaces, remainsFollower);
     }
 
     /** All settings on one line, without the workloads: fit for a log. */

@@ -26,6 +26,10 @@ public enum Setting {
     CONSOLE_OPEN_METRICS("console.openMetrics", "HIGHLANDER_CONSOLE_OPEN_METRICS", "--console-open-metrics", "false"),
     /** Namespace of workloads that name none. */
     NAMESPACE("namespace", "HIGHLANDER_NAMESPACE", "--namespace", "default"),
+    /** Whether custom resources without a tenant label are served in every namespace. */
+    ALL_NAMESPACES("allNamespaces", "HIGHLANDER_ALL_NAMESPACES", "--all-namespaces", "false"),
+    /** Whether this controller never tries to lead. */
+    REMAINS_FOLLOWER("remainsFollower", "HIGHLANDER_REMAINS_FOLLOWER", "", "false"),
     /** Where ownership is kept. */
     STORAGE_TYPE("storageType", "HIGHLANDER_STORAGE_TYPE", "--storage-type", "redis"),
     /** Address of Redis. */
