@@ -7,14 +7,14 @@ import java.util.Optional;
  *
  * @param key what identifies it
  * @param origin who wants it
- * @param spec what is wanted; empty in a config file's entry that takes its spec from a custom resource
+ * @param spec what is wanted; beside a reference it is the fallback while that resource does not exist, and may be empty
  * @param reference the custom resource that holds the spec, if the entry names one
  */
 public record Workload(WorkloadKey key, Origin origin, Optional<WorkloadSpec> spec,
         Optional<ResourceReference> reference) {
     public Workload {
-        if (spec.isEmpty() == reference.isEmpty()) {
-            throw new IllegalArgumentException(key + " must have either a spec or a reference to one");
+        if (spec.isEmpty() && reference.isEmpty()) {
+            throw new IllegalArgumentException(key + " must have a spec or a reference to one");
         }
     }
 

@@ -8,13 +8,21 @@ import dev.highlander.resources.document.Problems;
 import dev.highlander.resources.document.Value;
 import dev.highlander.resources.schema.Binder;
 import dev.highlander.resources.schema.Dialect;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
  * Reads workloads, from entries of a config file and from custom resources, by one path: the same records, the same checks, the same
  * words for what is wrong.
  */
 public final class WorkloadReader {
+    private static final String REFERENCE = "workloadCRDRef";
+    private static final Set<String> REFERRING = Set.of("name", "namespace", REFERENCE);
+
     private WorkloadReader() {}
 
     /**
@@ -27,18 +35,81 @@ public final class WorkloadReader {
      */
     public static Optional<Workload> fromConfig(WorkloadKind kind, Value entry, String path, String namespace,
             Problems problems) {
+        if (!(entry instanceof Value.Mapping mapping)) {
+            return inline(kind, entry, path, namespace, problems);
+        }
+        Value.Mapping fields = withoutUnusedReplicas(kind, mapping, path, problems);
+        return fields.member(REFERENCE).isPresent()
+                ? referring(kind, fields, path, namespace, problems)
+                : inline(kind, select(fields, name -> !name.equals(REFERENCE)), path, namespace, problems);
+    }
+
+    /** The Go controller accepts {@code replicas} for every kind, and ignores it for processes and cron jobs. */
+    private static Value.Mapping withoutUnusedReplicas(WorkloadKind kind, Value.Mapping entry, String path,
+            Problems problems) {
+        if (kind != WorkloadKind.PROCESS && kind != WorkloadKind.CRON_JOB) {
+            return entry;
+        }
+        entry.member("replicas").filter(replicas -> !replicas.describe().equals("1"))
+                .ifPresent(replicas -> problems.add(Problem.warning(replicas.at(), path + ".replicas",
+                        "is ignored: this kind runs exactly once; to stop it, write `suspend: true`")));
+        return select(entry, name -> !name.equals("replicas"));
+    }
+
+    private static Optional<Workload> referring(WorkloadKind kind, Value.Mapping entry, String path, String namespace,
+            Problems problems) {
+        return new Binder(Dialect.CONFIG_FILE, problems)
+                .read(ConfigEntry.Referring.class, select(entry, REFERRING::contains), path).flatMap(read -> {
+                    WorkloadKey key = key(kind, read.identity(), namespace);
+                    if (!checkName(key, entry, path, problems)
+                            || !checkReference(kind, read.workloadCRDRef(), entry, path, problems)) {
+                        return Optional.empty();
+                    }
+                    Workload bare = new Workload(key, new Origin.ConfigFile(entry.at()), Optional.empty(),
+                            Optional.of(read.workloadCRDRef()));
+                    return REFERRING.containsAll(entry.members().keySet())
+                            ? Optional.of(bare)
+                            : withFallback(bare, entry, path, problems);
+                });
+    }
+
+    /** Fields beside a reference are checked like any others, but are a fallback only if they describe a whole workload. */
+    private static Optional<Workload> withFallback(Workload bare, Value.Mapping entry, String path, Problems problems) {
+        Map<String, String> placeholders = new TreeMap<>();
+        if (entry.member("template").isEmpty() && isUnset(entry, "image")) {
+            placeholders.put("image", "none");
+        }
+        if (bare.key().kind() == WorkloadKind.CRON_JOB && isUnset(entry, "schedule")) {
+            placeholders.put("schedule", "@daily");
+        }
+        Map<String, Value.Member> fields = new LinkedHashMap<>(entry.members());
+        fields.remove(REFERENCE);
+        placeholders.forEach((name, text) -> fields.put(name,
+                new Value.Member(entry.at(), new Value.Scalar(entry.at(), text, Value.Look.TEXT))));
+        if (!placeholders.isEmpty()) {
+            problems.add(Problem.warning(entry.at(), path, "the fields beside workloadCRDRef are not used: "
+                    + "as a fallback they need " + String.join(" and ", placeholders.keySet())));
+        }
+        return inline(bare.key().kind(), new Value.Mapping(entry.at(), fields), path, bare.key().namespace(), problems)
+                .map(fallback -> placeholders.isEmpty()
+                        ? new Workload(bare.key(), bare.origin(), fallback.spec(), bare.reference())
+                        : bare);
+    }
+
+    private static boolean isUnset(Value entry, String field) {
+        return entry.member(field).map(value -> value.describe().isEmpty()).orElse(true);
+    }
+
+    private static Value.Mapping select(Value.Mapping mapping, Predicate<String> names) {
+        Map<String, Value.Member> members = new LinkedHashMap<>(mapping.members());
+        members.keySet().removeIf(names.negate());
+        return new Value.Mapping(mapping.at(), members);
+    }
+
+    private static Optional<Workload> inline(WorkloadKind kind, Value entry, String path, String namespace,
+            Problems problems) {
         Binder binder = new Binder(Dialect.CONFIG_FILE, problems);
         Origin origin = new Origin.ConfigFile(entry.at());
-        if (entry instanceof Value.Mapping mapping && mapping.members().containsKey("workloadCRDRef")) {
-            return binder.read(ConfigEntry.Referring.class, entry, path).flatMap(read -> {
-                WorkloadKey key = key(kind, read.identity(), namespace);
-                boolean named = checkName(key, entry, path, problems);
-                boolean referring = checkReference(kind, read.workloadCRDRef(), entry, path, problems);
-                return named && referring
-                        ? Optional.of(new Workload(key, origin, Optional.empty(), Optional.of(read.workloadCRDRef())))
-                        : Optional.empty();
-            });
-        }
         return switch (kind) {
             case PROCESS -> binder.read(ConfigEntry.SingleProcess.class, entry, path)
                     .flatMap(read -> checked(key(kind, read.identity(), namespace), origin, read.spec(), entry, path,
@@ -67,7 +138,15 @@ public final class WorkloadReader {
     public static Optional<Workload> fromResource(WorkloadKey key, String uid, long generation, JsonNode spec,
             Problems problems) {
         Origin origin = new Origin.CustomResource(key, uid, generation);
-        Value value = JsonDocument.of(Location.of(origin.describe()), spec);
+        return fromSpec(key, origin, JsonDocument.of(Location.of(origin.describe()), spec), problems);
+    }
+
+    /** Reads the spec of a custom resource from a file, so that problems name its lines. */
+    public static Optional<Workload> fromManifest(WorkloadKey key, Value spec, Problems problems) {
+        return fromSpec(key, new Origin.CustomResource(key, "", 0), spec, problems);
+    }
+
+    private static Optional<Workload> fromSpec(WorkloadKey key, Origin origin, Value value, Problems problems) {
         return new Binder(Dialect.CUSTOM_RESOURCE, problems).read(WorkloadSpec.type(key.kind()), value, "spec")
                 .flatMap(read -> checked(key, origin, (WorkloadSpec) read, value, "spec", problems));
     }

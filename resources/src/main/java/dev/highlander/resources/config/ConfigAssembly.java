@@ -42,7 +42,7 @@ final class ConfigAssembly {
     }
 
     /** The configuration; nothing if a setting is wrong. Workloads are read even then, so that their faults are found too. */
-    Optional<HighlanderConfig> assemble() {
+    Optional<HighlanderConfig> assemble(boolean workloadsComplete) {
         warnOfUnknownVariables();
         String namespace = read(Setting.NAMESPACE, "default", formatted(Format.NAME), Format.NAME.expected());
         StorageType storage = read(Setting.STORAGE_TYPE, StorageType.REDIS, choice(StorageType.values()),
@@ -54,7 +54,7 @@ final class ConfigAssembly {
                     "databaseURL",
                     "required but missing: storageType is `db`"));
         }
-        Optional<Path> kubeconfig = readOptional(Setting.KUBECONFIG, ConfigAssembly::path,
+        Optional<Path> kubeconfig = readOptional(Setting.KUBECONFIG, text -> path(expandHome(text)),
                 "expected the path of a file");
         HighlanderConfig.Redis redis = new HighlanderConfig.Redis(
                 read(Setting.REDIS_ADDR, new HostPort("localhost", 6379), HostPort::parse,
@@ -77,10 +77,20 @@ final class ConfigAssembly {
                         read(Setting.LOG_LEVEL, LogLevel.info, choice(LogLevel.values()), expected(LogLevel.values())),
                         read(Setting.LOG_FORMAT, LogFormat.text, choice(LogFormat.values()),
                                 expected(LogFormat.values()))),
-                leader(storage), metrics(), workloads(namespace), file.workloads().isPresent(),
+                leader(storage), metrics(), workloads(namespace), workloadsComplete,
+                read(Setting.PRUNE, true, ConfigAssembly::flag, "expected true or false"),
                 read(Setting.ALL_NAMESPACES, false, ConfigAssembly::flag, "expected true or false"),
-                read(Setting.REMAINS_FOLLOWER, false, ConfigAssembly::flag, "expected true or false"));
+                remainsFollower(storage));
         return problems.hasErrors() ? Optional.empty() : Optional.of(config);
+    }
+
+    private boolean remainsFollower(StorageType storage) {
+        boolean follower = read(Setting.REMAINS_FOLLOWER, false, ConfigAssembly::flag, "expected true or false");
+        if (follower && storage == StorageType.RAFT) {
+            written(Setting.REMAINS_FOLLOWER).ifPresent(it -> problems.add(Problem.error(it.at(), "remainsFollower",
+                    it.text(), "expected false with storageType `raft`, where any member may be elected")));
+        }
+        return follower;
     }
 
     private HighlanderConfig.Console console() {
@@ -241,8 +251,9 @@ final class ConfigAssembly {
 
     private static Optional<String> nearest(Setting setting, String text) {
         return switch (setting) {
-            case STORAGE_TYPE ->
-                NearestName.hint(text, Arrays.stream(StorageType.values()).map(StorageType::toString).toList());
+            case STORAGE_TYPE -> text.equalsIgnoreCase("spanner")
+                    ? Optional.of("Cloud Spanner is not supported: `lease` needs no database, and `db` is PostgreSQL")
+                    : NearestName.hint(text, Arrays.stream(StorageType.values()).map(StorageType::toString).toList());
             case LOG_LEVEL -> NearestName.hint(text, Arrays.stream(LogLevel.values()).map(LogLevel::name).toList());
             default -> Optional.empty();
         };
@@ -286,6 +297,11 @@ final class ConfigAssembly {
                 .filter(uri -> uri.matches(
                         "(?i)(redis|rediss|redis-sentinel|rediss-sentinel|redis-cluster|rediss-cluster)://\\S+"))
                 .map(Secret::new);
+    }
+
+    /** No shell expands the {@code ~/.kube/config} of a file. */
+    private String expandHome(String path) {
+        return path.startsWith("~/") ? sources.home().map(home -> home + path.substring(1)).orElse(path) : path;
     }
 
     private static Optional<Path> path(String text) {

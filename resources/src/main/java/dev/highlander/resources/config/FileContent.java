@@ -5,6 +5,8 @@ import dev.highlander.resources.document.Problems;
 import dev.highlander.resources.document.Value;
 import dev.highlander.resources.document.Value.Look;
 import dev.highlander.resources.schema.Binder;
+import dev.highlander.resources.schema.Format;
+import dev.highlander.resources.schema.Spans;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.List;
@@ -19,6 +21,8 @@ import java.util.stream.Stream;
  * @param workloads the mapping under {@code workloads}, if there is one
  */
 record FileContent(Map<Setting, Value.Scalar> settings, Optional<Value.Mapping> workloads) {
+    private static final String GRACE_PERIOD = "terminationGracePeriod";
+    private static final String SPANNER = "spanner";
 
     static FileContent of(Optional<Value> document, Problems problems) {
         Map<Setting, Value.Scalar> settings = new EnumMap<>(Setting.class);
@@ -34,11 +38,27 @@ record FileContent(Map<Setting, Value.Scalar> settings, Optional<Value.Mapping> 
         for (Map.Entry<String, Value.Member> member : top.members().entrySet()) {
             if (member.getKey().equals("workloads")) {
                 workloads = mapping("workloads", member.getValue().value(), problems);
-            } else {
+            } else if (member.getKey().equals(GRACE_PERIOD)) {
+                gracePeriod(member.getValue().value(), problems);
+            } else if (member.getKey().equals(SPANNER)) {
+                // Unused unless storageType chooses it, which is an error of its own.
+                Optional<Value.Mapping> _ = mapping(SPANNER, member.getValue().value(), problems);
+            } else if (!member.getKey().startsWith("x-")) {
                 setting("", member.getKey(), member.getValue(), settings, problems);
             }
         }
         return new FileContent(settings, workloads);
+    }
+
+    /** In the Go controller this times the controller's own shutdown, which here stops no pod and so waits for none. */
+    private static void gracePeriod(Value value, Problems problems) {
+        if (value.isNull()) {
+            return;
+        }
+        problems.add(Spans.parse(value.describe()).isPresent()
+                ? Problem.warning(value.at(), GRACE_PERIOD,
+                        "has no effect at the top level; pods take theirs from the workload's own field")
+                : Problem.error(value.at(), GRACE_PERIOD, value.describe(), Format.DURATION.expected()));
     }
 
     private static void setting(String group, String name, Value.Member member, Map<Setting, Value.Scalar> settings,
@@ -53,7 +73,12 @@ record FileContent(Map<Setting, Value.Scalar> settings, Optional<Value.Mapping> 
         } else {
             List<String> all = Stream.concat(names(group), group.isEmpty() ? Stream.of("workloads") : Stream.empty())
                     .toList();
-            problems.add(Binder.unknownName(member.nameAt(), path, name, all));
+            Problem unknown = Binder.unknownName(member.nameAt(), path, name, all);
+            boolean mayHoldAnchors = group.isEmpty() && unknown.hint().isEmpty()
+                    && !(member.value() instanceof Value.Scalar);
+            problems.add(mayHoldAnchors
+                    ? unknown.hinting(Optional.of("a key that only holds anchors must begin with `x-`"))
+                    : unknown);
         }
     }
 
@@ -66,11 +91,21 @@ record FileContent(Map<Setting, Value.Scalar> settings, Optional<Value.Mapping> 
     private static void scalar(Setting setting, Value value, Map<Setting, Value.Scalar> settings, Problems problems) {
         if (value instanceof Value.Scalar scalar) {
             if (scalar.look() != Look.NOTHING) {
-                settings.put(setting, scalar);
+                settings.put(setting, new Value.Scalar(scalar.at(), text(setting, scalar), scalar.look()));
             }
         } else {
             problems.add(Problem.error(value.at(), setting.key(), value.describe(), "expected a single value"));
         }
+    }
+
+    /** A number or a boolean as a flag would spell it; everything else, such as a password of digits, as it is written. */
+    private static String text(Setting setting, Value.Scalar scalar) {
+        Optional<?> typed = switch (setting) {
+            case PORT, REDIS_DB, RAFT_EXPECTED -> scalar.integer();
+            case CONSOLE_OPEN_METRICS, RAFT_INSECURE, ALL_NAMESPACES, REMAINS_FOLLOWER, PRUNE -> scalar.bool();
+            default -> Optional.empty();
+        };
+        return typed.map(Object::toString).orElse(scalar.text());
     }
 
     private static Optional<Value.Mapping> mapping(String path, Value value, Problems problems) {

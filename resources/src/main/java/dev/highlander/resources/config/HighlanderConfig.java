@@ -24,7 +24,8 @@ import java.util.Optional;
  * @param leader how ownership is timed
  * @param metrics where metrics are served
  * @param workloads what is to run; no two have the same key
- * @param workloadsDeclared whether a file has a {@code workloads} section; without one, nothing that an earlier file created is removed
+ * @param workloadsComplete whether they come from a file that has a {@code workloads} section and does not look cut off
+ * @param prune whether workloads that a complete file no longer lists are removed
  * @param allNamespaces whether custom resources without a tenant label are served in every namespace, not only in {@code namespace}
  * @param remainsFollower whether this controller never tries to lead
  */
@@ -32,17 +33,17 @@ public record HighlanderConfig(String id, String tenant, int port, Console conso
         StorageType storageType,
         Redis redis,
         Optional<DatabaseUrl> databaseUrl, Raft raft, Cluster cluster, Logging logging, Leader leader, Metrics metrics,
-        List<Workload> workloads, boolean workloadsDeclared, boolean allNamespaces, boolean remainsFollower) {
+        List<Workload> workloads, boolean workloadsComplete, boolean prune, boolean allNamespaces, boolean remainsFollower) {
     public HighlanderConfig {
         workloads = List.copyOf(workloads);
     }
 
-    /** A controller that may lead and serves its own namespace; its workloads count as declared if there are any. */
+    /** A controller that may lead, serves its own namespace, prunes, and has a complete list of workloads. */
     public HighlanderConfig(String id, String tenant, int port, Console console, String namespace,
             StorageType storageType, Redis redis, Optional<DatabaseUrl> databaseUrl, Raft raft, Cluster cluster,
             Logging logging, Leader leader, Metrics metrics, List<Workload> workloads) {
         this(id, tenant, port, console, namespace, storageType, redis, databaseUrl, raft, cluster, logging, leader,
-                metrics, workloads, !workloads.isEmpty(), false, false);
+                metrics, workloads, true, true, false, false);
     }
 
     /**
@@ -126,13 +127,18 @@ public record HighlanderConfig(String id, String tenant, int port, Console conso
     /** The same settings with other workloads. */
     public HighlanderConfig with(List<Workload> others) {
         return new HighlanderConfig(id, tenant, port, console, namespace, storageType, redis, databaseUrl, raft,
-                cluster, logging, leader, metrics, others, true, allNamespaces, remainsFollower);
+                cluster, logging, leader, metrics, others, workloadsComplete, prune, allNamespaces, remainsFollower);
     }
 
     /** The same settings as if there were no {@code workloads} section. */
     public HighlanderConfig withoutWorkloads() {
         return new HighlanderConfig(id, tenant, port, console, namespace, storageType, redis, databaseUrl, raft,
-                cluster, logging, leader, metrics, List.of(), false, allNamespaces, remainsFollower);
+                cluster, logging, leader, metrics, List.of(), false, prune, allNamespaces, remainsFollower);
+    }
+
+    /** Whether what an earlier file created, and {@link #workloads} does not list, is removed. */
+    public boolean removesUnlisted() {
+        return prune && workloadsComplete;
     }
 
     /** All settings on one line, without the workloads: fit for a log. */

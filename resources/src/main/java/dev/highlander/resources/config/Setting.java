@@ -28,6 +28,8 @@ public enum Setting {
     NAMESPACE("namespace", "HIGHLANDER_NAMESPACE", "--namespace", "default"),
     /** Whether custom resources without a tenant label are served in every namespace. */
     ALL_NAMESPACES("allNamespaces", "HIGHLANDER_ALL_NAMESPACES", "--all-namespaces", "false"),
+    /** Whether workloads that the file no longer lists are removed. */
+    PRUNE("prune", "HIGHLANDER_PRUNE", "--prune", "true"),
     /** Whether this controller never tries to lead. */
     REMAINS_FOLLOWER("remainsFollower", "HIGHLANDER_REMAINS_FOLLOWER", "", "false"),
     /** Where ownership is kept. */

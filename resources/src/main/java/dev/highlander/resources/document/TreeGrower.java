@@ -22,31 +22,28 @@ final class TreeGrower {
     private final Problems problems;
     private final Deque<Branch> open = new ArrayDeque<>();
     private final Map<String, Counted> anchors = new HashMap<>();
-    private @Nullable Value root;
-    private boolean began;
+    private final List<Value> documents = new ArrayList<>();
     private int values;
 
     TreeGrower(Problems problems) {
         this.problems = problems;
     }
 
-    Optional<Value> root() {
-        return Optional.ofNullable(root);
+    /** The documents that are complete and not empty. */
+    List<Value> documents() {
+        return List.copyOf(documents);
     }
 
-    boolean document(Location at) {
-        if (began) {
-            problems.add(Problem.missing(at, "",
-                    "expected one document but a second one begins here; remove the `---` line"));
-            return false;
-        }
-        began = true;
+    /** Anchors do not outlive their document. */
+    boolean document() {
+        anchors.clear();
         return true;
     }
 
     boolean scalar(Value.Scalar scalar, Optional<String> anchor, boolean plain) {
         Branch branch = open.peek();
         if (branch != null && branch.wantsName()) {
+            anchor.ifPresent(name -> anchors.put(name, new Counted(scalar, 1)));
             branch.name(scalar, plain);
             return true;
         }
@@ -75,17 +72,22 @@ final class TreeGrower {
     }
 
     boolean alias(Location at, String name) {
-        Branch branch = open.peek();
-        if (branch != null && branch.wantsName()) {
-            problems.add(Problem.missing(at, "", "an alias cannot stand for a name"));
-            return false;
-        }
         Counted target = anchors.get(name);
         if (target == null) {
             boolean within = open.stream().anyMatch(b -> b.anchor.equals(Optional.of(name)));
             problems.add(Problem.missing(at, "", within
                     ? "alias `*" + name + "` stands inside the value that it names"
-                    : "alias `*" + name + "` names nothing above this line"));
+                    : "alias `*" + name + "` names nothing above this line")
+                    .hinting(within ? Optional.empty() : Optional.of(YamlDocument.QUOTE_STAR)));
+            return false;
+        }
+        Branch branch = open.peek();
+        if (branch != null && branch.wantsName()) {
+            if (target.value instanceof Value.Scalar scalar) {
+                branch.name(new Value.Scalar(at, scalar.text(), scalar.look()), false);
+                return true;
+            }
+            problems.add(Problem.missing(at, "", "a name must be a single word, not a list or a mapping"));
             return false;
         }
         return put(target, Optional.empty(), target.count);
@@ -100,10 +102,10 @@ final class TreeGrower {
         }
         anchor.ifPresent(name -> anchors.put(name, counted));
         Branch branch = open.peek();
-        if (branch == null) {
-            root = counted.value;
-        } else {
+        if (branch != null) {
             branch.put(counted);
+        } else if (!counted.value.isNull()) {
+            documents.add(counted.value);
         }
         return true;
     }

@@ -1,7 +1,9 @@
 package dev.highlander.resources.document;
 
+import java.math.BigDecimal;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** A value of a document, with the place where it was written. Immutable and without cycles. */
 public sealed interface Value {
@@ -11,6 +13,18 @@ public sealed interface Value {
 
     /** What to call this value in a message: {@code "a list"}, {@code "a mapping"}, or the text itself. */
     String describe();
+
+    /** Whether it is null, or was left without a value. */
+    default boolean isNull() {
+        return this instanceof Scalar scalar && scalar.look() == Look.NOTHING;
+    }
+
+    /** The value under a name, if this is a mapping that has one that is not null. */
+    default Optional<Value> member(String name) {
+        return this instanceof Mapping mapping
+                ? Optional.ofNullable(mapping.members().get(name)).map(Member::value).filter(value -> !value.isNull())
+                : Optional.empty();
+    }
 
     /** What a scalar is by its look: {@code 8080} is an integer, {@code "8080"} a string. */
     enum Look {
@@ -27,6 +41,25 @@ public sealed interface Value {
         @Override
         public String describe() {
             return look == Look.NOTHING ? "nothing" : text;
+        }
+
+        /** As a boolean; {@code yes} and {@code on} are true, as for kubectl. */
+        public Optional<Boolean> bool() {
+            return PlainScalars.bool(text);
+        }
+
+        /** As a number; without quotes, {@code 0644} is octal and {@code 0x1F} hexadecimal, as for kubectl. */
+        public Optional<BigDecimal> number() {
+            return look == Look.TEXT ? PlainScalars.decimal(text) : PlainScalars.number(text);
+        }
+
+        /** The {@link #number}, if it is whole and fits 64 bits. */
+        public Optional<Long> integer() {
+            try {
+                return number().map(BigDecimal::longValueExact);
+            } catch (ArithmeticException _) {
+                return Optional.empty();
+            }
         }
     }
 

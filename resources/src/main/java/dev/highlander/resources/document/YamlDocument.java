@@ -2,7 +2,9 @@ package dev.highlander.resources.document;
 
 import dev.highlander.resources.document.Value.Look;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.api.lowlevel.Parse;
 import org.snakeyaml.engine.v2.events.AliasEvent;
@@ -14,26 +16,27 @@ import org.snakeyaml.engine.v2.exceptions.Mark;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 import org.snakeyaml.engine.v2.nodes.Tag;
-import org.snakeyaml.engine.v2.schema.CoreSchema;
-import org.snakeyaml.engine.v2.schema.Schema;
 
 /**
- * Reads one YAML 1.2 document (core schema, so JSON too) into a {@link Value} tree.
+ * Reads YAML (so JSON too) into {@link Value} trees, with the booleans and numbers of kubectl.
  *
  * <p>The tree is grown from the parser's events without recursion, so that deep nesting can't exhaust the stack. Anchors and merge keys
  * ({@code <<}) work; an alias inside its own anchor, more than {@value TreeGrower#MOST_VALUES} values once aliases are counted out, nesting
- * deeper than {@value TreeGrower#DEEPEST}, a text over {@value #MOST_CHARACTERS} characters and a second document are problems.
+ * deeper than {@value TreeGrower#DEEPEST} and a text over {@value #MOST_CHARACTERS} characters are problems.
  */
 public final class YamlDocument {
     /** A Kubernetes object is at most 1.5 MiB; a list of workloads much less. */
     static final int MOST_CHARACTERS = 1 << 20;
 
-    private static final Schema SCHEMA = new CoreSchema();
+    static final String QUOTE_STAR = "put a value that begins with `*` in quotes, as in `schedule: \"*/5 * * * *\"`";
+
+    private static final Set<String> TYPED = Set.of(Tag.INT.getValue(), Tag.FLOAT.getValue(), Tag.BOOL.getValue(),
+            Tag.NULL.getValue());
 
     private YamlDocument() {}
 
     /**
-     * Reads a document.
+     * Reads a file that has one document, not counting empty ones.
      *
      * @param source the file's name, for messages
      * @param text the file's content
@@ -41,30 +44,61 @@ public final class YamlDocument {
      * @return the tree; nothing if the document is empty or cannot be read as YAML at all (then with a problem)
      */
     public static Optional<Value> read(String source, String text, Problems problems) {
+        List<Value> documents = readAll(source, text, problems);
+        if (documents.size() > 1) {
+            problems.add(Problem.missing(documents.get(1).at(), "",
+                    "expected one document but a second one begins here; remove the `---` line"));
+            return Optional.empty();
+        }
+        return documents.stream().findFirst();
+    }
+
+    /**
+     * Reads all documents of a file, leaving out the empty ones.
+     *
+     * @return none if the text cannot be read as YAML (then with a problem)
+     */
+    public static List<Value> readAll(String source, String text, Problems problems) {
         if (text.length() > MOST_CHARACTERS) {
             problems.add(Problem.missing(Location.of(source), "",
                     "expected at most " + MOST_CHARACTERS + " characters but found " + text.length()));
-            return Optional.empty();
+            return List.of();
         }
-        LoadSettings settings = LoadSettings.builder().setLabel(source).setSchema(SCHEMA)
-                .setCodePointLimit(MOST_CHARACTERS + 1).build();
+        // One buffer for everything, rewritten escapes included: the parser fails on a surrogate pair at the end of a buffer.
+        int capacity = 4 * text.length() + 2;
+        LoadSettings settings = LoadSettings.builder().setLabel(source).setBufferSize(capacity)
+                .setCodePointLimit(capacity).build();
         TreeGrower tree = new TreeGrower(problems);
         try {
-            for (Event event : new Parse(settings).parseString(text)) {
+            for (Event event : new Parse(settings).parseString(KubectlSyntax.normalize(text, settings))) {
                 if (!grow(tree, event, source)) {
-                    return Optional.empty();
+                    return List.of();
                 }
             }
         } catch (MarkedYamlEngineException e) {
             problems.add(Problem.missing(
                     e.getProblemMark().map(mark -> at(source, mark)).orElseGet(() -> Location.of(source)), "",
-                    "this is not valid YAML: " + e.getProblem()));
-            return Optional.empty();
+                    "this is not valid YAML: " + e.getProblem()).hinting(hint(e)));
+            return List.of();
         } catch (YamlEngineException e) {
             problems.add(Problem.missing(Location.of(source), "", "this is not valid YAML: " + e.getMessage()));
-            return Optional.empty();
+            return List.of();
         }
-        return tree.root();
+        return tree.documents();
+    }
+
+    /** The usual cause of a syntax error is a value that needs quotes, such as a schedule or a shell command. */
+    private static Optional<String> hint(MarkedYamlEngineException error) {
+        String problem = String.valueOf(error.getProblem());
+        if (String.valueOf(error.getContext()).contains("alias")) {
+            return Optional.of(QUOTE_STAR);
+        }
+        if (problem.contains("'@'")) {
+            return Optional.of("put a value that begins with `@` in quotes, as in `schedule: \"@hourly\"`");
+        }
+        return problem.contains("mapping values are not allowed")
+                ? Optional.of("check the indentation, and put a value that contains `: ` in quotes")
+                : Optional.empty();
     }
 
     /**
@@ -88,7 +122,7 @@ public final class YamlDocument {
             case MappingStart -> tree.open(at, true, anchor(((MappingStartEvent) event).getAnchor()));
             case SequenceEnd, MappingEnd -> tree.close();
             case Alias -> tree.alias(at, ((AliasEvent) event).getAlias().getValue());
-            case DocumentStart -> tree.document(at);
+            case DocumentStart -> tree.document();
             case StreamStart, StreamEnd, DocumentEnd, Comment -> true;
         };
     }
@@ -98,20 +132,9 @@ public final class YamlDocument {
     }
 
     private static Look look(ScalarEvent scalar) {
-        if (!scalar.isPlain()) {
-            return Look.TEXT;
-        }
-        Tag tag = SCHEMA.getScalarResolver().resolve(scalar.getValue(), true);
-        if (tag.equals(Tag.INT)) {
-            return Look.INTEGER;
-        }
-        if (tag.equals(Tag.FLOAT)) {
-            return Look.DECIMAL;
-        }
-        if (tag.equals(Tag.BOOL)) {
-            return Look.BOOLEAN;
-        }
-        return tag.equals(Tag.NULL) ? Look.NOTHING : Look.TEXT;
+        String tag = scalar.getTag().orElse("");
+        boolean typed = tag.isEmpty() ? scalar.isPlain() : TYPED.contains(tag);
+        return typed ? PlainScalars.look(scalar.getValue()) : Look.TEXT;
     }
 
     private static Location at(String source, Mark mark) {

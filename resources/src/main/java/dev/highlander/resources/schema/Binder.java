@@ -140,7 +140,7 @@ public final class Binder {
         Value.Member found = mapping.members().get(field.name());
         for (String alias : field.field().aliases()) {
             Value.Member other = mapping.members().get(alias);
-            if (other != null && found != null) {
+            if (other != null && found != null && !other.value().describe().equals(found.value().describe())) {
                 problems.add(Problem.missing(other.nameAt(), join(path, alias),
                         "means the same as `" + field.name() + "`; remove one of the two"));
             }

@@ -76,7 +76,7 @@ final class PodTemplateReader {
         return switch (schema.path("type").asText()) {
             case "string" -> JSON.textNode(scalar.text());
             case "integer" -> integer(schema, scalar, path);
-            case "boolean" -> Scalars.flag(scalar).<JsonNode>map(JSON::booleanNode)
+            case "boolean" -> scalar.bool().<JsonNode>map(JSON::booleanNode)
                     .orElseGet(() -> reject(scalar, path, "expected `true` or `false`"));
             default -> {
                 String quantity = scalar.text().startsWith(".") ? "0" + scalar.text() : scalar.text();
@@ -89,13 +89,12 @@ final class PodTemplateReader {
 
     /** As kubectl reads it: {@code defaultMode: 0644} is octal. */
     private JsonNode integer(JsonNode schema, Value.Scalar scalar, String path) {
-        String digits = scalar.text().replace("_", "").replaceFirst("^0o", "0");
         boolean wide = schema.path("format").asText().equals("int64");
-        try {
-            return wide ? JSON.numberNode(Long.decode(digits)) : JSON.numberNode(Integer.decode(digits));
-        } catch (NumberFormatException _) {
-            return reject(scalar, path, "expected a whole number of at most " + (wide ? 64 : 32) + " bits");
-        }
+        return new Value.Scalar(scalar.at(), scalar.text(), Value.Look.INTEGER).integer()
+                .filter(number -> wide || number == number.intValue())
+                .<JsonNode>map(number -> wide ? JSON.numberNode(number) : JSON.numberNode(number.intValue()))
+                .orElseGet(() -> reject(scalar, path,
+                        "expected a whole number of at most " + (wide ? 64 : 32) + " bits"));
     }
 
     private JsonNode reject(Value value, String path, String expected) {

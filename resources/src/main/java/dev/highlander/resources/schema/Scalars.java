@@ -5,6 +5,7 @@ import dev.highlander.resources.document.Problem;
 import dev.highlander.resources.document.Problems;
 import dev.highlander.resources.document.Value;
 import dev.highlander.resources.document.Value.Look;
+import java.math.BigDecimal;
 import java.util.Arrays;
 import java.util.Optional;
 
@@ -17,7 +18,7 @@ final class Scalars {
             case Shape.Kind.Text _ -> text(field, scalar);
             case Shape.Kind.Whole whole -> whole(field, whole, scalar);
             case Shape.Kind.Real _ -> real(field, scalar);
-            case Shape.Kind.Flag _ -> flag(scalar);
+            case Shape.Kind.Flag _ -> scalar.bool();
             case Shape.Kind.Span _ -> Spans.parse(scalar.text());
             case Shape.Kind.Choice choice -> choice(choice, scalar);
             case Shape.Kind.Nested _,Shape.Kind.Many _,Shape.Kind.Texts _,Shape.Kind.Template _,Shape.Kind.Maybe _ ->
@@ -58,34 +59,14 @@ final class Scalars {
     }
 
     private static Optional<?> whole(Shape.Named field, Shape.Kind.Whole kind, Value.Scalar scalar) {
-        try {
-            long number = Long.parseLong(scalar.text());
-            if (number < field.field().min() || number > field.field().max()) {
-                return Optional.empty();
-            }
-            return kind.wide() ? Optional.of(number) : Optional.of((int) number);
-        } catch (NumberFormatException e) {
-            return Optional.empty();
-        }
+        Optional<Long> number = scalar.integer()
+                .filter(found -> found >= field.field().min() && found <= field.field().max());
+        return kind.wide() ? number : number.map(Long::intValue);
     }
 
     private static Optional<Double> real(Shape.Named field, Value.Scalar scalar) {
-        try {
-            double number = Double.parseDouble(scalar.text());
-            return number >= field.field().min() && number <= field.field().max()
-                    ? Optional.of(number)
-                    : Optional.empty();
-        } catch (NumberFormatException e) {
-            return Optional.empty();
-        }
-    }
-
-    static Optional<Boolean> flag(Value.Scalar scalar) {
-        return switch (scalar.text()) {
-            case "true", "True", "TRUE" -> Optional.of(true);
-            case "false", "False", "FALSE" -> Optional.of(false);
-            default -> Optional.empty();
-        };
+        return scalar.number().map(BigDecimal::doubleValue)
+                .filter(number -> number >= field.field().min() && number <= field.field().max());
     }
 
     private static Optional<?> choice(Shape.Kind.Choice choice, Value.Scalar scalar) {

@@ -39,7 +39,11 @@ public final class ShardConfig extends CustomResource<ObjectNode, ShardConfigSta
     public Optional<ShardConfigSpec> read(Problems problems) {
         JsonNode spec = getSpec() == null ? JsonNodeFactory.instance.objectNode() : getSpec();
         String name = "ShardConfig " + getMetadata().getNamespace() + "/" + getMetadata().getName();
-        Value value = JsonDocument.of(Location.of(name), spec);
+        return read(JsonDocument.of(Location.of(name), spec), problems);
+    }
+
+    /** The same for a spec from a file. */
+    public static Optional<ShardConfigSpec> read(Value value, Problems problems) {
         return new Binder(Dialect.CUSTOM_RESOURCE, problems).read(ShardConfigSpec.class, value, "spec")
                 .filter(read -> ShardConfigRules.check(read, value.at(), problems));
     }

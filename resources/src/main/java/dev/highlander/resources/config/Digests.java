@@ -1,0 +1,51 @@
+package dev.highlander.resources.config;
+
+import dev.highlander.resources.document.Value;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Short SHA-256 digests of a config file and of its workloads. */
+final class Digests {
+    private Digests() {}
+
+    static String of(byte[] content) {
+        try {
+            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(content), 0, 8);
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every JVM has SHA-256", e);
+        }
+    }
+
+    /**
+     * Independent of comments, layout, anchors, empty lists and the order of keys and workloads. It is taken of the document rather than
+     * of the specs, so that controllers of different versions agree on it.
+     */
+    static String ofWorkloads(Value.Mapping lists) {
+        String text = lists.members().entrySet().stream()
+                .flatMap(list -> list.getValue().value() instanceof Value.Sequence entries
+                        ? entries.items().stream().map(entry -> list.getKey() + canonical(entry))
+                        : Stream.empty())
+                .sorted().collect(Collectors.joining());
+        return of(text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private static String canonical(Value value) {
+        return switch (value) {
+            case Value.Scalar scalar -> quoted(scalar.text());
+            case Value.Sequence list ->
+                list.items().stream().map(Digests::canonical).collect(Collectors.joining("", "[", "]"));
+            case Value.Mapping mapping -> mapping.members().entrySet().stream().sorted(Map.Entry.comparingByKey())
+                    .map(member -> quoted(member.getKey()) + canonical(member.getValue().value()))
+                    .collect(Collectors.joining("", "{", "}"));
+        };
+    }
+
+    private static String quoted(String text) {
+        return text.length() + ":" + text;
+    }
+}
