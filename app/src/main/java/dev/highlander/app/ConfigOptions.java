@@ -30,6 +30,10 @@ public final class ConfigOptions {
     @Nullable
     String allNamespaces;
 
+    @Option(names = "--prune", paramLabel = "BOOLEAN", arity = "0..1", fallbackValue = "true", description = "Remove workloads that the file no longer lists. Default: true; for up without --config, only where no other file has run.")
+    @Nullable
+    String prune;
+
     @Option(names = "--cluster-name", paramLabel = "NAME", description = "What the cluster is called in labels and metrics. Default: default.")
     @Nullable
     String clusterName;
@@ -80,12 +84,12 @@ public final class ConfigOptions {
      * The same with more options.
      *
      * @param file the file, or null for the usual place
-     * @param more what other options of the command line say, by flag
+     * @param more what other options of the command line say, by flag; these options win
      * @throws UserError with a line for each problem
      */
     public LoadedConfig load(@Nullable Path file, Map<String, String> more) {
-        Map<String, String> flags = given();
-        flags.putAll(more);
+        Map<String, String> flags = new LinkedHashMap<>(more);
+        flags.putAll(given());
         LoadedConfig loaded = Configuration.load(file, flags);
         if (logLevel != null && LoggerFactory.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME) instanceof Logger root) {
             root.setLevel(Level.valueOf(logLevel));
@@ -102,6 +106,7 @@ public final class ConfigOptions {
         put(flags, "--tenant", tenant);
         put(flags, "--namespace", namespace);
         put(flags, "--all-namespaces", allNamespaces);
+        put(flags, "--prune", prune);
         put(flags, "--cluster-name", clusterName);
         put(flags, "--port", port);
         put(flags, "--console-bind", consoleBind);

@@ -8,6 +8,7 @@ import dev.highlander.resources.document.Problem;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -29,10 +30,19 @@ public final class Configuration {
         try {
             return ConfigReader.load(new ConfigSources(Optional.ofNullable(file), System.getenv(), flags, hostName()));
         } catch (InvalidConfigException e) {
-            throw new UserError(e.problems().stream().map(Problem::toString).collect(Collectors.joining("\n  ",
-                    e.problems().size() == 1 ? "" : "the configuration has " + e.problems().size() + " problems:\n  ",
-                    "")));
+            throw error("the configuration", e.problems());
         }
+    }
+
+    /** The file in one of the default places, if there is one. */
+    public static Optional<Path> locate() {
+        return new ConfigSources(Optional.empty(), System.getenv(), Map.of(), "").locate();
+    }
+
+    /** A line for each problem, under a heading if there are several. */
+    static UserError error(String subject, List<Problem> problems) {
+        return new UserError(problems.stream().map(Problem::toString).collect(Collectors.joining("\n  ",
+                problems.size() == 1 ? "" : subject + " has " + problems.size() + " problems:\n  ", "")));
     }
 
     /** This host's name, in small letters and without its domain. */

@@ -21,6 +21,7 @@ import dev.highlander.app.up.ApiServerCommand;
 import dev.highlander.app.up.UpCommand;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.HelpCommand;
 import picocli.CommandLine.Model.CommandSpec;
@@ -32,6 +33,7 @@ import picocli.CommandLine.Spec;
     "  highlander up                                a cluster and its first singletons, on this machine",
     "  highlander up --ephemeral                    the same, and nothing is left behind",
     "  highlander controller --config my.yaml       the controller alone, for a cluster that is there already",
+    "  highlander --config my.yaml                  the same: options without a command are the controller's",
     "  highlander workloads                         what runs, and how it stands",
     "  highlander suspend heartbeat                 stops it for now; resume, restart and logs go with it",
     "  highlander step-down                         the leader on this machine hands over",
@@ -50,6 +52,7 @@ final class HighlanderCommand implements Runnable {
             HelpCommand.class);
     /** These look at all others. */
     private static final Set<Class<?>> CURIOUS = Set.of(CompletionCommand.class, HelpCommand.class);
+    private static final Set<String> OWN_OPTIONS = Set.of("--", "--help", "--version");
 
     @Spec
     CommandSpec spec;
@@ -65,6 +68,13 @@ final class HighlanderCommand implements Runnable {
             }
         }
         return COMMANDS;
+    }
+
+    /** Options without a command are those of {@code controller}: the Go controller has no commands. */
+    static String[] withDefaultCommand(String... arguments) {
+        return arguments.length > 0 && arguments[0].startsWith("--") && !OWN_OPTIONS.contains(arguments[0])
+                ? Stream.concat(Stream.of("controller"), Stream.of(arguments)).toArray(String[]::new)
+                : arguments;
     }
 
     @Override

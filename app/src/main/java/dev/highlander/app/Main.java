@@ -17,7 +17,8 @@ public final class Main {
 
     /** Runs a command and returns its exit code. */
     static int run(String... arguments) {
-        return commandLine(arguments).execute(arguments);
+        String[] complete = HighlanderCommand.withDefaultCommand(arguments);
+        return commandLine(complete).execute(complete);
     }
 
     /** All commands, ready to run. */

@@ -1,8 +1,10 @@
 package dev.highlander.app;
 
+import dev.highlander.reconcile.MissingPermission;
 import dev.highlander.resources.document.NearestName;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
@@ -15,6 +17,11 @@ final class PlainErrors implements CommandLine.IExecutionExceptionHandler, Comma
     public int handleExecutionException(Exception failure, CommandLine command, CommandLine.ParseResult parsed) {
         if (failure instanceof UserError error) {
             command.getErr().println("highlander: " + error.getMessage());
+            return CommandLine.ExitCode.USAGE;
+        }
+        Optional<MissingPermission> denied = MissingPermission.in(failure);
+        if (denied.isPresent()) {
+            command.getErr().println("highlander: " + denied.get());
             return CommandLine.ExitCode.USAGE;
         }
         LoggerFactory.getLogger(Main.class).error("command failed command={}", command.getCommandName(), failure);

@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 
 /** The dashboard's pages and their files, read once from this build. */
@@ -29,6 +30,10 @@ final class Page {
                         .replace("<a href=\"" + path + "\">", "<a href=\"" + path + "\" aria-current=\"page\">")
                         .getBytes(StandardCharsets.UTF_8),
                 true)));
+        // The Go controller's address of the dashboard.
+        Answer dashboard = Objects.requireNonNull(files.get("/"));
+        files.put("/dashboard", dashboard);
+        files.put("/dashboard/", dashboard);
     }
 
     Optional<Answer> file(String path) {

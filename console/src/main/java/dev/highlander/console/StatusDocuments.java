@@ -58,6 +58,7 @@ final class StatusDocuments {
         status.put("epoch", l.epoch());
         status.put("lockTTLSeconds", l.timeToLive().toMillis() / 1e3);
         status.put("lockRemainingSeconds", l.remaining().toMillis() / 1e3);
+        status.put("configMismatch", source.configMismatch().orElse(""));
         source.configuration().ifPresent(configuration -> status.put("configuration", configuration(configuration)));
         return status;
     }

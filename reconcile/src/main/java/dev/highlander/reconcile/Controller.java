@@ -5,6 +5,7 @@ import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.DoubleSupplier;
@@ -151,7 +152,8 @@ public final class Controller<K> implements AutoCloseable {
 
     private void failed(K key, Throwable failure) {
         boolean conflict = failure instanceof KubernetesClientException refused && refused.getCode() == 409;
-        String nature = conflict ? CONFLICT : failure.getClass().getName();
+        Optional<String> denial = MissingPermission.in(failure).map(MissingPermission::toString);
+        String nature = conflict ? CONFLICT : denial.orElse(failure.getClass().getName());
         Failing before = failing.get(key);
         int times = before == null ? 1 : before.times + 1;
         failing.put(key, new Failing(times, nature, before == null ? time.nanos() : before.since));
@@ -160,6 +162,10 @@ public final class Controller<K> implements AutoCloseable {
         if (conflict) {
             // How optimistic writes work, not a fault: the next turn decides on the newer picture.
             log.debug("controller={} key={} met a newer version, again in {} ms", name, key, delay.toMillis());
+        } else if (denial.isPresent()) {
+            if (before == null || !before.nature.equals(nature)) {
+                log.warn("controller={} key={} {}", name, key, nature);
+            }
         } else if (before == null || before.nature.equals(CONFLICT)) {
             warn(key, delay, failure);
         } else if (!before.nature.equals(nature)) {

@@ -178,7 +178,8 @@ public final class Events implements AutoCloseable {
             dropped.incrementAndGet();
             if (!failing) {
                 failing = true;
-                log.warn("events component={} cannot be written, dropping until they can: {}", component, e.toString());
+                log.warn("events component={} cannot be written, dropping until they can: {}", component,
+ MissingPermission.explain(e.toString()));
             }
         }
     }
@@ -201,7 +202,7 @@ public final class Events implements AutoCloseable {
             client.raw("/api/v1/namespaces/" + namespace(involved) + "/events", "POST", event);
         } catch (KubernetesClientException e) {
             // A namespace that is going away takes no new events, and its objects' last words interest nobody.
-            if (e.getCode() == 403 || e.getCode() == 404) {
+            if ((e.getCode() == 403 && MissingPermission.in(e).isEmpty()) || e.getCode() == 404) {
                 dropped.incrementAndGet();
                 return;
             }

@@ -7,6 +7,7 @@ import dev.highlander.reconcile.Outcome;
 import dev.highlander.resources.Workload;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
+import dev.highlander.resources.custom.WorkloadResource;
 import dev.highlander.workloads.render.Marks;
 import io.fabric8.kubernetes.api.model.ObjectReference;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -262,6 +263,12 @@ public final class WorkloadController implements AutoCloseable {
     public boolean concerns(ObjectReference about) {
         return view.tenantOf(about).map(settings.identity().tenant()::equals)
                 .orElseGet(() -> desiredStates.isNamedAfterOne(about));
+    }
+
+    /** The custom resources that this tenant neither serves nor takes a spec from. */
+    public List<WorkloadResource> foreignResources() {
+        return view.resources()
+                .filter(resource -> !view.isOurs(resource) && desiredStates.referrers(resource.key()).isEmpty()).toList();
     }
 
     /** Every pod that this tenant's controllers made. */

@@ -4,6 +4,7 @@ import dev.highlander.app.UserError;
 import dev.highlander.app.lifecycle.Supervised;
 import dev.highlander.reconcile.informer.DeferredReaders;
 import dev.highlander.resources.config.HighlanderConfig;
+import io.fabric8.kubernetes.api.model.NamedContext;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.ConfigBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -13,9 +14,12 @@ import java.net.http.HttpTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Reaches the cluster that a configuration names. */
 public final class Clusters {
+    private static final Logger LOG = LoggerFactory.getLogger(Clusters.class);
     private static final int REQUEST_MILLIS = 10_000;
     private static final int MOST_TRIES = 3;
     private static final Path SERVICE_ACCOUNT = Path.of("/var/run/secrets/kubernetes.io/serviceaccount/token");
@@ -25,17 +29,27 @@ public final class Clusters {
     /**
      * A client of the cluster, known to reach it.
      *
-     * @param cluster its kubeconfig, or none for the service account of the pod
+     * @param cluster its kubeconfig, or none for KUBECONFIG, ~/.kube/config or the service account of the pod
      * @throws UserError if there is no way to it, or it does not answer
      */
     public static KubernetesClient connect(HighlanderConfig.Cluster cluster) {
-        return connect(cluster.kubeconfig());
+        KubernetesClient client = connect(cluster.kubeconfig());
+        // The Go controller picks the kubeconfig's cluster by this name.
+        Config config = client.getConfiguration();
+        NamedContext current = config.getCurrentContext();
+        if (current != null && !cluster.name().equals(current.getContext().getCluster()) && config.getContexts()
+                .stream().anyMatch(other -> other.getContext() != null
+                        && cluster.name().equals(other.getContext().getCluster()))) {
+            LOG.warn("cluster.name={} does not select that cluster of the kubeconfig; its current context {} is used",
+                    cluster.name(), current.getName());
+        }
+        return client;
     }
 
     /**
      * A client of a cluster, known to reach it.
      *
-     * @param kubeconfig the way to it; none for the service account of the pod
+     * @param kubeconfig the way to it; none for KUBECONFIG, ~/.kube/config or the service account of the pod
      * @throws UserError if there is no way to it, or it does not answer
      */
     public static KubernetesClient connect(Optional<Path> kubeconfig) {
@@ -69,15 +83,30 @@ public final class Clusters {
             } catch (RuntimeException e) {
                 throw new UserError("cluster.kubeconfig: `" + file + "` is no kubeconfig: " + e.getMessage());
             }
-        } else if (Files.isReadable(SERVICE_ACCOUNT)) {
-            config = new ConfigBuilder(Config.autoConfigure(null));
         } else {
-            throw new UserError("no cluster: this is not a pod with a service account, so say which one is meant with "
-                    + "--kubeconfig FILE or cluster.kubeconfig");
+            config = new ConfigBuilder(ambient());
         }
         return config.withRequestTimeout(REQUEST_MILLIS).withConnectionTimeout(REQUEST_MILLIS)
                 // Each write that fails is tried again by the loop it belongs to, with the state of then.
                 .withRequestRetryBackoffLimit(0).build();
+    }
+
+    /** As kubectl finds it: the files of KUBECONFIG merged, else ~/.kube/config, else the service account of the pod. */
+    private static Config ambient() {
+        String listed = System.getenv().getOrDefault("KUBECONFIG", "");
+        String source = listed.isEmpty() ? "~/.kube/config" : "KUBECONFIG `" + listed + "`";
+        Config config;
+        try {
+            config = Config.autoConfigure(null);
+        } catch (RuntimeException e) {
+            // The parser's message may quote the file, and so a credential.
+            throw new UserError(source + " is no kubeconfig; \"kubectl config view\" says what is wrong with it");
+        }
+        if (config.getCurrentContext() == null && !Files.isReadable(SERVICE_ACCOUNT)) {
+            throw new UserError("no cluster: " + source + " has no current context and this is not a pod with a service "
+                    + "account, so say which one is meant with --kubeconfig FILE, cluster.kubeconfig or KUBECONFIG");
+        }
+        return config;
     }
 
     private static boolean isSlow(KubernetesClientException failure) {

@@ -1,22 +1,23 @@
 package dev.highlander.app.controller;
 
 import dev.highlander.app.UserError;
+import dev.highlander.app.lifecycle.Periodic;
 import dev.highlander.console.model.ConfigurationView;
 import dev.highlander.ownership.time.TimeSource;
+import dev.highlander.resources.Origin;
 import dev.highlander.resources.Workload;
 import dev.highlander.resources.WorkloadKey;
+import dev.highlander.resources.config.ConfigReader;
 import dev.highlander.resources.config.HighlanderConfig;
 import dev.highlander.resources.config.LoadedConfig;
-import java.io.IOException;
-import java.nio.file.Files;
+import dev.highlander.resources.config.Truncation;
 import java.nio.file.Path;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -26,153 +27,194 @@ import org.slf4j.LoggerFactory;
 /**
  * Follows the configuration file while a controller runs: workloads that it adds, changes or takes out are started, changed and stopped.
  *
- * <p>A file is read when it has changed and then stood still for a second, so that none is read half written; one that has anything wrong is
- * refused as a whole, and the last good one is followed on. Settings other than workloads count from the next start. The file is looked at
- * once a second rather than watched: that works on every file system, and where a mounted ConfigMap is exchanged behind links. Thread-safe.
+ * <p>The file's content is compared once a second with what was last read. That works on every file system, through the links of a mounted
+ * ConfigMap, and whatever size and timestamp say. New content is used once it has been the same for a second, so that none is used half
+ * written. A file with an error is refused as a whole, and so is one that looks cut off and would remove a workload; the last good one
+ * stays in force. Settings other than workloads count from the next start. Thread-safe.
  */
 final class ConfigurationWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ConfigurationWatch.class);
     private static final Duration PERIOD = Duration.ofSeconds(1);
 
-    private final Path file;
-    private final Supplier<LoadedConfig> again;
-    private final TimeSource time;
+    private final HighlanderConfig started;
+    private final Source source;
     private final InstantSource clock;
-    private final Consumer<List<Workload>> workloads;
+    private final Consumer<HighlanderConfig> apply;
     private final Consumer<String> said;
-    // Guarded by this: all of them.
-    private HighlanderConfig followed;
-    private ConfigurationView view;
-    /** The file as it was when it was read last, whatever came of it. */
-    private Stamp read;
-    private Stamp seen;
-    private TimeSource.@Nullable Cancellable timer;
+    private volatile LoadedConfig followed;
+    private volatile Optional<ConfigurationView> view;
+    // Guarded by this: the digests of the content last read (whatever came of it) and last polled, and the rest.
+    private String read;
+    private String polled;
+    private @Nullable Periodic polling;
     private boolean closed;
 
-    /** What tells that a file has changed; {@code key} is its place on the disk, which is another after it was exchanged. */
-    private record Stamp(long size, long modified, @Nullable Object key) {
-        private static final Stamp MISSING = new Stamp(-1, 0, null);
+    /**
+     * Where the configuration comes from.
+     *
+     * @param locate finds a file that has appeared; asked only while none is followed
+     * @param load reads the configuration again; throws {@link UserError} if it can't be used
+     */
+    record Source(Supplier<Optional<Path>> locate, Supplier<LoadedConfig> load) {}
 
-        static Stamp of(Path file) {
-            try {
-                BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
-                return new Stamp(attributes.size(), attributes.lastModifiedTime().toMillis(), attributes.fileKey());
-            } catch (IOException e) {
-                return MISSING;
-            }
+    private record Changes(long added, List<Workload> changed, long removed) {
+        static Changes between(List<Workload> before, List<Workload> after) {
+            Map<WorkloadKey, Workload> old = new HashMap<>();
+            before.forEach(workload -> old.put(workload.key(), workload));
+            long added = after.stream().filter(workload -> !old.containsKey(workload.key())).count();
+            List<Workload> changed = after.stream().filter(workload -> {
+                Workload was = old.get(workload.key());
+                return was != null
+                        && !(was.spec().equals(workload.spec()) && was.reference().equals(workload.reference()));
+            }).toList();
+            return new Changes(added, changed, before.size() - (after.size() - added));
+        }
+
+        /** Whether they could be the damage of a cut. */
+        boolean explainedBy(Truncation cut) {
+            return removed > 0 || cut.entry().map(Origin.ConfigFile::new)
+                    .filter(last -> changed.stream().anyMatch(workload -> workload.origin().equals(last))).isPresent();
+        }
+
+        @Override
+        public String toString() {
+            return "workloads added " + added + ", changed " + changed.size() + ", removed " + removed;
         }
     }
 
-    private ConfigurationWatch(HighlanderConfig first, Path file, Supplier<LoadedConfig> again, TimeSource time,
-            InstantSource clock, Consumer<List<Workload>> workloads, Consumer<String> said) {
+    private ConfigurationWatch(LoadedConfig first, Source source, InstantSource clock, Consumer<HighlanderConfig> apply,
+            Consumer<String> said) {
+        this.started = first.config();
         this.followed = first;
-        this.file = file;
-        this.again = again;
-        this.time = time;
+        this.source = source;
         this.clock = clock;
-        this.workloads = workloads;
+        this.apply = apply;
         this.said = said;
-        this.view = new ConfigurationView(file.toString(), clock.instant(), "");
-        this.read = Stamp.of(file);
-        this.seen = read;
+        this.view = first.file().map(file -> new ConfigurationView(file.toString(), clock.instant(), ""));
+        this.read = first.fileDigest();
+        this.polled = read;
     }
 
     /**
-     * Begins to follow a file.
+     * Begins to follow a file, or to wait for one.
      *
-     * @param first what was read there
-     * @param again reads it again; throws {@link UserError} if it can't be used
-     * @param workloads takes what is to run from now on
+     * @param first what the controller started with
+     * @param apply takes each configuration that is accepted
      * @param said told what has come of a changed file, a line each
      */
-    static ConfigurationWatch start(HighlanderConfig first, Path file, Supplier<LoadedConfig> again, TimeSource time,
-            InstantSource clock, Consumer<List<Workload>> workloads, Consumer<String> said) {
-        ConfigurationWatch watch = new ConfigurationWatch(first, file, again, time, clock, workloads, said);
-        watch.lookLater();
+    static ConfigurationWatch start(LoadedConfig first, Source source, TimeSource time, InstantSource clock,
+            Consumer<HighlanderConfig> apply, Consumer<String> said) {
+        ConfigurationWatch watch = new ConfigurationWatch(first, source, clock, apply, said);
+        synchronized (watch) {
+            watch.polling = Periodic.start("configuration", PERIOD, time, watch::poll);
+        }
         return watch;
     }
 
-    /** What is followed, and what is wrong with a newer one. */
-    synchronized ConfigurationView view() {
+    /** Which file is followed, and what is wrong with a newer one; empty while there is no file. */
+    Optional<ConfigurationView> view() {
         return view;
+    }
+
+    /** The configuration that was accepted last. */
+    LoadedConfig followed() {
+        return followed;
     }
 
     /** Reads the file at once, changed or not. */
     synchronized void reload() {
+        polled = digest();
+        load();
+    }
+
+    private synchronized void poll() {
+        String before = polled;
+        polled = digest();
+        if (polled.equals(before) && !polled.equals(read)) {
+            load();
+        }
+    }
+
+    private Optional<Path> file() {
+        return followed.file().or(source.locate);
+    }
+
+    private String digest() {
+        return file().map(ConfigReader::digest).orElse("");
+    }
+
+    /** Loads the content that was polled last. If the file changes meanwhile, a later poll loads that. */
+    private void load() {
         if (closed) {
             return;
         }
-        read = Stamp.of(file);
-        seen = read;
+        Optional<Path> file = file();
+        if (file.isEmpty()) {
+            read = polled;
+            view = Optional.empty();
+            return;
+        }
         try {
-            follow(load());
+            LoadedConfig loaded = source.load.get();
+            if (!loaded.file().equals(file)) {
+                throw new UserError(
+                        file.get() + ": is no longer the file that a start would find; restore it, or restart");
+            }
+            if (loaded.fileDigest().equals(polled)) {
+                follow(file.get(), loaded);
+                read = polled;
+            }
         } catch (UserError e) {
-            LOG.warn("event=configuration-refused file=\"{}\" problems=\"{}\"", file, e.getMessage());
-            view = new ConfigurationView(view.file(), view.loadedAt(), e.getMessage());
-            said.accept("the changed configuration is refused, and the last one followed on: " + e.getMessage());
+            if (digest().equals(polled)) {
+                read = polled;
+                refuse(file.get(), e.getMessage());
+            }
         }
     }
 
-    private synchronized void look() {
-        Stamp now = Stamp.of(file);
-        boolean stands = now.equals(seen);
-        seen = now;
-        if (stands && !now.equals(read)) {
-            reload();
+    private void follow(Path file, LoadedConfig loaded) {
+        HighlanderConfig next = loaded.config();
+        Changes changes = Changes.between(followed.config().workloads(), next.workloads());
+        Optional<Truncation> cut = loaded.truncation().filter(changes::explainedBy);
+        if (cut.isPresent()) {
+            throw new UserError(cut.get().problem().toString());
         }
-        lookLater();
-    }
-
-    private synchronized void lookLater() {
-        if (!closed) {
-            // The time source's own thread must not wait for a disk.
-            timer = time.after(PERIOD, () -> Thread.ofVirtual().name("configuration").start(this::look));
+        requireSame(file, "namespace", next.namespace(), started.namespace());
+        if (followed.file().isEmpty()) {
+            // A file that turns up for another tenant would have its workloads run by two.
+            requireSame(file, "tenant", next.tenant(), started.tenant());
         }
-    }
-
-    private LoadedConfig load() {
-        // A disk that is full leaves such files; nobody means to stop everything so.
-        if (read.size == 0) {
-            throw new UserError(file + ": this file is empty; to run no workloads, write `workloads: {}`");
-        }
-        LoadedConfig loaded = again.get();
-        if (!loaded.config().namespace().equals(followed.namespace())) {
-            throw new UserError(file + ": namespace: found `" + loaded.config().namespace() + "`, expected `"
-                    + followed.namespace() + "` as before: it can't change while the controller runs");
-        }
-        return loaded;
-    }
-
-    private void follow(LoadedConfig loaded) {
-        String changes = changes(followed.workloads(), loaded.config().workloads());
-        boolean more = !loaded.config().with(List.of()).equals(followed.with(List.of()));
-        followed = followed.with(loaded.config().workloads());
-        view = new ConfigurationView(file.toString(), clock.instant(), "");
-        workloads.accept(followed.workloads());
-        LOG.info("event=configuration-read file=\"{}\" workloads={} changes=\"{}\"", file, followed.workloads().size(),
+        apply.accept(next);
+        followed = loaded;
+        view = Optional.of(new ConfigurationView(file.toString(), clock.instant(), ""));
+        loaded.warnings().forEach(warning -> LOG.warn("{}", warning));
+        LOG.info("event=configuration-read file=\"{}\" workloads={} changes=\"{}\"", file, next.workloads().size(),
                 changes);
         said.accept("follows the changed configuration: " + changes
-                + (more ? "; other settings have changed as well, and count from the next start" : ""));
+                + (next.withoutWorkloads().equals(started.withoutWorkloads())
+                        ? ""
+                        : "; other settings have changed as well, and count from the next start"));
     }
 
-    private static String changes(List<Workload> before, List<Workload> after) {
-        Map<WorkloadKey, Workload> old = new HashMap<>();
-        before.forEach(workload -> old.put(workload.key(), workload));
-        long added = after.stream().filter(workload -> !old.containsKey(workload.key())).count();
-        long changed = after.stream().filter(workload -> {
-            Workload was = old.get(workload.key());
-            return was != null && !(Objects.equals(was.spec(), workload.spec())
-                    && Objects.equals(was.reference(), workload.reference()));
-        }).count();
-        long removed = before.size() - (after.size() - added);
-        return "workloads added " + added + ", changed " + changed + ", removed " + removed;
+    private static void requireSame(Path file, String key, String found, String expected) {
+        if (!found.equals(expected)) {
+            throw new UserError(file + ": " + key + ": found `" + found + "`, expected `" + expected
+                    + "` as before: it can't change while the controller runs");
+        }
+    }
+
+    private void refuse(Path file, String why) {
+        LOG.warn("event=configuration-refused file=\"{}\" problems=\"{}\"", file, why);
+        view = Optional.of(new ConfigurationView(file.toString(),
+                view.map(ConfigurationView::loadedAt).orElseGet(clock::instant), why));
+        said.accept("the changed configuration is refused, and the last one followed on: " + why);
     }
 
     @Override
     public synchronized void close() {
         closed = true;
-        if (timer != null) {
-            timer.cancel();
+        if (polling != null) {
+            polling.close();
         }
     }
 }

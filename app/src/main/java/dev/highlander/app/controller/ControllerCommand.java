@@ -40,7 +40,7 @@ import picocli.CommandLine.Spec;
 public final class ControllerCommand implements Callable<Integer> {
     private static final Duration PATIENCE = Duration.ofSeconds(2);
 
-    @Option(names = "--config", paramLabel = "FILE", description = "The configuration file. Default: /etc/k8-highlander/config.yaml, if it is there.")
+    @Option(names = "--config", paramLabel = "FILE", description = "The configuration file. Default: the first config.yaml in /etc/k8-highlander, ~/.k8-highlander and the working directory.")
     @Nullable
     Path file;
 
@@ -59,8 +59,9 @@ public final class ControllerCommand implements Callable<Integer> {
         Output output = loaded.config().logging().format() == LogFormat.json
                 ? Output.logged()
                 : new Output(spec.commandLine().getOut());
-        loaded.warnings().forEach(warning -> output.line("warning: " + warning));
-        return Foreground.run(stop -> run(loaded, () -> options.load(file, storage.given()), output, stop));
+        loaded.warnings().forEach(warning -> output.line(warning.toString()));
+        Path found = loaded.file().orElse(null);
+        return Foreground.run(stop -> run(loaded, () -> options.load(found, storage.given()), output, stop));
     }
 
     private static void run(LoadedConfig loaded, Supplier<LoadedConfig> again, Output output, CountDownLatch stop)
@@ -80,7 +81,8 @@ public final class ControllerCommand implements Callable<Integer> {
             announce(loaded, client, store, controller, output);
             Optional<String> leader = controller.awaitLeader(PATIENCE);
             if (leader.filter(config.id()::equals).isEmpty()) {
-                output.leadership(clock.instant(), config.id() + " waits: "
+                output.leadership(clock.instant(), config.id()
+                        + (config.remainsFollower() ? " remains a follower: " : " waits: ")
                         + leader.map(name -> name + " leads").orElseGet(() -> "nobody is known to lead yet"
                                 + controller.trouble().map(why -> "; " + why).orElse("")));
             }
@@ -103,6 +105,7 @@ public final class ControllerCommand implements Callable<Integer> {
                 """.formatted(Version.text(), config.id(), config.tenant(), controller.consoleUrl(),
                 client.getMasterUrl(), store.type(), store.address().isEmpty() ? "" : " at " + store.address(),
                 SingletonController.lease(config.tenant()), config.leader().lockTtl().toMillis(),
-                config.workloads().size(), loaded.file().map(Path::toString).orElse("no file")));
+                config.workloads().size(), loaded.file().map(Path::toString).orElse("no file")
+                        + (config.removesUnlisted() ? "" : "; those of an earlier file are left as they are")));
     }
 }

@@ -17,6 +17,7 @@ import dev.highlander.console.model.WorkloadStatusView;
 import dev.highlander.ownership.ElectorStatus;
 import dev.highlander.ownership.EpochRegression;
 import dev.highlander.ownership.Ownership;
+import dev.highlander.reconcile.MissingPermission;
 import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.config.HighlanderConfig;
 import dev.highlander.workloads.WorkloadReport;
@@ -36,14 +37,18 @@ import java.util.stream.Stream;
 
 /** What the console shows of a controller, and what it may tell it to do; everything is read from memory. */
 public final class ControllerView implements StatusSource, LeaderControl {
+    private static final Duration SYNC_TIMEOUT = Duration.ofSeconds(30);
+
     private final HighlanderConfig config;
     private final SingletonController controller;
     private final RecentEvents events;
     private final ShardWatch shards;
     private final Supplier<Optional<String>> clusterTrouble;
+    private final InstantSource clock;
     private final Instant startedAt;
     private final AtomicReference<Supplier<Optional<ConfigurationView>>> configuration = new AtomicReference<>(
             Optional::empty);
+    private volatile Optional<String> configMismatch = Optional.empty();
 
     /**
      * Reads from these parts.
@@ -58,6 +63,7 @@ public final class ControllerView implements StatusSource, LeaderControl {
         this.events = events;
         this.shards = shards;
         this.clusterTrouble = clusterTrouble;
+        this.clock = clock;
         this.startedAt = clock.instant();
     }
 
@@ -69,6 +75,15 @@ public final class ControllerView implements StatusSource, LeaderControl {
     @Override
     public Optional<ConfigurationView> configuration() {
         return configuration.get().get();
+    }
+
+    void configMismatch(Optional<String> found) {
+        configMismatch = found;
+    }
+
+    @Override
+    public Optional<String> configMismatch() {
+        return configMismatch;
     }
 
     @Override
@@ -100,11 +115,15 @@ public final class ControllerView implements StatusSource, LeaderControl {
     /** What keeps this controller from doing what it should; empty if nothing does. */
     private String trouble(ElectorStatus election) {
         return Stream.of(Optional.ofNullable(election.regression()).map(EpochRegression::message),
-                Optional.ofNullable(election.trouble()), clusterTrouble.get(),
+                Optional.ofNullable(election.trouble()).map(MissingPermission::explain), clusterTrouble.get(),
                 controller.trouble(),
                 configuration().map(ConfigurationView::refused).filter(refused -> !refused.isEmpty())
                         .map(refused -> "the changed configuration is not followed: " + refused),
-                controller.workloads().failure().map(why -> "cannot reconcile " + why))
+                controller.workloads().failure().map(why -> "cannot reconcile " + MissingPermission.explain(why)),
+                configMismatch,
+                Optional.of("cannot list the cluster's objects; the log names the missing permission or CRD")
+                        .filter(_ -> !controller.workloads().synced()
+                                && clock.instant().isAfter(startedAt.plus(SYNC_TIMEOUT))))
                 .flatMap(Optional::stream).findFirst().orElse("");
     }
 

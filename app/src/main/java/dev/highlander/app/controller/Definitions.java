@@ -2,7 +2,9 @@ package dev.highlander.app.controller;
 
 import dev.highlander.app.UserError;
 import dev.highlander.app.lifecycle.Aside;
+import dev.highlander.reconcile.MissingPermission;
 import dev.highlander.resources.custom.CustomResources;
+import io.fabric8.kubernetes.api.model.APIResourceList;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
@@ -10,9 +12,11 @@ import io.fabric8.kubernetes.client.dsl.Resource;
 import io.fabric8.kubernetes.client.dsl.base.ResourceDefinitionContext;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -33,27 +37,45 @@ public final class Definitions {
     private Definitions() {}
 
     /**
-     * Creates or updates them and waits until they are served. Who may not change those of another version goes on with them.
+     * Creates or updates them and waits until they are served. An account that may not read or change those that are there goes on with them.
      *
      * @param group the API group of which they are installed, one of {@link CustomResources#definitions(String)}
      * @throws UserError if one is missing and this account may not create it
      */
     public static void install(KubernetesClient client, String group) throws IOException, InterruptedException {
+        List<GenericKubernetesResource> definitions = CustomResources.definitions(group);
+        Map<String, String> denied = new LinkedHashMap<>();
         try (Aside aside = new Aside()) {
-            List<Future<Boolean>> installed = new ArrayList<>();
-            for (GenericKubernetesResource definition : CustomResources.definitions(group)) {
-                installed.add(aside.begin(() -> install(client, definition)));
+            List<Future<Optional<String>>> denials = new ArrayList<>();
+            for (GenericKubernetesResource definition : definitions) {
+                denials.add(aside.begin(() -> install(client, definition)));
             }
-            for (Future<Boolean> one : installed) {
-                Aside.of(one);
+            for (int i = 0; i < denials.size(); i++) {
+                String name = definitions.get(i).getMetadata().getName();
+                Aside.of(denials.get(i)).ifPresent(denial -> denied.put(name, denial));
             }
         }
+        if (denied.isEmpty()) {
+            return;
+        }
+        // Discovery is open to every account.
+        APIResourceList served = client.getApiResources(group + "/" + definitions.getFirst().get("spec", "versions", 0, "name"));
+        List<String> missing = denied.keySet().stream().filter(name -> served == null
+                || served.getResources().stream().noneMatch(resource -> name.equals(resource.getName() + "." + group)))
+                .toList();
+        if (!missing.isEmpty()) {
+            throw new UserError("CRDs are not installed (" + String.join(", ", missing) + "): " + denied.get(missing.getFirst())
+                    + ", or have an administrator run `" + BY_HAND + "`");
+        }
+        LOG.warn("CRDs may be of another version ({}): {}, or have an administrator run `{}`",
+                String.join(", ", denied.keySet()), denied.values().iterator().next(), BY_HAND);
     }
 
-    private static boolean install(KubernetesClient client, GenericKubernetesResource definition) {
+    /** Returns why the API server forbade it, if it did. */
+    private static Optional<String> install(KubernetesClient client, GenericKubernetesResource definition) {
         Resource<GenericKubernetesResource> resource = client.genericKubernetesResources(KIND).resource(definition);
-        GenericKubernetesResource present = resource.get();
         try {
+            GenericKubernetesResource present = resource.get();
             if (present == null) {
                 resource.create();
                 present = resource.get();
@@ -61,28 +83,22 @@ public final class Definitions {
                 definition.getMetadata().setResourceVersion(present.getMetadata().getResourceVersion());
                 present = client.genericKubernetesResources(KIND).resource(definition).update();
             }
+            if (!isEstablished(present)) {
+                resource.waitUntilCondition(Definitions::isEstablished, PATIENCE_SECONDS, TimeUnit.SECONDS);
+            }
+            return Optional.empty();
         } catch (KubernetesClientException e) {
             if (e.getCode() == 409) {
-                // Another controller, started at the same time, was first: what it has left is looked at anew.
+                // Another controller, started at the same time, was first: what it has left is read again.
                 definition.getMetadata().setResourceVersion(null);
                 return install(client, definition);
             }
-            if (e.getCode() != 403) {
+            Optional<String> denial = MissingPermission.in(e).map(MissingPermission::toString);
+            if (denial.isEmpty() && e.getCode() != 403) {
                 throw e;
             }
-            String name = definition.getMetadata().getName();
-            if (present == null) {
-                throw new UserError(
-                        "the cluster does not know " + name + ", and this account may not tell it; somebody who may: "
-                                + BY_HAND);
-            }
-            LOG.warn("definition={} is another version's and this account may not change it; somebody who may: {}",
-                    name, BY_HAND);
+            return denial.or(() -> Optional.of(String.valueOf(e.getMessage())));
         }
-        if (!isEstablished(present)) {
-            resource.waitUntilCondition(Definitions::isEstablished, PATIENCE_SECONDS, TimeUnit.SECONDS);
-        }
-        return true;
     }
 
     /** Whether what is there is what is wanted, beside defaults that the API server has filled in. */

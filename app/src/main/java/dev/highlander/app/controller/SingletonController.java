@@ -14,6 +14,7 @@ import dev.highlander.ownership.Ownership;
 import dev.highlander.ownership.OwnershipListener;
 import dev.highlander.ownership.Surroundings;
 import dev.highlander.ownership.time.TimeSource;
+import dev.highlander.reconcile.MissingPermission;
 import dev.highlander.resources.NodeLossPolicy;
 import dev.highlander.resources.config.HighlanderConfig;
 import dev.highlander.resources.config.StorageType;
@@ -88,10 +89,11 @@ public final class SingletonController implements AutoCloseable {
                             spoken.accept("is not the owner any more, says the cluster: " + why);
                             CompletableFuture<Void> _ = candidate.thenAccept(elector -> giveUp(elector, seen));
                         }));
+        workloads.pruneFileWorkloads(config.removesUnlisted());
         // A new owner shows its epoch first; it need not wait for connections and classes then.
         store.fence().highest(lease(config.tenant())).whenComplete((_, failure) -> {
             if (failure != null) {
-                LOG.info("event=fence-not-read", failure);
+                LOG.info("event=fence-not-read reason=\"{}\"", MissingPermission.explain(failure.toString()));
             }
         });
         LeadershipHistory history = new LeadershipHistory(config.id(), clock, time, metrics);
@@ -99,7 +101,10 @@ public final class SingletonController implements AutoCloseable {
                 .ttl(config.leader().lockTtl())
                 .renewal(config.leader().renewInterval())
                 .build();
-        LeaseStore leases = new MeteredLeaseStore(store.leases(), time, metrics, lease -> {
+        LeaseStore allowed = config.remainsFollower()
+                ? new FollowerLeases(store.leases(), config.leader().renewInterval())
+                : store.leases();
+        LeaseStore leases = new MeteredLeaseStore(allowed, time, metrics, lease -> {
             if (lease.name().equals(lease(config.tenant()))) {
                 history.seen(lease, config.leader().lockTtl());
             }
@@ -156,6 +161,17 @@ public final class SingletonController implements AutoCloseable {
             elector.ownership().ifPresent(ownership -> ownership.refused(epoch));
         } else {
             elector.handOver();
+        }
+    }
+
+    /** Takes the workloads of a changed file. Pruning is never on while they are incomplete. */
+    void configure(HighlanderConfig config) {
+        if (!config.removesUnlisted()) {
+            workloads.pruneFileWorkloads(false);
+        }
+        workloads.configure(config.workloads());
+        if (config.removesUnlisted()) {
+            workloads.pruneFileWorkloads(true);
         }
     }
 

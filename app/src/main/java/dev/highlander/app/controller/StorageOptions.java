@@ -8,7 +8,7 @@ import picocli.CommandLine.Option;
 
 /** Where ownership is kept and which cluster is meant, as a command line may say; for commands that reach either. */
 public final class StorageOptions {
-    @Option(names = "--storage-type", paramLabel = "TYPE", description = "Where ownership is kept: redis, db, raft or lease. Default: redis.")
+    @Option(names = "--storage-type", paramLabel = "TYPE", description = "Where ownership is kept: redis, db, raft, lease or memory. Default: redis.")
     @Nullable
     String type;
 
@@ -60,7 +60,7 @@ public final class StorageOptions {
     @Nullable
     String raftRemovalGrace;
 
-    @Option(names = "--kubeconfig", paramLabel = "FILE", description = "How to reach the cluster. Default: by the service account of the pod.")
+    @Option(names = "--kubeconfig", paramLabel = "FILE", description = "How to reach the cluster. Default: KUBECONFIG, ~/.kube/config, or the service account of the pod.")
     @Nullable
     String kubeconfig;
 

@@ -96,7 +96,10 @@ final class ControllerParts {
 
     private Part part(int index, int port, List<String> ownership) {
         List<String> arguments = new ArrayList<>(List.of("controller", "--id", id(index), "--tenant", config.tenant(),
-                "--port", Integer.toString(port), "--kubeconfig", kubeconfig.toString()));
+                "--port", Integer.toString(port), "--kubeconfig", kubeconfig.toString(), "--all-namespaces=true"));
+        if (!config.prune()) {
+            arguments.add("--prune=false");
+        }
         arguments.addAll(ownership);
         arguments.addAll(ConsoleEntrance.flags(config.console()));
         file.ifPresent(path -> arguments.addAll(List.of("--config", path.toString())));

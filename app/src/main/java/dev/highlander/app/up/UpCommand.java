@@ -16,6 +16,7 @@ import dev.highlander.resources.config.LoadedConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
@@ -123,20 +124,27 @@ public final class UpCommand implements Callable<Integer> {
         }
         ServiceRange services = serviceRange.range();
         RuntimeChoice containers = podRange.choose(runtimeKind(), services);
-        LoadedConfig loaded = options.load(configFile());
+        boolean quickstartOnly = config == null && shared.isEmpty()
+                && (ephemeral || QuickstartMarker.holdsNothingElse(directory()));
+        Map<String, String> defaults = config == null && !quickstartOnly ? Map.of("--prune", "false") : Map.of();
+        LoadedConfig loaded = options.load(configFile(), defaults);
         Output output = new Output(spec.commandLine().getOut());
-        loaded.warnings().forEach(warning -> output.line("warning: " + warning));
+        loaded.warnings().forEach(warning -> output.line(warning.toString()));
+        if (!defaults.isEmpty() && !loaded.config().prune()) {
+            output.line("no --config: workloads of another file that ran here are left as they are; "
+                    + "give that file to run them, or --prune to remove them");
+        }
         HighlanderConfig chosen = loaded.config();
 
         if (nodes > 0) {
-            return Foreground.run(stop -> runProcesses(loaded, containers, output, stop));
+            return Foreground.run(stop -> runProcesses(loaded, quickstartOnly, containers, output, stop));
         }
         return Foreground.run(stop -> {
-            try (DataDirectory directory = ephemeral ? DataDirectory.temporary() : DataDirectory.take(directory());
+            try (DataDirectory directory = ephemeral ? DataDirectory.temporary() : take(directory(), quickstartOnly);
                     Running running = Running.start(chosen, loaded.file(), directory,
                             new ClusterOptions(apiPort, storage, simulation, containers, services), controllers,
                             output)) {
-                running.follow(loaded, () -> options.load(configFile()));
+                running.follow(loaded, () -> options.load(configFile(), defaults));
                 running.announce();
                 try {
                     if (train) {
@@ -152,11 +160,11 @@ public final class UpCommand implements Callable<Integer> {
     }
 
     /** This process has a directory of its own, as the API server locks the cluster's. */
-    private void runProcesses(LoadedConfig loaded, RuntimeChoice containers, Output output, CountDownLatch stop)
+    private void runProcesses(LoadedConfig loaded, boolean quickstartOnly, RuntimeChoice containers, Output output, CountDownLatch stop)
             throws IOException, InterruptedException {
         try (DataDirectory own = ephemeral
                 ? DataDirectory.temporary()
-                : DataDirectory.take(directory().resolve(FormerNodes.PARTS))) {
+                : take(directory().resolve(FormerNodes.PARTS), quickstartOnly)) {
             Path home = ephemeral ? own.resolve("cluster") : directory().toRealPath();
             try (ClusterProcesses processes = ClusterProcesses.start(
                     new ClusterProcesses.Size(apiPort, nodes, controllers, containers,
@@ -167,6 +175,17 @@ public final class UpCommand implements Callable<Integer> {
                 stop.await();
             }
         }
+    }
+
+    private DataDirectory take(Path path, boolean quickstartOnly) throws IOException {
+        DataDirectory taken = DataDirectory.take(path);
+        try {
+            QuickstartMarker.set(directory(), quickstartOnly);
+        } catch (IOException e) {
+            taken.close();
+            throw e;
+        }
+        return taken;
     }
 
     /** The quick start needs nothing that is not on this machine already. */

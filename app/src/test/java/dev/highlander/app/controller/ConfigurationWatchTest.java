@@ -5,20 +5,26 @@ import static org.awaitility.Awaitility.await;
 
 import dev.highlander.app.Configuration;
 import dev.highlander.resources.Workload;
+import dev.highlander.resources.config.HighlanderConfig;
 import dev.highlander.resources.config.LoadedConfig;
 import dev.highlander.testkit.ManualTime;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ConfigurationWatchTest {
     private static final String ONE = """
@@ -33,6 +39,7 @@ class ConfigurationWatchTest {
     private final ManualTime time = new ManualTime();
     private final List<List<String>> followed = Collections.synchronizedList(new ArrayList<>());
     private final List<String> said = Collections.synchronizedList(new ArrayList<>());
+    private final List<Boolean> pruning = Collections.synchronizedList(new ArrayList<>());
     private Path file;
     private ConfigurationWatch watch;
 
@@ -40,11 +47,17 @@ class ConfigurationWatchTest {
     void start() throws IOException {
         file = folder.resolve("config.yaml");
         Files.writeString(file, ONE);
-        LoadedConfig first = Configuration.load(file, Map.of());
-        watch = ConfigurationWatch.start(first.config(), file, () -> Configuration.load(file, Map.of()), time,
-                time.clock(), workloads -> followed.add(workloads.stream().map(Workload::key)
-                        .map(key -> key.name()).toList()),
-                said::add);
+        watch = watch(Configuration.load(file, Map.of()));
+    }
+
+    private ConfigurationWatch watch(LoadedConfig first) {
+        return ConfigurationWatch.start(first,
+                new ConfigurationWatch.Source(() -> Optional.of(file).filter(Files::exists),
+                        () -> Configuration.load(file, Map.of())),
+                time, time.clock(), config -> {
+                    followed.add(config.workloads().stream().map(Workload::key).map(key -> key.name()).toList());
+                    pruning.add(config.removesUnlisted());
+                }, said::add);
     }
 
     @AfterEach
@@ -73,27 +86,113 @@ class ConfigurationWatchTest {
         Files.writeString(file, "workloads: {processes: [{name: c, image: busybox}, {name: d, imaeg: busybox}]}");
         looks(2);
         assertThat(followed).isEmpty();
-        assertThat(watch.view().refused()).contains("did you mean `image`?");
+        assertThat(watch.view().orElseThrow().refused()).contains("did you mean `image`?");
         assertThat(said).singleElement().asString().startsWith("the changed configuration is refused");
         Files.writeString(file, ONE + "    - {name: c, image: busybox}\n");
         looks(2);
         assertThat(followed).containsExactly(List.of("a", "b", "c"));
-        assertThat(watch.view().refused()).isEmpty();
-        assertThat(watch.view().loadedAt()).isEqualTo(time.clock().instant());
+        assertThat(watch.view().orElseThrow().refused()).isEmpty();
+        assertThat(watch.view().orElseThrow().loadedAt()).isEqualTo(time.clock().instant());
     }
 
     @Test
     void aFileThatIsGoneOrEmptyStopsNothing() throws IOException {
         Files.delete(file);
         looks(2);
-        assertThat(watch.view().refused()).contains("there is no such file");
+        assertThat(watch.view().orElseThrow().refused()).contains("there is no such file");
         Files.writeString(file, "");
         looks(2);
-        assertThat(watch.view().refused()).contains("this file is empty");
+        assertThat(watch.view().orElseThrow().refused()).contains("this file is empty");
         Files.writeString(file, "namespace: elsewhere\n" + ONE);
         looks(2);
-        assertThat(watch.view().refused()).contains("it can't change while the controller runs");
+        assertThat(watch.view().orElseThrow().refused()).contains("it can't change while the controller runs");
         assertThat(followed).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"\n", "# ours\n", "---\n", "tenant: default\n", "workloads:\n", "workloads: null\n",
+        "workloads:\n  processes:\n", "workloads:\n  processes:\n  services: []\n",
+        "workloads:\n  processes:\n    - name: a\n      image: busybox\n      env:\n"})
+    void aFileThatIsVisiblyCutIsRefused(String cut) throws IOException {
+        Files.writeString(file, cut);
+        looks(2);
+        assertThat(followed).isEmpty();
+        assertThat(watch.view().orElseThrow().refused()).containsAnyOf("`workloads: {}`", "cut off");
+        Files.writeString(file, "workloads: {}");
+        looks(2);
+        assertThat(followed).containsExactly(List.of());
+        assertThat(pruning).containsExactly(true);
+    }
+
+    @Test
+    void aCutInTheLastWorkloadDoesNotChangeIt() throws IOException {
+        String upToScript = ONE + "    - name: c\n      image: busybox\n      script:\n";
+        Files.writeString(file, upToScript + "        commands: [date]\n");
+        looks(2);
+        Files.writeString(file, upToScript);
+        looks(2);
+        assertThat(followed).hasSize(1);
+        assertThat(watch.view().orElseThrow().refused()).contains("workloads.processes[2].script: the file ends here");
+    }
+
+    @Test
+    void aFileWithAListWithoutValueIsFollowedWithoutPruningIfItRemovesNothing() throws IOException {
+        Files.writeString(file, ONE + "    - {name: c, image: busybox}\n  services:\n");
+        looks(2);
+        assertThat(followed).containsExactly(List.of("a", "b", "c"));
+        assertThat(pruning).containsExactly(false);
+    }
+
+    @Test
+    void anEditThatKeepsSizeAndTimestampIsFollowed() throws IOException {
+        FileTime modified = Files.getLastModifiedTime(file);
+        Files.writeString(file, ONE.replace("name: b", "name: c"));
+        Files.setLastModifiedTime(file, modified);
+        looks(2);
+        assertThat(followed).containsExactly(List.of("a", "c"));
+    }
+
+    @Test
+    void anEditWhileTheControllerStartsIsFollowed() throws IOException {
+        watch.close();
+        LoadedConfig first = Configuration.load(file, Map.of());
+        Files.writeString(file, ONE.replace("name: b", "name: c"));
+        watch = watch(first);
+        looks(2);
+        assertThat(followed).containsExactly(List.of("a", "c"));
+    }
+
+    @Test
+    void aSwappedConfigMapLinkIsFollowed() throws IOException {
+        for (String version : List.of("x", "y")) {
+            Path content = Files.createDirectory(folder.resolve(version));
+            Files.writeString(content.resolve("config.yaml"), ONE.replace("name: b", "name: " + version));
+        }
+        Files.createSymbolicLink(folder.resolve("..data"), Path.of("x"));
+        Files.delete(file);
+        Files.createSymbolicLink(file, Path.of("..data/config.yaml"));
+        looks(2);
+        Files.move(Files.createSymbolicLink(folder.resolve("..next"), Path.of("y")), folder.resolve("..data"),
+                StandardCopyOption.ATOMIC_MOVE);
+        looks(2);
+        assertThat(followed).containsExactly(List.of("a", "x"), List.of("a", "y"));
+    }
+
+    @Test
+    void aFileThatAppearsLaterIsFollowedIfItIsThisTenants() throws IOException {
+        watch.close();
+        HighlanderConfig defaults = Configuration.load(file, Map.of()).config().withoutWorkloads();
+        Files.delete(file);
+        watch = watch(new LoadedConfig(defaults, Optional.empty(), List.of()));
+        looks(2);
+        assertThat(watch.view()).isEmpty();
+        Files.writeString(file, "tenant: other\n" + ONE);
+        looks(2);
+        assertThat(watch.view().orElseThrow().refused()).contains("tenant: found `other`, expected `default`");
+        Files.writeString(file, ONE);
+        looks(2);
+        assertThat(followed).containsExactly(List.of("a", "b"));
+        assertThat(pruning).containsExactly(true);
     }
 
     /** Lets seconds pass; the file is looked at in each. */

@@ -34,6 +34,11 @@ public interface StatusSource {
         return Optional.empty();
     }
 
+    /** Which controllers of the tenant are configured with other workloads than this one; empty while all agree. */
+    default Optional<String> configMismatch() {
+        return Optional.empty();
+    }
+
     /** The cluster in which the tenant's workloads may run, if several share a store; empty if it is this one alone, or not known. */
     default Optional<String> activeCluster() {
         return Optional.empty();

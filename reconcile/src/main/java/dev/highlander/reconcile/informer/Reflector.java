@@ -1,9 +1,11 @@
 package dev.highlander.reconcile.informer;
 
 import dev.highlander.reconcile.Backoff;
+import dev.highlander.reconcile.MissingPermission;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +35,8 @@ final class Reflector<T extends HasMetadata> implements Runnable {
     /** Failures in a row; zero again with the first sign of life. */
     private int failures;
     private boolean troubled;
+    /** The denial that was logged last. */
+    private Optional<MissingPermission> missing = Optional.empty();
     /** Where the next watch begins; null before the first list and when only another one helps. */
     private @Nullable String revision;
 
@@ -108,6 +112,7 @@ final class Reflector<T extends HasMetadata> implements Runnable {
         failures = 0;
         if (troubled) {
             troubled = false;
+            missing = Optional.empty();
             log.info("informer={} has the API server again", name);
         }
     }
@@ -116,7 +121,14 @@ final class Reflector<T extends HasMetadata> implements Runnable {
         if (Thread.currentThread().isInterrupted()) {
             throw new InterruptedException();
         }
-        if (!troubled) {
+        Optional<MissingPermission> denied = MissingPermission.in(failure);
+        if (denied.isPresent()) {
+            if (!denied.equals(missing)) {
+                log.warn("informer={} {}", name, denied.get());
+            }
+            missing = denied;
+            troubled = true;
+        } else if (!troubled) {
             troubled = true;
             if (failure instanceof ListWatch.UnknownKindException) {
                 log.info("informer={} waits until the API server knows what it looks at: {}", name,

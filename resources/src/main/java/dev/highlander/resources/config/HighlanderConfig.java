@@ -38,12 +38,12 @@ public record HighlanderConfig(String id, String tenant, int port, Console conso
         workloads = List.copyOf(workloads);
     }
 
-    /** A controller that may lead, serves its own namespace, prunes, and has a complete list of workloads. */
+    /** A controller that may lead, serves its own namespace, and prunes if it lists any workload. */
     public HighlanderConfig(String id, String tenant, int port, Console console, String namespace,
             StorageType storageType, Redis redis, Optional<DatabaseUrl> databaseUrl, Raft raft, Cluster cluster,
             Logging logging, Leader leader, Metrics metrics, List<Workload> workloads) {
         this(id, tenant, port, console, namespace, storageType, redis, databaseUrl, raft, cluster, logging, leader,
-                metrics, workloads, true, true, false, false);
+                metrics, workloads, !workloads.isEmpty(), true, false, false);
     }
 
     /**
@@ -130,10 +130,10 @@ public record HighlanderConfig(String id, String tenant, int port, Console conso
                 cluster, logging, leader, metrics, others, workloadsComplete, prune, allNamespaces, remainsFollower);
     }
 
-    /** The same settings as if there were no {@code workloads} section. */
+    /** The settings that only a restart changes: all but the workloads and their pruning. */
     public HighlanderConfig withoutWorkloads() {
         return new HighlanderConfig(id, tenant, port, console, namespace, storageType, redis, databaseUrl, raft,
-                cluster, logging, leader, metrics, List.of(), false, prune, allNamespaces, remainsFollower);
+                cluster, logging, leader, metrics, List.of(), false, true, allNamespaces, remainsFollower);
     }
 
     /** Whether what an earlier file created, and {@link #workloads} does not list, is removed. */

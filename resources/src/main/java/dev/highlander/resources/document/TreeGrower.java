@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -23,9 +24,13 @@ final class TreeGrower {
     private final Deque<Branch> open = new ArrayDeque<>();
     private final Map<String, Counted> anchors = new HashMap<>();
     private final List<Value> documents = new ArrayList<>();
+    private final boolean single;
+    private @Nullable Location documentAt;
     private int values;
 
-    TreeGrower(Problems problems) {
+    /** With {@code single}, a second document that is not empty is a problem. */
+    TreeGrower(Problems problems, boolean single) {
+        this.single = single;
         this.problems = problems;
     }
 
@@ -35,7 +40,8 @@ final class TreeGrower {
     }
 
     /** Anchors do not outlive their document. */
-    boolean document() {
+    boolean document(Location at) {
+        documentAt = at;
         anchors.clear();
         return true;
     }
@@ -105,6 +111,11 @@ final class TreeGrower {
         if (branch != null) {
             branch.put(counted);
         } else if (!counted.value.isNull()) {
+            if (single && !documents.isEmpty()) {
+                problems.add(Problem.missing(Objects.requireNonNull(documentAt), "",
+                        "expected one document but a second one begins here; remove the `---` line"));
+                return false;
+            }
             documents.add(counted.value);
         }
         return true;

@@ -44,13 +44,7 @@ public final class YamlDocument {
      * @return the tree; nothing if the document is empty or cannot be read as YAML at all (then with a problem)
      */
     public static Optional<Value> read(String source, String text, Problems problems) {
-        List<Value> documents = readAll(source, text, problems);
-        if (documents.size() > 1) {
-            problems.add(Problem.missing(documents.get(1).at(), "",
-                    "expected one document but a second one begins here; remove the `---` line"));
-            return Optional.empty();
-        }
-        return documents.stream().findFirst();
+        return read(source, text, true, problems).stream().findFirst();
     }
 
     /**
@@ -59,6 +53,10 @@ public final class YamlDocument {
      * @return none if the text cannot be read as YAML (then with a problem)
      */
     public static List<Value> readAll(String source, String text, Problems problems) {
+        return read(source, text, false, problems);
+    }
+
+    private static List<Value> read(String source, String text, boolean single, Problems problems) {
         if (text.length() > MOST_CHARACTERS) {
             problems.add(Problem.missing(Location.of(source), "",
                     "expected at most " + MOST_CHARACTERS + " characters but found " + text.length()));
@@ -68,7 +66,7 @@ public final class YamlDocument {
         int capacity = 4 * text.length() + 2;
         LoadSettings settings = LoadSettings.builder().setLabel(source).setBufferSize(capacity)
                 .setCodePointLimit(capacity).build();
-        TreeGrower tree = new TreeGrower(problems);
+        TreeGrower tree = new TreeGrower(problems, single);
         try {
             for (Event event : new Parse(settings).parseString(KubectlSyntax.normalize(text, settings))) {
                 if (!grow(tree, event, source)) {
@@ -122,7 +120,7 @@ public final class YamlDocument {
             case MappingStart -> tree.open(at, true, anchor(((MappingStartEvent) event).getAnchor()));
             case SequenceEnd, MappingEnd -> tree.close();
             case Alias -> tree.alias(at, ((AliasEvent) event).getAlias().getValue());
-            case DocumentStart -> tree.document();
+            case DocumentStart -> tree.document(at);
             case StreamStart, StreamEnd, DocumentEnd, Comment -> true;
         };
     }
