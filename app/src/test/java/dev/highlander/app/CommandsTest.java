@@ -112,6 +112,24 @@ class CommandsTest {
     }
 
     @Test
+    void optionsWithoutACommandAreTheControllers() {
+        assertThat(HighlanderCommand.withDefaultCommand("--config", "f")).containsExactly("controller", "--config", "f");
+        assertThat(HighlanderCommand.withDefaultCommand("--help")).containsExactly("--help");
+        assertThat(HighlanderCommand.withDefaultCommand("up", "--config", "f")).containsExactly("up", "--config", "f");
+        assertThat(HighlanderCommand.withDefaultCommand()).isEmpty();
+    }
+
+    @Test
+    void validateChecksCustomResources(@TempDir Path folder) throws Exception {
+        Path example = Path.of("../examples/process.yaml");
+        assertThat(run("validate", example.toString())).isZero();
+        assertThat(out.toString()).contains("can be used: WorkloadProcess ticker");
+        Path typo = Files.writeString(folder.resolve("p.yaml"), Files.readString(example).replace("script:", "scrpit:"));
+        assertThat(run("validate", typo.toString())).isEqualTo(2);
+        assertThat(err.toString()).contains("spec.scrpit: unknown field");
+    }
+
+    @Test
     void bashCompletesCommandsAndOptions(@TempDir Path folder) throws Exception {
         Assumptions.assumeTrue(Files.isExecutable(Path.of("/bin/bash")), "bash is not installed");
         assertThat(run("completion")).isZero();

@@ -180,6 +180,7 @@ class ConsoleTest {
         String page = get("/shards").body();
         assertThat(page).contains("<main", "/shards.js", "aria-current=\"page\">Shards").doesNotContain("<!--",
                 "http://", "https://", "style=");
+        assertThat(get("/dashboard").body()).isEqualTo(get("/").body());
         assertThat(get("/").body()).contains("/console.js", "aria-current=\"page\">Workloads").doesNotContain("<!--");
         JsonNode shards = json("/api/shards").get("data");
         assertThat(shards.at("/divisions/0/shards/0/name").asText()).isEqualTo("orders-0");

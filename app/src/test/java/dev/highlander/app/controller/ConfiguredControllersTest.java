@@ -1,0 +1,164 @@
+package dev.highlander.app.controller;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.highlander.app.Configuration;
+import dev.highlander.app.UserError;
+import dev.highlander.app.lifecycle.Closing;
+import dev.highlander.ownership.time.SystemTime;
+import dev.highlander.resources.config.LoadedConfig;
+import dev.highlander.resources.custom.CustomResources;
+import dev.highlander.resources.custom.WorkloadProcess;
+import dev.highlander.resources.custom.WorkloadResource;
+import dev.highlander.testkit.ManualTime;
+import dev.highlander.testkit.TestCluster;
+import io.fabric8.kubernetes.api.model.Event;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Whole controllers with their files, before a real API server. */
+@Timeout(180)
+class ConfiguredControllersTest {
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final String ONE = "workloads: {processes: [{name: p, image: busybox}]}\n";
+
+    private final Closing closing = new Closing();
+    private final TestCluster cluster = closing.add("cluster", TestCluster.start());
+    private final SystemTime time = closing.add("time", new SystemTime("test-time"));
+    private final KubernetesClient client = cluster.client();
+    @TempDir
+    Path folder;
+
+    @AfterEach
+    void stop() {
+        closing.close();
+    }
+
+    @Test
+    void aStandbyWithoutWorkloadsSaysSoAndRemovesNothingUntilItsFileDoes() throws Exception {
+        Definitions.install(client, CustomResources.GROUP);
+        RunningController first = start("a", ONE);
+        await().atMost(TIMEOUT).until(() -> pods().size() == 1);
+        List<String> running = pods();
+        RunningController standby = start("b", "");
+        for (RunningController each : List.of(first, standby)) {
+            await().atMost(TIMEOUT).untilAsserted(() -> assertThat(get(each, "status"))
+                    .contains("\"controllerState\":\"Degraded\"", "b has no `workloads`"));
+            assertThat(get(each, "metrics")).contains("k8_highlander_config_mismatch 1.0");
+        }
+        await().atMost(TIMEOUT).until(() -> events("ConfigurationMismatch").size() == 2);
+
+        first.close();
+        await().atMost(TIMEOUT).untilAsserted(() -> {
+            assertThat(get(standby, "status")).contains("\"isLeader\":true", "\"configMismatch\":\"\"");
+            assertThat(events("NotConfigured")).isNotEmpty();
+        });
+        assertThat(pods()).isEqualTo(running);
+
+        Files.writeString(folder.resolve("b.yaml"), "workloads: {}");
+        await().atMost(TIMEOUT).until(() -> pods().isEmpty());
+    }
+
+    @Test
+    void aFollowerKnowsTheLeaderAndDoesNotSucceedIt() throws Exception {
+        Definitions.install(client, CustomResources.GROUP);
+        RunningController follower = start("a", "remainsFollower: true\n" + ONE);
+        RunningController leader = start("b", ONE);
+        await().atMost(TIMEOUT).until(() -> get(follower, "status").contains("\"currentLeader\":\"b\""));
+        leader.close();
+        await().atMost(TIMEOUT).until(() -> follower.trouble().equals(Optional.of("no controller leads")));
+        assertThat(get(follower, "status")).contains("\"isLeader\":false");
+    }
+
+    @Test
+    void onlyAResourceThatNobodyServesGetsAnEventAndOnlyOne() throws Exception {
+        Definitions.install(client, CustomResources.GROUP);
+        start("a", "allNamespaces: true");
+        create("everywhere", "{}");
+        create("lost", "{highlander.plexobject.io/tenant: gone}");
+        Supplier<List<WorkloadResource>> all = () -> List
+                .copyOf(client.resources(WorkloadProcess.class).inAnyNamespace().list().getItems());
+        await().atMost(TIMEOUT).until(() -> all.get().getFirst().getStatus() != null);
+
+        ManualTime manual = new ManualTime();
+        for (String tenant : List.of("red", "blue")) {
+            UnservedResources unserved = new UnservedResources(client, tenant, tenant, all, manual, manual.clock());
+            unserved.run();
+            manual.pass(UnservedResources.TIMEOUT);
+            unserved.run();
+            unserved.run();
+        }
+        assertThat(events(UnservedResources.REASON)).singleElement().satisfies(event -> {
+            assertThat(event.getInvolvedObject().getName()).isEqualTo("lost");
+            assertThat(event.getType()).isEqualTo("Warning");
+            assertThat(event.getMessage()).contains("start a controller with --tenant gone");
+        });
+    }
+
+    @Test
+    void anAccountWithoutRightsOnCrdsNeedsThemInstalledAndNothingMore() throws Exception {
+        KubernetesClient account = cluster.client("jane", "system:authenticated");
+        assertThatThrownBy(() -> Definitions.install(account, CustomResources.GROUP)).isInstanceOf(UserError.class)
+                .hasMessageContainingAll("jane cannot get customresourcedefinitions cluster-wide", "ClusterRole",
+                        "kubectl apply")
+                .hasMessageNotContaining("\n");
+        Definitions.install(client, CustomResources.GROUP);
+        Definitions.install(account, CustomResources.GROUP);
+    }
+
+    private RunningController start(String id, String text) throws IOException {
+        Path file = Files.writeString(folder.resolve(id + ".yaml"), text);
+        Supplier<LoadedConfig> load = () -> Configuration.load(file,
+                Map.of("--id", id, "--port", "0", "--storage-type", "lease"));
+        LoadedConfig loaded = load.get();
+        InstantSource clock = InstantSource.system();
+        OwnershipStore store = closing.add("store", OwnershipStores.open(loaded.config(), () -> client, time, clock));
+        RunningController controller = closing.add("controller", RunningController.start(
+                new RunningController.Place(client, false, store, Optional::empty), loaded.config(), time, clock,
+                _ -> {}, _ -> {}));
+        controller.follow(loaded, load, time, clock, _ -> {});
+        return controller;
+    }
+
+    private void create(String name, String labels) {
+        client.resource("""
+                apiVersion: highlander.plexobject.io/v1
+                kind: WorkloadProcess
+                metadata: {name: %s, namespace: kube-public, labels: %s}
+                spec: {image: busybox}
+                """.formatted(name, labels)).create();
+    }
+
+    private List<String> pods() {
+        return client.pods().inNamespace("default").list().getItems().stream()
+                .filter(pod -> !pod.isMarkedForDeletion()).map(pod -> pod.getMetadata().getUid()).toList();
+    }
+
+    private List<Event> events(String reason) {
+        return client.v1().events().inAnyNamespace().list().getItems().stream()
+                .filter(event -> reason.equals(event.getReason())).toList();
+    }
+
+    private static String get(RunningController controller, String path) throws IOException {
+        try (InputStream body = URI.create(controller.consoleUrl() + path).toURL().openStream()) {
+            return new String(body.readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+}
