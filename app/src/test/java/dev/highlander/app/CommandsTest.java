@@ -113,7 +113,8 @@ class CommandsTest {
 
     @Test
     void optionsWithoutACommandAreTheControllers() {
-        assertThat(HighlanderCommand.withDefaultCommand("--config", "f")).containsExactly("controller", "--config", "f");
+        assertThat(HighlanderCommand.withDefaultCommand("--config", "f")).containsExactly("controller", "--config",
+                "f");
         assertThat(HighlanderCommand.withDefaultCommand("--help")).containsExactly("--help");
         assertThat(HighlanderCommand.withDefaultCommand("up", "--config", "f")).containsExactly("up", "--config", "f");
         assertThat(HighlanderCommand.withDefaultCommand()).isEmpty();
@@ -124,7 +125,8 @@ class CommandsTest {
         Path example = Path.of("../examples/process.yaml");
         assertThat(run("validate", example.toString())).isZero();
         assertThat(out.toString()).contains("can be used: WorkloadProcess ticker");
-        Path typo = Files.writeString(folder.resolve("p.yaml"), Files.readString(example).replace("script:", "scrpit:"));
+        Path typo = Files.writeString(folder.resolve("p.yaml"),
+                Files.readString(example).replace("script:", "scrpit:"));
         assertThat(run("validate", typo.toString())).isEqualTo(2);
         assertThat(err.toString()).contains("spec.scrpit: unknown field");
     }

@@ -179,7 +179,7 @@ public final class Events implements AutoCloseable {
             if (!failing) {
                 failing = true;
                 log.warn("events component={} cannot be written, dropping until they can: {}", component,
- MissingPermission.explain(e.toString()));
+                        MissingPermission.explain(e.toString()));
             }
         }
     }

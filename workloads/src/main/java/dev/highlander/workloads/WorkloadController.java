@@ -268,7 +268,8 @@ public final class WorkloadController implements AutoCloseable {
     /** The custom resources that this tenant neither serves nor takes a spec from. */
     public List<WorkloadResource> foreignResources() {
         return view.resources()
-                .filter(resource -> !view.isOurs(resource) && desiredStates.referrers(resource.key()).isEmpty()).toList();
+                .filter(resource -> !view.isOurs(resource) && desiredStates.referrers(resource.key()).isEmpty())
+                .toList();
     }
 
     /** Every pod that this tenant's controllers made. */

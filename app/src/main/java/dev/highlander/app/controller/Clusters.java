@@ -103,7 +103,8 @@ public final class Clusters {
             throw new UserError(source + " is no kubeconfig; \"kubectl config view\" says what is wrong with it");
         }
         if (config.getCurrentContext() == null && !Files.isReadable(SERVICE_ACCOUNT)) {
-            throw new UserError("no cluster: " + source + " has no current context and this is not a pod with a service "
+            throw new UserError("no cluster: " + source
+                    + " has no current context and this is not a pod with a service "
                     + "account, so say which one is meant with --kubeconfig FILE, cluster.kubeconfig or KUBECONFIG");
         }
         return config;

@@ -59,13 +59,15 @@ public final class Definitions {
             return;
         }
         // Discovery is open to every account.
-        APIResourceList served = client.getApiResources(group + "/" + definitions.getFirst().get("spec", "versions", 0, "name"));
+        APIResourceList served = client
+                .getApiResources(group + "/" + definitions.getFirst().get("spec", "versions", 0, "name"));
         List<String> missing = denied.keySet().stream().filter(name -> served == null
                 || served.getResources().stream().noneMatch(resource -> name.equals(resource.getName() + "." + group)))
                 .toList();
         if (!missing.isEmpty()) {
-            throw new UserError("CRDs are not installed (" + String.join(", ", missing) + "): " + denied.get(missing.getFirst())
-                    + ", or have an administrator run `" + BY_HAND + "`");
+            throw new UserError(
+                    "CRDs are not installed (" + String.join(", ", missing) + "): " + denied.get(missing.getFirst())
+                            + ", or have an administrator run `" + BY_HAND + "`");
         }
         LOG.warn("CRDs may be of another version ({}): {}, or have an administrator run `{}`",
                 String.join(", ", denied.keySet()), denied.values().iterator().next(), BY_HAND);

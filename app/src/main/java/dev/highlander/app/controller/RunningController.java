@@ -48,7 +48,8 @@ public final class RunningController implements AutoCloseable {
     private final Console console;
     private final String consoleUrl;
 
-    private RunningController(Closing closing, Closing afterHandOver, KubernetesClient client, SingletonController controller,
+    private RunningController(Closing closing, Closing afterHandOver, KubernetesClient client,
+            SingletonController controller,
             ControllerView view, Console console, String consoleUrl) {
         this.closing = closing;
         this.afterHandOver = afterHandOver;
@@ -95,7 +96,8 @@ public final class RunningController implements AutoCloseable {
         // The console comes after what tells it of changes; until then there is nobody to tell.
         AtomicReference<Runnable> changed = new AtomicReference<>(() -> {});
         SingletonController controller = closing.add("controller", SingletonController.start(config,
-                place.alone() || config.allNamespaces(), place.client(), place.store(), time, clock, metrics, leadership, () -> changed.get().run()));
+                place.alone() || config.allNamespaces(), place.client(), place.store(), time, clock, metrics,
+                leadership, () -> changed.get().run()));
         RecentEvents recent = closing.add("events", new RecentEvents(place.client(), clock,
                 place.alone() ? RecentEvents.Scope.ALL : RecentEvents.Scope.of(controller.workloads()), event -> {
                     events.accept(event);
@@ -109,7 +111,9 @@ public final class RunningController implements AutoCloseable {
         changed.set(console::changed);
         closing.add("unserved-resources", Periodic.start("unserved-resources", UnservedResources.PERIOD, time,
                 new UnservedResources(place.client(), config.tenant(), config.namespace(),
-                        () -> controller.ownership().isPresent() ? controller.workloads().foreignResources() : List.of(),
+                        () -> controller.ownership().isPresent()
+                                ? controller.workloads().foreignResources()
+                                : List.of(),
                         time, clock)));
         closing.add("election-permissions",
                 Periodic.start("election-permissions", Duration.ofSeconds(1), time, logDenials(controller)));
@@ -167,7 +171,8 @@ public final class RunningController implements AutoCloseable {
         if (controller.store().type() != StorageType.MEMORY) {
             afterHandOver.add("configuration-mismatch", new MismatchWatch(client, followed, time, mismatch -> {
                 view.configMismatch(mismatch);
-                String line = mismatch.orElse("no controller of the tenant has a different configuration file any more");
+                String line = mismatch
+                        .orElse("no controller of the tenant has a different configuration file any more");
                 said.accept(line);
                 record(events, config, mismatch.isPresent(),
                         mismatch.isPresent() ? "ConfigurationMismatch" : "ConfigurationMatches", line);

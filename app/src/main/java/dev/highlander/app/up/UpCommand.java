@@ -160,7 +160,8 @@ public final class UpCommand implements Callable<Integer> {
     }
 
     /** This process has a directory of its own, as the API server locks the cluster's. */
-    private void runProcesses(LoadedConfig loaded, boolean quickstartOnly, RuntimeChoice containers, Output output, CountDownLatch stop)
+    private void runProcesses(LoadedConfig loaded, boolean quickstartOnly, RuntimeChoice containers, Output output,
+            CountDownLatch stop)
             throws IOException, InterruptedException {
         try (DataDirectory own = ephemeral
                 ? DataDirectory.temporary()

@@ -82,7 +82,8 @@ public final class StateMetrics {
     }
 
     private static void configuration(PrometheusRegistry registry, StatusSource source) {
-        plain(registry, "config_mismatch", "Whether another controller of the tenant is configured with other workloads.",
+        plain(registry, "config_mismatch",
+                "Whether another controller of the tenant is configured with other workloads.",
                 () -> source.configMismatch().isPresent() ? 1 : 0);
         GaugeWithCallback.builder().name(HighlanderMetrics.PREFIX + "config_last_reload_successful")
                 .help("Whether the configuration file as it is now is followed (1) or refused (0).")

@@ -33,7 +33,8 @@ public record HighlanderConfig(String id, String tenant, int port, Console conso
         StorageType storageType,
         Redis redis,
         Optional<DatabaseUrl> databaseUrl, Raft raft, Cluster cluster, Logging logging, Leader leader, Metrics metrics,
-        List<Workload> workloads, boolean workloadsComplete, boolean prune, boolean allNamespaces, boolean remainsFollower) {
+        List<Workload> workloads, boolean workloadsComplete, boolean prune, boolean allNamespaces,
+        boolean remainsFollower) {
     public HighlanderConfig {
         workloads = List.copyOf(workloads);
     }

@@ -132,7 +132,9 @@ public final class Manifests {
     private void types(JsonNode schema, Value value, String path) {
         switch (value) {
             case Value.Mapping mapping -> mapping.members().forEach((name, member) -> types(
-                    schema.has("properties") ? schema.path("properties").path(name) : schema.path("additionalProperties"),
+                    schema.has("properties")
+                            ? schema.path("properties").path(name)
+                            : schema.path("additionalProperties"),
                     member.value(), path + "." + name));
             case Value.Sequence list -> {
                 for (int i = 0; i < list.items().size(); i++) {

@@ -63,7 +63,8 @@ class GoFilesTest {
 
     @Test
     void theFileAtHomeIsFoundWithoutAFlag(@TempDir Path home) throws IOException, InvalidConfigException {
-        Path file = Files.writeString(Files.createDirectory(home.resolve(".k8-highlander")).resolve("config.yaml"), ONE);
+        Path file = Files.writeString(Files.createDirectory(home.resolve(".k8-highlander")).resolve("config.yaml"),
+                ONE);
         LoadedConfig loaded = ConfigReader
                 .load(new ConfigSources(Optional.empty(), Map.of("HOME", home.toString()), Map.of(), "host"));
         assertThat(loaded.file()).contains(file);
@@ -98,7 +99,8 @@ class GoFilesTest {
     @Test
     void theDigestOfWorkloadsIgnoresLayoutButNoValue() throws InvalidConfigException {
         String digest = read(ONE + "    - {name: c, image: b}").workloadsDigest();
-        assertThat(read("id: x # other\nworkloads: {services: [], processes: [{image: 'b', name: c}, {name: a, image: b}]}")
+        assertThat(read(
+                "id: x # other\nworkloads: {services: [], processes: [{image: 'b', name: c}, {name: a, image: b}]}")
                 .workloadsDigest()).isEqualTo(digest);
         assertThat(read(ONE + "    - {name: c, image: d}").workloadsDigest()).isNotEqualTo(digest);
         assertThat(read("id: x").workloadsDigest()).isNotEqualTo(read("workloads: {}").workloadsDigest());
