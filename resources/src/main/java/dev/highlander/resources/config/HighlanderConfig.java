@@ -24,14 +24,27 @@ import java.util.Optional;
  * @param leader how ownership is timed
  * @param metrics where metrics are served
  * @param workloads what is to run; no two have the same key
+ * @param workloadsComplete whether they come from a file that has a {@code workloads} section and does not look cut off
+ * @param prune whether workloads that a complete file no longer lists are removed
+ * @param allNamespaces whether custom resources without a tenant label are served in every namespace, not only in {@code namespace}
+ * @param remainsFollower whether this controller never tries to lead
  */
 public record HighlanderConfig(String id, String tenant, int port, Console console, String namespace,
         StorageType storageType,
         Redis redis,
         Optional<DatabaseUrl> databaseUrl, Raft raft, Cluster cluster, Logging logging, Leader leader, Metrics metrics,
-        List<Workload> workloads) {
+        List<Workload> workloads, boolean workloadsComplete, boolean prune, boolean allNamespaces,
+        boolean remainsFollower) {
     public HighlanderConfig {
         workloads = List.copyOf(workloads);
+    }
+
+    /** A controller that may lead, serves its own namespace, and prunes if it lists any workload. */
+    public HighlanderConfig(String id, String tenant, int port, Console console, String namespace,
+            StorageType storageType, Redis redis, Optional<DatabaseUrl> databaseUrl, Raft raft, Cluster cluster,
+            Logging logging, Leader leader, Metrics metrics, List<Workload> workloads) {
+        this(id, tenant, port, console, namespace, storageType, redis, databaseUrl, raft, cluster, logging, leader,
+                metrics, workloads, !workloads.isEmpty(), true, false, false);
     }
 
     /**
@@ -115,9 +128,18 @@ public record HighlanderConfig(String id, String tenant, int port, Console conso
     /** The same settings with other workloads. */
     public HighlanderConfig with(List<Workload> others) {
         return new HighlanderConfig(id, tenant, port, console, namespace, storageType, redis, databaseUrl, raft,
-                cluster,
-                logging,
-                leader, metrics, others);
+                cluster, logging, leader, metrics, others, workloadsComplete, prune, allNamespaces, remainsFollower);
+    }
+
+    /** The settings that only a restart changes: all but the workloads and their pruning. */
+    public HighlanderConfig withoutWorkloads() {
+        return new HighlanderConfig(id, tenant, port, console, namespace, storageType, redis, databaseUrl, raft,
+                cluster, logging, leader, metrics, List.of(), false, true, allNamespaces, remainsFollower);
+    }
+
+    /** Whether what an earlier file created, and {@link #workloads} does not list, is removed. */
+    public boolean removesUnlisted() {
+        return prune && workloadsComplete;
     }
 
     /** All settings on one line, without the workloads: fit for a log. */
