@@ -64,16 +64,16 @@ rules:
     resources: ["deployments", "statefulsets"]
     verbs: ["list", "watch"]
   - apiGroups: ["batch"]
-    resources: ["cronjobs"]
+    resources: ["cronjobs", "jobs"]
     verbs: ["list", "watch"]
   - apiGroups: ["highlander.plexobject.io"]
-    resources: ["workloadprocesses", "workloadcronjobs", "workloadservices", "workloadpersistents"]
+    resources: ["workloadprocesses", "workloadcronjobs", "workloadservices", "workloadpersistents", "workloadrecords"]
     verbs: ["list", "watch"]
   # For the console's page of shards.
   - apiGroups: ["shard.io"]
     resources: ["shardconfigs", "shardinstances"]
     verbs: ["list", "watch"]
-  # Whether the node of a process is lost; asked only where its nodeLossPolicy is replace.
+  # Whether the node of a pod that does not end is lost.
   - apiGroups: [""]
     resources: ["nodes"]
     verbs: ["get"]
@@ -85,6 +85,7 @@ rules:
       - workloadcronjobs.highlander.plexobject.io
       - workloadservices.highlander.plexobject.io
       - workloadpersistents.highlander.plexobject.io
+      - workloadrecords.highlander.plexobject.io
       - shardconfigs.shard.io
       - shardinstances.shard.io
     verbs: ["get", "list", "watch", "update"]
@@ -105,6 +106,7 @@ rules:
   - apiGroups: [""]
     resources: ["pods"]
     verbs: ["get", "create", "patch", "delete"]
+  # "update" is for older controllers, which still run during an upgrade or a rollback.
   - apiGroups: [""]
     resources: ["services"]
     verbs: ["get", "create", "update", "patch", "delete"]
@@ -117,13 +119,29 @@ rules:
   - apiGroups: [""]
     resources: ["events"]
     verbs: ["get", "create", "patch"]
-  # `highlander logs` and `highlander run`.
+  # `highlander logs`, and the last lines of a crashed pod.
   - apiGroups: [""]
     resources: ["pods/log"]
     verbs: ["get"]
+  # The leader starts, replaces and prunes the runs of cron jobs.
   - apiGroups: ["batch"]
     resources: ["jobs"]
-    verbs: ["list", "create"]
+    verbs: ["create", "patch", "delete"]
+  - apiGroups: ["batch"]
+    resources: ["cronjobs/status"]
+    verbs: ["patch"]
+  # Where OwnerReferencesPermissionEnforcement is on: a Job that blocks the deletion of its CronJob.
+  - apiGroups: ["batch"]
+    resources: ["cronjobs/finalizers"]
+    verbs: ["update"]
+  # To expand the claims of persistent sets, and to replace one that was never bound.
+  - apiGroups: [""]
+    resources: ["persistentvolumeclaims"]
+    verbs: ["get", "patch", "delete"]
+  # Completions, schedule positions and last exits.
+  - apiGroups: ["highlander.plexobject.io"]
+    resources: ["workloadrecords"]
+    verbs: ["get", "create", "update", "delete"]
   # Their epoch and a finalizer, and how the workload stands.
   - apiGroups: ["highlander.plexobject.io"]
     resources:

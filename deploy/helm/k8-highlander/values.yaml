@@ -20,6 +20,9 @@ fullnameOverride: ""
 tenant: default
 # -- Namespace of workloads that name none, of custom resources without a tenant's label, and of the group's fence. It must exist.
 namespace: default
+# -- Whether custom resources without a tenant's label are served in every namespace, not only in `namespace`. Turn it on for one group of
+#    a cluster at most; it cannot be combined with several `tenants` or with `rbac.namespaces`.
+allNamespaces: false
 # -- Several groups in one release, instead of `tenant` and `namespace`:
 #    - {name: team-a, namespace: team-a, workloads: {…}}
 #    The namespace is called as the tenant unless it is named. existingConfigMap may stand there, too.

@@ -67,6 +67,16 @@ workloads and existingConfigMap.
 {{- end }}
 {{- end }}
 
+{{/*
+Not empty if the release's namespace has an object of this apiVersion, kind and name that the release does not own, such as one that the Go
+controller's manifests left. Helm refuses to adopt it, so the chart leaves it in place and renders none of its own.
+*/}}
+{{- define "k8-highlander.foreign" -}}
+{{- with lookup .apiVersion .kind .root.Release.Namespace .name }}
+{{- if ne (dig "metadata" "annotations" "meta.helm.sh/release-name" "" .) $.root.Release.Name }}yes{{ end }}
+{{- end }}
+{{- end }}
+
 {{- define "k8-highlander.image" -}}
 {{- if .Values.image.digest }}{{ .Values.image.repository }}@{{ .Values.image.digest }}
 {{- else }}{{ .Values.image.repository }}:{{ default .Chart.AppVersion .Values.image.tag }}
@@ -148,6 +158,12 @@ cluster:
 {{- end }}
 {{- if and (eq $type "raft") (eq (mod (include "k8-highlander.replicas" . | int) 2) 0) }}
 {{- fail (printf "replicaCount is %s, but controllers that agree by Raft are an odd number: of four, two may not be lost either" (include "k8-highlander.replicas" .)) }}
+{{- end }}
+{{- if and .Values.allNamespaces (gt (len .Values.tenants) 1) }}
+{{- fail "allNamespaces is true with several tenants, which would all claim the same custom resources: turn it off, and label each resource with its tenant" }}
+{{- end }}
+{{- if and .Values.allNamespaces .Values.rbac.create .Values.rbac.namespaces }}
+{{- fail "allNamespaces is true, but rbac.namespaces lets the controllers write in some namespaces only: unset one of the two" }}
 {{- end }}
 {{- $seen := dict }}
 {{- range .Values.tenants }}

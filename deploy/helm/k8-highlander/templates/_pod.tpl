@@ -72,6 +72,10 @@ spec:
           value: {{ $values.log.level | quote }}
         - name: HIGHLANDER_LOG_FORMAT
           value: {{ $values.log.format | quote }}
+        {{- if $values.allNamespaces }}
+        - name: HIGHLANDER_ALL_NAMESPACES
+          value: "true"
+        {{- end }}
         {{- with $values.leader.lockTTL }}
         - name: HIGHLANDER_LEADER_LOCK_TTL
           value: {{ . | quote }}

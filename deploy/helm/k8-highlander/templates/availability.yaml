@@ -1,6 +1,6 @@
 {{- range $group := include "k8-highlander.groups" . | fromYamlArray }}
 {{- $of := dict "root" $ "group" $group }}
-{{- if $.Values.podDisruptionBudget.enabled }}
+{{- if and $.Values.podDisruptionBudget.enabled (not (include "k8-highlander.foreign" (dict "root" $ "apiVersion" "policy/v1" "kind" "PodDisruptionBudget" "name" $group.name))) }}
 ---
 # Who empties nodes takes one pod at a time.
 apiVersion: policy/v1
@@ -16,7 +16,7 @@ spec:
     matchLabels:
       {{- include "k8-highlander.selector" $of | nindent 6 }}
 {{- end }}
-{{- if $.Values.networkPolicy.enabled }}
+{{- if and $.Values.networkPolicy.enabled (not (include "k8-highlander.foreign" (dict "root" $ "apiVersion" "networking.k8s.io/v1" "kind" "NetworkPolicy" "name" $group.name))) }}
 ---
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy

@@ -1,7 +1,7 @@
 {{- $account := include "k8-highlander.serviceAccount" . }}
 {{- $labels := include "k8-highlander.labels" . }}
 {{- $cluster := printf "%s:%s" .Release.Namespace (include "k8-highlander.fullname" .) }}
-{{- if .Values.serviceAccount.create }}
+{{- if and .Values.serviceAccount.create (not (include "k8-highlander.foreign" (dict "root" $ "apiVersion" "v1" "kind" "ServiceAccount" "name" $account))) }}
 ---
 apiVersion: v1
 kind: ServiceAccount
@@ -75,15 +75,16 @@ rules:
   - apiGroups: [""]
     resources: ["pods"]
     verbs: ["get", "create", "patch", "delete"]
+  # "update" is for older controllers, which still run during an upgrade or a rollback.
   - apiGroups: [""]
     resources: ["services"]
-    verbs: ["get", "create", "patch", "delete"]
+    verbs: ["get", "create", "update", "patch", "delete"]
   - apiGroups: ["apps"]
     resources: ["deployments", "statefulsets"]
-    verbs: ["get", "create", "patch", "delete"]
+    verbs: ["get", "create", "update", "patch", "delete"]
   - apiGroups: ["batch"]
     resources: ["cronjobs"]
-    verbs: ["get", "create", "patch", "delete"]
+    verbs: ["get", "create", "update", "patch", "delete"]
   - apiGroups: [""]
     resources: ["events"]
     verbs: ["get", "create", "patch"]

@@ -1,6 +1,6 @@
 {{- range $group := include "k8-highlander.groups" . | fromYamlArray }}
 {{- $of := dict "root" $ "group" $group }}
-{{- if include "k8-highlander.consoleReachable" $ }}
+{{- if and (include "k8-highlander.consoleReachable" $) (not (include "k8-highlander.foreign" (dict "root" $ "apiVersion" "v1" "kind" "Service" "name" $group.name))) }}
 ---
 # The console and the metrics of any of the controllers.
 apiVersion: v1

@@ -53,6 +53,8 @@ class LeastPrivilegeTest {
             "get persistentvolumeclaims", "patch persistentvolumeclaims", "delete persistentvolumeclaims",
             "get " + GROUP + "/workloadrecords", "update " + GROUP + "/workloadrecords",
             "delete " + GROUP + "/workloadrecords",
+            // asked by older controllers, during an upgrade or a rollback
+            "update services", "update apps/deployments", "update apps/statefulsets", "update batch/cronjobs",
             // asked of nobody: it is what OwnerReferencesPermissionEnforcement wants of who blocks a deletion
             "update " + GROUP + "/workloadprocesses/finalizers", "update " + GROUP + "/workloadcronjobs/finalizers",
             "update " + GROUP + "/workloadservices/finalizers", "update " + GROUP + "/workloadpersistents/finalizers",

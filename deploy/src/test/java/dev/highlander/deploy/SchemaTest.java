@@ -48,6 +48,8 @@ class SchemaTest {
             {replicaCount: 0}                                                | replicaCount
             {databaseURL: 'mysql://h/x'}                                     | databaseURL
             {tenants: [{name: a}, {name: a}]}                                | stands there twice
+            {allNamespaces: true, tenants: [{name: a}, {name: b}]}           | label each resource with its tenant
+            {allNamespaces: true, rbac: {namespaces: [a]}}                   | unset one of the two
             {workloads: {processes: [{name: p, imaeg: busybox}]}}            | imaeg
             {workloads: {processes: [{name: p}]}}                            | image
             {workloads: {cronJobs: [{name: p, image: i}]}}                   | schedule

@@ -86,7 +86,8 @@ public final class ImageCommand implements Callable<Integer> {
         }
         if (!small) {
             spec.commandLine().getErr().println("highlander: preparing fast starts (once after a build)");
-            image.addFileEntriesLayer(ImageContents.startup(StartupCache.make(java, jars, home)));
+            image.addFileEntriesLayer(ImageContents.startup(StartupCache.make(java, jars, home,
+                    warning -> spec.commandLine().getErr().println("highlander: warning: " + warning))));
         }
         image.addFileEntriesLayer(ImageContents.java(java)).addFileEntriesLayer(ImageContents.libraries(jars, false))
                 .addFileEntriesLayer(ImageContents.libraries(jars, true))
