@@ -1,5 +1,6 @@
 package dev.highlander.e2e;
 
+import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -85,17 +86,19 @@ final class Cluster {
     void addVolumes(int count) {
         for (int i = 0; i < count; i++) {
             Path directory = newDirectory("volume-");
-            apply("default", """
-                    apiVersion: v1
-                    kind: PersistentVolume
-                    metadata: {name: %s}
-                    spec:
-                      capacity: {storage: 1Gi}
-                      accessModes: [ReadWriteOnce]
-                      local: {path: %s}
-                      nodeAffinity:
-                        required: {nodeSelectorTerms: [{matchExpressions: [{key: kubernetes.io/hostname, operator: Exists}]}]}
-                    """.formatted(directory.getFileName(), directory));
+            apply("default",
+                    """
+                            apiVersion: v1
+                            kind: PersistentVolume
+                            metadata: {name: %s}
+                            spec:
+                              capacity: {storage: 1Gi}
+                              accessModes: [ReadWriteOnce]
+                              local: {path: %s}
+                              nodeAffinity:
+                                required: {nodeSelectorTerms: [{matchExpressions: [{key: kubernetes.io/hostname, operator: Exists}]}]}
+                            """
+                            .formatted(directory.getFileName(), directory));
         }
     }
 
@@ -111,6 +114,7 @@ final class Cluster {
 
     /** Removes everything that tests have installed, CRDs included. */
     void reset() {
+        kubectl("apply -f e2e/src/test/resources/keep-policy-parameters.yaml");
         List<String> namespaces = client.namespaces().list().getItems().stream().map(Cluster::name)
                 .filter(name -> !name.equals("default") && !name.startsWith("kube-")).toList();
         // The controllers go first, or they would put back what is deleted next.
@@ -141,9 +145,14 @@ final class Cluster {
         return object.getMetadata().getName();
     }
 
+    static int restarts(Pod pod) {
+        return pod.getStatus().getContainerStatuses().stream().mapToInt(ContainerStatus::getRestartCount).sum();
+    }
+
     private void deleteAllButBuiltIn(String namespace, String kinds) {
-        kubectl("delete " + kinds + " -n " + namespace + " -l kubernetes.io/bootstrapping!=rbac-defaults --field-selector "
-                + "metadata.name!=kubernetes,metadata.name!=kube-root-ca.crt,"
+        kubectl("delete " + kinds + " -n " + namespace
+                + " -l kubernetes.io/bootstrapping!=rbac-defaults --field-selector "
+                + "metadata.name!=kubernetes,metadata.name!=kube-root-ca.crt,metadata.name!=keep-policy-parameters,"
                 + "metadata.name!=system-node-critical,metadata.name!=system-cluster-critical");
     }
 

@@ -95,8 +95,10 @@ record Controllers(Cluster cluster, String namespace, String workload, String te
     /** Fails if a controller has crashed, or has been denied a request by RBAC or by the fencing policies. */
     void assertNoCrashOrDenial() {
         for (Pod pod : pods()) {
-            assertThat(pod.getStatus().getContainerStatuses()).as("containers of %s", Cluster.name(pod))
-                    .allMatch(container -> container.getRestartCount() == 0, "never restarted");
+            assertThat(Cluster.restarts(pod)).as(() -> "restarts of " + Cluster.name(pod) + ", which last said:\n"
+                    + cluster.tryKubectl("logs --previous --tail=20 -n " + namespace + " " + Cluster.name(pod))
+                            .output())
+                    .isZero();
             if (pod.getStatus().getPhase().equals("Running")) {
                 assertThat(cluster.kubectl("logs -n " + namespace + " " + Cluster.name(pod)).lines())
                         .as("log of %s", Cluster.name(pod))

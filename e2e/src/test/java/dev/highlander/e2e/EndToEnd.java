@@ -36,7 +36,9 @@ final class EndToEnd implements ParameterResolver, BeforeEachCallback, AfterTest
 
     @Override
     public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
-        return parameter.getParameter().getType() == Cluster.class ? cluster(context) : Release.shared(cluster(context));
+        return parameter.getParameter().getType() == Cluster.class
+                ? cluster(context)
+                : Release.shared(cluster(context));
     }
 
     @Override
@@ -59,7 +61,8 @@ final class EndToEnd implements ParameterResolver, BeforeEachCallback, AfterTest
         return context.getRoot().getStore(STORE).computeIfAbsent(Cluster.class, _ -> {
             String folder = System.getProperty("e2e.cluster");
             if (folder == null) {
-                throw new IllegalStateException("these tests delete everything in their cluster; run them with scripts/e2e");
+                throw new IllegalStateException(
+                        "these tests delete everything in their cluster; run them with scripts/e2e");
             }
             Cluster cluster = new Cluster(Path.of(folder));
             cluster.reset(); // one that was kept has the last run's objects

@@ -35,7 +35,8 @@ class ManifestTest {
     void plainManifestWithFencing() {
         cluster.kubectl("apply -f deploy/crds");
         cluster.kubectl("create namespace k8-highlander");
-        cluster.kubectl("create configmap k8-highlander-config --from-file=deploy/kubernetes/config.yaml -n k8-highlander");
+        cluster.kubectl(
+                "create configmap k8-highlander-config --from-file=deploy/kubernetes/config.yaml -n k8-highlander");
         cluster.kubectl("apply -f deploy/kubernetes/deployment.yaml -f deploy/fencing/");
         Controllers controllers = defaultControllers();
         long firstEpoch = controllers.epoch();
@@ -87,7 +88,8 @@ class ManifestTest {
         cluster.kubectl("apply -k deploy/kustomize/multi-tenant");
 
         for (String tenant : List.of("team-a", "team-b")) {
-            Controllers controllers = new Controllers(cluster, tenant, "deployment/k8-highlander-" + tenant, tenant, tenant)
+            Controllers controllers = new Controllers(cluster, tenant, "deployment/k8-highlander-" + tenant, tenant,
+                    tenant)
                     .awaitReady();
             Workloads.assertRunAcrossHandOver(controllers);
             assertThat(controllers.workloads().values())
@@ -105,7 +107,8 @@ class ManifestTest {
                 + " --from-file=%1$s/ca.crt --from-file=%1$s/tls.crt --from-file=%1$s/tls.key".formatted(tls));
         cluster.addVolumes(folder.endsWith("-disk") ? 3 : 0);
         applyRendered(Stream.of(cluster.kubectl("kustomize deploy/raft/" + folder).split("(?m)^---\n"))
-                .filter(object -> !object.startsWith("apiVersion: cert-manager.io/")).collect(Collectors.joining("---\n")));
+                .filter(object -> !object.startsWith("apiVersion: cert-manager.io/"))
+                .collect(Collectors.joining("---\n")));
         Controllers controllers = new Controllers(cluster, "highlander", "statefulset/highlander", "default", "default")
                 .awaitReady();
 

@@ -24,9 +24,12 @@ record Release(Cluster cluster, String name, Controllers controllers) {
 
     static Release install(Cluster cluster, String chart, String name, String values) {
         cluster.createNamespace(name);
-        cluster.helm("install %1$s %2$s -n %1$s-system --create-namespace --set fullnameOverride=%1$s,tenant=%1$s,namespace=%1$s"
-                .formatted(name, chart), values);
-        boolean raft = cluster.client().apps().statefulSets().inNamespace(name + "-system").withName(name).get() != null;
+        cluster.helm(
+                "install %1$s %2$s -n %1$s-system --create-namespace --set fullnameOverride=%1$s,tenant=%1$s,namespace=%1$s"
+                        .formatted(name, chart),
+                values);
+        boolean raft = cluster.client().apps().statefulSets().inNamespace(name + "-system").withName(name)
+                .get() != null;
         Release release = of(cluster, name, raft ? "statefulset" : "deployment");
         release.controllers.awaitReady();
         return release;
@@ -48,7 +51,8 @@ record Release(Cluster cluster, String name, Controllers controllers) {
      * @param workloads for example {@code processes: [{name: a, image: "busybox:1.36"}]}
      */
     void setFileWorkloads(String workloads) {
-        String file = cluster.client().configMaps().inNamespace(controllers.namespace()).withName(name).require().getData()
+        String file = cluster.client().configMaps().inNamespace(controllers.namespace()).withName(name).require()
+                .getData()
                 .getOrDefault("config.yaml", "");
         setFile(file.substring(0, file.indexOf("\nworkloads:")) + "\nworkloads:\n" + workloads.indent(2));
     }

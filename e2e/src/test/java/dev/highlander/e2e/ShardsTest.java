@@ -39,7 +39,8 @@ class ShardsTest {
         awaitKeysOn(1);
 
         handOver("shard-manager", "shard-manager");
-        cluster.kubectl("patch shardconfig orders -n shop --type=merge -p", "{\"spec\":{\"minShards\":2,\"maxShards\":2}}");
+        cluster.kubectl("patch shardconfig orders -n shop --type=merge -p",
+                "{\"spec\":{\"minShards\":2,\"maxShards\":2}}");
 
         awaitKeysOn(2);
         assertNoRestarts();
@@ -115,7 +116,8 @@ class ShardsTest {
     private void deploy(String name, int replicas, String arguments, String... roles) {
         cluster.kubectl("create serviceaccount -n shop " + name);
         for (String role : roles) {
-            cluster.kubectl("create clusterrolebinding %1$s --clusterrole=%1$s --serviceaccount=shop:%2$s".formatted(role, name));
+            cluster.kubectl("create clusterrolebinding %1$s --clusterrole=%1$s --serviceaccount=shop:%2$s"
+                    .formatted(role, name));
         }
         cluster.apply("shop", """
                 apiVersion: apps/v1
@@ -161,7 +163,6 @@ class ShardsTest {
 
     private void assertNoRestarts() {
         assertThat(cluster.client().pods().inAnyNamespace().list().getItems())
-                .flatExtracting(pod -> pod.getStatus().getContainerStatuses())
-                .allMatch(container -> container.getRestartCount() == 0, "never restarted");
+                .filteredOn(pod -> Cluster.restarts(pod) > 0).extracting(Cluster::name).as("restarted pods").isEmpty();
     }
 }

@@ -3,7 +3,6 @@ package dev.highlander.e2e;
 import static dev.highlander.e2e.Cluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fabric8.kubernetes.api.model.Pod;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -45,7 +44,9 @@ class UpgradeTest {
 
         assertUpgradeRestartsNoPod(release.controllers(), () -> {
             cluster.kubectl(APPLY_CRDS);
-            cluster.helm("upgrade old " + Release.CHART + " -n old-system --reuse-values --set image.tag=" + Release.TAG, "{}");
+            cluster.helm(
+                    "upgrade old " + Release.CHART + " -n old-system --reuse-values --set image.tag=" + Release.TAG,
+                    "{}");
         });
     }
 
@@ -78,7 +79,8 @@ class UpgradeTest {
             cluster.kubectl("delete deployment k8-highlander -n k8-highlander");
             if (tool.equals("helm")) {
                 assertThat(cluster.helm("install k8-highlander " + Release.CHART + " -n k8-highlander",
-                        "existingConfigMap: k8-highlander-config")).contains("ServiceAccount k8-highlander was there already");
+                        "existingConfigMap: k8-highlander-config"))
+                        .contains("ServiceAccount k8-highlander was there already");
             } else {
                 cluster.kubectl("apply -f deploy/kubernetes/deployment.yaml -f deploy/fencing/");
             }
@@ -102,8 +104,10 @@ class UpgradeTest {
         upgrade.run();
 
         controllers.awaitReady();
-        await("only new controllers").untilAsserted(() -> assertThat(cluster.pods(controllers.namespace(), "app=k8-highlander"))
-                .extracting(pod -> pod.getSpec().getContainers().getFirst().getImage()).containsOnly(Release.IMAGE));
+        await("only new controllers")
+                .untilAsserted(() -> assertThat(cluster.pods(controllers.namespace(), "app=k8-highlander"))
+                        .extracting(pod -> pod.getSpec().getContainers().getFirst().getImage())
+                        .containsOnly(Release.IMAGE));
         controllers.awaitHealthy(Workloads.names("file", "resource"));
         assertThat(controllers.epoch()).isGreaterThan(epoch);
         Workloads.assertCronJobRuns(controllers, "file-cron");
@@ -112,9 +116,9 @@ class UpgradeTest {
         controllers.awaitHealthy(Workloads.names("file", "resource"));
         await("unchanged pods").during(Duration.ofSeconds(10))
                 .untilAsserted(() -> assertThat(cluster.workloadPodUids(namespace)).containsAllEntriesOf(uids));
-        assertThat(cluster.pods(namespace, "managed-by=k8-highlander")).noneMatch(Pod::isMarkedForDeletion)
-                .flatExtracting(pod -> pod.getStatus().getContainerStatuses())
-                .allMatch(container -> container.getRestartCount() == 0, "never restarted");
+        assertThat(cluster.pods(namespace, "managed-by=k8-highlander"))
+                .filteredOn(pod -> pod.isMarkedForDeletion() || Cluster.restarts(pod) > 0).extracting(Cluster::name)
+                .as("stopping or restarted pods").isEmpty();
         controllers.assertNoCrashOrDenial();
     }
 
@@ -127,11 +131,13 @@ class UpgradeTest {
         Path folder = cluster.newDirectory("overlay-");
         try {
             Files.writeString(folder.resolve("config.yaml"), config);
-            Files.writeString(folder.resolve("kustomization.yaml"), """
-                    resources: [%s]
-                    images: [{name: k8-highlander, newTag: %s}]
-                    configMapGenerator: [{name: k8-highlander-config, namespace: k8-highlander, behavior: replace, files: [config.yaml]}]
-                    """.formatted(folder.relativize(checkout.resolve("deploy/kubernetes")), tag));
+            Files.writeString(folder.resolve("kustomization.yaml"),
+                    """
+                            resources: [%s]
+                            images: [{name: k8-highlander, newTag: %s}]
+                            configMapGenerator: [{name: k8-highlander-config, namespace: k8-highlander, behavior: replace, files: [config.yaml]}]
+                            """
+                            .formatted(folder.relativize(checkout.resolve("deploy/kubernetes")), tag));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

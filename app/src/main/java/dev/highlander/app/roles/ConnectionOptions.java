@@ -33,7 +33,8 @@ final class ConnectionOptions {
 
     private static Config inCluster() {
         if (!Files.isReadable(SERVICE_ACCOUNT_TOKEN)) {
-            throw new UserError("--kubeconfig is missing, and this is not a pod with a service account; pass --kubeconfig FILE");
+            throw new UserError(
+                    "--kubeconfig is missing, and this is not a pod with a service account; pass --kubeconfig FILE");
         }
         return Config.autoConfigure(null);
     }

@@ -23,7 +23,8 @@ final class StartupCache {
      * @param home the folder of the sources
      * @param warnings told if the cache is incomplete
      */
-    static Path make(Path java, Path jars, Path home, Consumer<String> warnings) throws IOException, InterruptedException {
+    static Path make(Path java, Path jars, Path home, Consumer<String> warnings)
+            throws IOException, InterruptedException {
         StringBuilder made = new StringBuilder(java.toString());
         for (Path jar : Folders.files(jars)) {
             made.append('\n').append(jar.getFileName()).append(' ').append(Files.getLastModifiedTime(jar));
@@ -47,7 +48,8 @@ final class StartupCache {
             }
             if (code != 0) {
                 // On a busy machine a step of the training times out. The JVM still writes a valid cache of what ran until then.
-                warnings.accept("the training run ended early (see " + log + "), so starts may be slower than they could be");
+                warnings.accept(
+                        "the training run ended early (see " + log + "), so starts may be slower than they could be");
             }
             Folders.delete(data);
             Files.move(unfinished, cache);

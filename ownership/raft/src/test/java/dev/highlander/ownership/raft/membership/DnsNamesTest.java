@@ -40,7 +40,8 @@ class DnsNamesTest {
     void aNameWithFewerDotsThanNdotsIsTriedWithTheSearchDomainsFirst() throws IOException {
         try (Server server = new Server(Map.of("operator.ns.svc", List.of("192.0.2.1"),
                 "operator.ns.svc.cluster.local", List.of("10.1.2.3")))) {
-            assertThat(inPod(server, "options timeout:2 ndots:5").addresses("operator.ns.svc")).containsExactly("10.1.2.3");
+            assertThat(inPod(server, "options timeout:2 ndots:5").addresses("operator.ns.svc"))
+                    .containsExactly("10.1.2.3");
             assertThat(inPod(server, "options ndots:2").addresses("operator.ns.svc")).containsExactly("192.0.2.1");
             assertThat(inPod(server, "# options ndots:5").addresses("operator.ns.svc")).containsExactly("192.0.2.1");
             assertThat(inPod(server, "options ndots:5").addresses("operator.ns.svc.")).containsExactly("192.0.2.1");
