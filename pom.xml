@@ -47,7 +47,6 @@
   </modules>
 
   <properties>
-    <test.reruns>2</test.reruns>
     <java.release>25</java.release>
     <maven.compiler.release>${java.release}</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
@@ -560,8 +559,6 @@
         <configuration>
           <argLine>-Xshare:auto -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:TieredStopAtLevel=1 ${test.jvm.arguments}</argLine>
           <trimStackTrace>false</trimStackTrace>
-          <!-- What passes only when tried again is told as a flake in the summary: a race to be found, not to be lived with. -->
-          <rerunFailingTestsCount>${test.reruns}</rerunFailingTestsCount>
           <failIfNoTests>false</failIfNoTests>
         </configuration>
       </plugin>

@@ -27,6 +27,10 @@ public final class PodRangeOption {
      * @throws UserError if it is no range, is in use, is of no use to that runtime, or the machine refuses
      */
     public RuntimeChoice choose(RuntimeKind kind, ServiceRange services) throws InterruptedException {
+        if (kind == RuntimeKind.PROCESS) {
+            // Before anything starts: with --nodes the runtime is opened in other processes.
+            OperatingSystem.current().requireProcessRuntime();
+        }
         if (range == null) {
             return RuntimeChoice.of(kind);
         }

@@ -138,6 +138,7 @@ public final class Runtimes {
     }
 
     private ContainerRuntime processes(Optional<AddressRange> podRange) throws IOException, InterruptedException {
+        OperatingSystem.current().requireProcessRuntime();
         return podRange.isPresent()
                 ? ProcessRuntime.open(directory, clock, podRange.get())
                 : ProcessRuntime.open(directory, clock);

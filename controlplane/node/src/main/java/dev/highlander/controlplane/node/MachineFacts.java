@@ -1,11 +1,13 @@
 package dev.highlander.controlplane.node;
 
+import com.sun.management.OperatingSystemMXBean;
 import dev.highlander.controlplane.node.pressure.Reserve;
 import dev.highlander.controlplane.node.pressure.Signal;
 import io.fabric8.kubernetes.api.model.NodeSystemInfo;
 import io.fabric8.kubernetes.api.model.NodeSystemInfoBuilder;
 import io.fabric8.kubernetes.api.model.Quantity;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
@@ -62,9 +64,16 @@ record MachineFacts(Path directory) {
         return Files.getFileStore(directory);
     }
 
-    /** A field of {@code /proc/meminfo} in bytes. */
+    /**
+     * A field of {@code /proc/meminfo} in bytes. Other systems than Linux do not tell how much of their cache is available, so there all
+     * memory counts as available.
+     */
     static long memory(String field) throws IOException {
-        for (String line : Files.readAllLines(Path.of("/proc/meminfo"), StandardCharsets.US_ASCII)) {
+        Path fields = Path.of("/proc/meminfo");
+        if (!Files.isReadable(fields)) {
+            return ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize();
+        }
+        for (String line : Files.readAllLines(fields, StandardCharsets.US_ASCII)) {
             if (line.startsWith(field + ":")) {
                 return Long.parseLong(line.replaceAll("[^0-9]", "")) * 1024;
             }

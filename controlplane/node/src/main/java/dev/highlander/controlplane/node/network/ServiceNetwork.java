@@ -27,6 +27,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Has the services of a cluster answer on this machine, whose network a node's pods share or are routed through.
@@ -210,7 +211,7 @@ public final class ServiceNetwork implements PodNetwork, AutoCloseable {
 
     private void tell(boolean reachable, String reason, String message) {
         if (condition.set(reachable, reason, message)) {
-            log.info("{}", message);
+            log.atLevel(reachable ? Level.INFO : Level.WARN).log(message);
         }
     }
 

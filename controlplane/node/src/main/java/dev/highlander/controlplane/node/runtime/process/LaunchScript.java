@@ -53,20 +53,11 @@ final class LaunchScript {
         }
         String root = "";
         if (isolation.mounts() && !mounts.steps().isEmpty()) {
-            String home = directory.toString();
-            script.append("home=").append(quote(home)).append("\nroot=\n");
-            script.append("mount -t tmpfs -o mode=0755 tmpfs \"$home/scratch\" || fail 'cannot mount a tmpfs'\n");
-            if (mounts.mirrorRoot()) {
-                appendMirror(script);
-                root = "chroot \"$root\" ";
-            }
-            int overlays = 0;
-            for (MountPlan.Step step : mounts.steps()) {
-                appendStep(script, step, overlays++);
-            }
+            script.append(MountScript.of(mounts, directory, isolation));
+            root = mounts.mirrorRoot() ? "chroot \"$root\" " : "";
         }
         String readOnly = launch.rights().readOnlyRoot() && isolation.mounts()
-                ? ReadOnlyRoot.before(launch.mounts(), !root.isEmpty())
+                ? ReadOnlyRoot.before(mounts.targets(), !root.isEmpty())
                 : "";
         // What can't be run has never begun: "enter" is to say so by this exit code.
         script.append("export ").append(REFUSED).append("=128\nexec ").append(readOnly).append(root)
@@ -129,54 +120,6 @@ final class LaunchScript {
     /** Quotes a word for the shell; nothing in it keeps a meaning. */
     static String quote(String word) {
         return "'" + word.replace("'", "'\\''") + "'";
-    }
-
-    private static void appendMirror(StringBuilder script) {
-        script.append("""
-                root=$home/root
-                mount -t tmpfs -o mode=0755 tmpfs "$root" && mount --make-unbindable "$root" || fail 'cannot mirror /'
-                for entry in /* /.[!.]*; do
-                    if [ -L "$entry" ]; then cp -P "$entry" "$root$entry"
-                    elif [ -d "$entry" ]; then mkdir "$root$entry" && mount --rbind "$entry" "$root$entry"
-                    elif [ -e "$entry" ]; then : > "$root$entry" && mount --bind "$entry" "$root$entry"
-                    fi || fail "cannot mirror $entry"
-                done
-                """);
-    }
-
-    private static void appendStep(StringBuilder script, MountPlan.Step step, int number) {
-        switch (step) {
-            case MountPlan.Step.Overlay(String path) -> {
-                String upper = "$home/scratch/" + number;
-                script.append("mkdir \"").append(upper).append("u\" \"").append(upper)
-                        .append("w\" && mount -t overlay -o lowerdir=")
-                        .append(quote(path)).append(",upperdir=\"").append(upper).append("u\",workdir=\"").append(upper)
-                        .append("w\" overlay \"$root\"").append(quote(path)).append(" || fail ")
-                        .append(quote("cannot make a mount point below " + path)).append('\n');
-            }
-            case MountPlan.Step.Point(String path, boolean directory) -> {
-                String point = "\"$root\"" + quote(path);
-                if (directory) {
-                    script.append("mkdir -p ").append(point);
-                } else {
-                    script.append("{ [ -e ").append(point).append(" ] || { mkdir -p \"$root\"")
-                            .append(quote(String.valueOf(Path.of(path).getParent()))).append(" && : > ").append(point)
-                            .append("; }; }");
-                }
-                script.append(" || fail ").append(quote("cannot make the mount point " + path)).append('\n');
-            }
-            case MountPlan.Step.Bind(Path source, String path, boolean readOnly) -> {
-                String point = "\"$root\"" + quote(path);
-                script.append("mount --bind ").append(quote(source.toString())).append(' ').append(point);
-                if (readOnly) {
-                    // In a user namespace flags that the machine's mount has may not be dropped on the way.
-                    script.append(" && { mount -o remount,bind,ro ").append(point)
-                            .append(" 2>/dev/null || mount -o remount,bind,ro,nosuid,nodev ").append(point)
-                            .append("; }");
-                }
-                script.append(" || fail ").append(quote("cannot mount " + path)).append('\n');
-            }
-        }
     }
 
     /** The programs that change user and odd variables on the way to the command. */

@@ -9,7 +9,6 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,7 +25,7 @@ import java.util.concurrent.TimeoutException;
 final class Launcher {
     /** Mounting may hang (a network file system); a start that takes longer is given up. */
     private static final int START_SECONDS = 30;
-    private static final String INIT = readInit();
+    private static final String INIT = ShellResource.read("init.sh");
 
     private final Machine machine;
     private final PodDirectories directories;
@@ -49,8 +48,8 @@ final class Launcher {
         FileTree.delete(draft);
         Files.createDirectory(draft);
         List<Path> groups = machine.cgroups().create(launch.attempt(), launch.limits());
-        MountPlan mounts = MountPlan.of(launch.mounts(), directories.folders().pods(), Files::exists,
-                Files::isDirectory);
+        MountPlan mounts = MountPlanner.plan(isolation.mounts() ? launch.mounts() : List.of(),
+                directories.folders().pods());
         Files.writeString(draft.resolve("init"), INIT);
         write(draft.resolve("launch"), LaunchScript.launch(launch, directory.path(), isolation, groups, mounts));
         write(draft.resolve("enter"), LaunchScript.enter(launch, directory.path(), isolation, machine));
@@ -191,17 +190,6 @@ final class Launcher {
             return "ok".equals(reader.readLine());
         } catch (IOException _) {
             return false;
-        }
-    }
-
-    private static String readInit() {
-        try (InputStream script = Launcher.class.getResourceAsStream("init.sh")) {
-            if (script == null) {
-                throw new IllegalStateException("init.sh is missing in the jar");
-            }
-            return new String(script.readAllBytes(), StandardCharsets.UTF_8);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
     }
 }

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -58,6 +59,10 @@ record Machine(boolean root, Isolation isolation, Cgroups cgroups, Tools tools, 
         Machine machine = new Machine(root, best, Cgroups.detect(), tools, boot);
         log.info("process runtime: isolation={} cgroups={} root={} lacks={}", best.name(), machine.cgroups(), root,
                 machine.lacks());
+        if (!best.mounts()) {
+            log.warn("pods run, but their volumes are not mounted (see $HIGHLANDER_MOUNT_<VOLUME>): that needs {}",
+                    missingForMounts(root));
+        }
         return machine;
     }
 
@@ -84,6 +89,17 @@ record Machine(boolean root, Isolation isolation, Cgroups cgroups, Tools tools, 
             lacks.add(Lack.TERMINALS);
         }
         return lacks;
+    }
+
+    private static String missingForMounts(boolean root) {
+        List<String> programs = Stream.of("unshare", "nsenter", "mount", "setpriv")
+                .filter(program -> which(program).isEmpty()).toList();
+        if (!programs.isEmpty()) {
+            return String.join(", ", programs) + " of util-linux";
+        }
+        return root
+                ? "the capability SYS_ADMIN (in Docker: --privileged)"
+                : "root or unprivileged user namespaces (on Ubuntu: sysctl kernel.apparmor_restrict_unprivileged_userns=0)";
     }
 
     /** The program script (util-linux) holds a terminal's other end; others of that name do not tell how a command ended. */

@@ -1,6 +1,5 @@
 package dev.highlander.controlplane.node.runtime.process;
 
-import dev.highlander.controlplane.node.runtime.Mount;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -20,18 +19,19 @@ final class ReadOnlyRoot {
      *
      * @param mirrored whether the container's root is the one that the shell's variable {@code root} names
      */
-    static String before(List<Mount> volumes, boolean mirrored) {
+    static String before(List<Path> volumes, boolean mirrored) {
         StringBuilder writable = new StringBuilder();
         KERNEL.forEach(path -> add(path, writable));
-        volumes.forEach(volume -> add(Path.of(volume.target()).normalize().toString(), writable));
-        // Flags that the machine's mount has may not be dropped on the way in a user namespace.
+        volumes.forEach(volume -> add(volume.toString(), writable));
+        // Flags that the machine's mount has may not be dropped on the way in a user namespace. A mount that is covered, or
+        // lies in a directory that we may not enter, cannot be changed, and the container cannot reach it either.
         String script = """
                 mounts=$(cat /proc/self/mountinfo)
                 while read -r id parent device source point rest; do
                     point=$(printf %b "$point")
                     case ${point#"$0"} in WRITABLE) continue ;; esac
                     mount -o remount,bind,ro "$point" 2>/dev/null || mount -o remount,bind,ro,nosuid,nodev "$point" 2>/dev/null ||
-                        { echo "cannot make $point read-only" >&8; exit 128; }
+                        ! mountpoint -q "$point" || { echo "cannot make $point read-only" >&8; exit 128; }
                 done <<END
                 $mounts
                 END

@@ -22,9 +22,13 @@ import dev.highlander.controlplane.node.runtime.Rights;
 import dev.highlander.controlplane.node.runtime.RunAs;
 import dev.highlander.controlplane.node.runtime.StartRefused;
 import java.io.IOException;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.ServerSocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -38,6 +42,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Real processes on this machine. */
 class ProcessRuntimeTest {
@@ -259,6 +265,91 @@ class ProcessRuntimeTest {
     }
 
     @Test
+    void aNewMountPointLeavesTheSubmountsAndSocketsBesideItUsable(@TempDir Path host) throws Exception {
+        Path shared = Files.createTempFile(Path.of("/dev/shm"), "highlander", "");
+        try (ServerSocketChannel server = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
+            server.bind(UnixDomainSocketAddress.of(host.resolve("socket")));
+            Files.writeString(shared, "submount ");
+            // A client finds a socket by its device and inode.
+            String identity = Files.getAttribute(host.resolve("socket"), "unix:dev") + ":"
+                    + Files.getAttribute(host.resolve("socket"), "unix:ino");
+            assertThat(output("cat " + shared + " /dev/highlander/file; stat -c %d:%i " + host + "/socket",
+                    volumeAt("/dev/highlander"), volumeAt(host + "/new")))
+                    .isEqualTo("submount content" + identity + "\n");
+        } finally {
+            Files.delete(shared);
+        }
+    }
+
+    @Test
+    void aNewMountPointLeavesEntriesOfAnyNameVisible(@TempDir Path host) throws Exception {
+        for (String name : List.of("plain", ".hidden", "..data", "with space", "-n", "a*b'c\\d", "line\nbreak")) {
+            Files.writeString(Files.createDirectory(host.resolve(name)).resolve("file"), "d");
+            Files.writeString(host.resolve(name + ".file"), "f");
+            Files.createSymbolicLink(host.resolve(name + ".link"), Path.of(name + ".file"));
+        }
+        assertThat(output("find -L " + host + " -type f -exec cat {} + | wc -c", volumeAt(host + "/new one")))
+                .isEqualTo(7 * 3 + "content".length() + "\n");
+        assertThat(host.resolve("new one")).doesNotExist();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/mnt", "/highlander-test"}) // the second takes a new root
+    void linksInAMountPathAreFollowedInsideTheContainer(String other, @TempDir Path host) throws Exception {
+        Path run = Files.createDirectory(host.resolve("run"));
+        Path var = Files.createDirectory(host.resolve("var"));
+        Files.createSymbolicLink(var.resolve("run"), run);
+        Files.createSymbolicLink(var.resolve("dangling"), Path.of("../run/missing"));
+        assertThat(output("cd " + var + "; cat run/secrets/token/file dangling/file new/file",
+                volumeAt(var + "/run/secrets/token"), volumeAt(var + "/dangling"), volumeAt(var + "/new"),
+                volumeAt(other))).isEqualTo("content".repeat(3));
+        assertThat(run).isEmptyDirectory();
+    }
+
+    @Test
+    void whatTheMachineHasAtAMountPathIsNoObstacle(@TempDir Path host) throws Exception {
+        Files.writeString(host.resolve("file"), "machine");
+        Files.createDirectory(host.resolve("folder"));
+        for (var entry : Map.of("closed", "---------", "unlisted", "--x--x--x", "fixed", "r-xr-xr-x").entrySet()) {
+            Files.createDirectories(host.resolve(entry.getKey()).resolve("old"));
+            Files.setPosixFilePermissions(host.resolve(entry.getKey()), PosixFilePermissions.fromString(entry.getValue()));
+        }
+        Mount file = new Mount("file", volumeAt("/").source().resolve("file"), host + "/folder", true);
+        assertThat(output("cd " + host + "; cat file/file folder unlisted/old/file unlisted/a/b/file fixed/a/file",
+                volumeAt(host + "/file"), file, volumeAt(host + "/closed/old/a"), volumeAt(host + "/unlisted/old"),
+                volumeAt(host + "/unlisted/a/b"), volumeAt(host + "/fixed/a"))).isEqualTo("content".repeat(5));
+        assertThat(host.resolve("file")).hasContent("machine");
+        assertThat(host.resolve("folder")).isEmptyDirectory();
+    }
+
+    @Test
+    void volumesCanBeMountedInsideReadOnlyVolumes(@TempDir Path host) throws Exception {
+        Path settings = Files.createDirectories(runtime.volumes(pod).resolve("settings"));
+        assertThat(output("cat /mnt/inner/file /opt/inner/file; touch /mnt/x 2>/dev/null || echo ' read-only'",
+                volumeAt("/mnt/inner"), new Mount("settings", settings, "/mnt", true), volumeAt("/opt/inner"),
+                new Mount("host", host, "/opt", true))).isEqualTo("contentcontent read-only\n");
+        assertThat(host).isEmptyDirectory();
+    }
+
+    @Test
+    void aVolumeDoesNotHideTheSourceOfAnother(@TempDir Path host) throws Exception {
+        Path source = Files.createDirectories(host.resolve("covered/source"));
+        Files.writeString(source.resolve("file"), "machine");
+        assertThat(output("cat " + host + "/other/deeper/file", volumeAt(host + "/covered"),
+                new Mount("host", source, host + "/other/deeper", false))).isEqualTo("machine");
+    }
+
+    @Test
+    void anotherUserReachesVolumesAtNewMountPoints() throws Exception {
+        assumeTrue(machine.root() && machine.isolation().mounts(), "only root may become others");
+        runtime.start(sh("cat /var/run/highlander-test/token/file")
+                .mounts(List.of(volumeAt("/var/run/highlander-test/token")))
+                .runAs(new RunAs(OptionalLong.of(4711), OptionalLong.empty(), List.of(), true)).build());
+        ended(first);
+        assertThat(log(first, LogOptions.ALL).strip()).isEqualTo("content");
+    }
+
+    @Test
     void processNumbersArePrivate() throws Exception {
         assumeTrue(machine.isolation().processes(), "this machine allows no private process numbers");
         runtime.start(sh("ls -d /proc/[0-9]* | wc -l").build());
@@ -400,6 +491,22 @@ class ProcessRuntimeTest {
         assertThat(new PodDirectories(directory).attempts(pod).get("main"))
                 .extracting(found -> found.attempt().number())
                 .containsExactly(2, 3);
+    }
+
+    /** A volume that holds {@code file}. */
+    private Mount volumeAt(String target) throws IOException {
+        Path volume = Files.createDirectories(directory.resolve("volume"));
+        Files.writeString(volume.resolve("file"), "content");
+        return new Mount("volume", volume, target, false);
+    }
+
+    /** What a script prints in a container with these mounts. */
+    private String output(String script, Mount... mounts) throws Exception {
+        assumeTrue(machine.isolation().mounts(), "this machine allows no private mounts");
+        runtime.start(sh("(" + script + ") 2>&1; echo").mounts(List.of(mounts)).build());
+        ContainerState.Exited exited = ended(first);
+        assertThat(exited.exitCode()).as(exited.message() + log(first, LogOptions.ALL)).isZero();
+        return log(first, LogOptions.ALL).replaceFirst("\n\\z", "");
     }
 
     private void restartWith(Machine other) throws Exception {

@@ -1,0 +1,21 @@
+package dev.highlander.app.node;
+
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.highlander.app.UserError;
+import org.junit.jupiter.api.Test;
+
+class OperatingSystemTest {
+    @Test
+    void macOsIsToldInOneLineWhatWorksInstead() {
+        assertThatThrownBy(new OperatingSystem("Mac OS X")::requireProcessRuntime).isInstanceOf(UserError.class)
+                .hasMessageContainingAll("only on Linux", "Mac OS X", "--runtime simulated", "controller --kubeconfig")
+                .hasMessageNotContaining("\n");
+    }
+
+    @Test
+    void linuxRunsProcesses() {
+        assertThatCode(new OperatingSystem("Linux")::requireProcessRuntime).doesNotThrowAnyException();
+    }
+}
