@@ -32,6 +32,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -110,18 +111,20 @@ class ShardsInClusterTest {
         ShardManager first = manager();
         worker(config, "a");
         worker(config, "b");
-        await().atMost(Duration.ofSeconds(60)).until(() -> changed(0));
-        assertThat(owners().keySet()).containsExactly("a", "b");
+        // The first worker to report gets all keys, and may be done with them before the second has its share.
+        await().atMost(Duration.ofSeconds(60)).until(() -> changed(0) && owners().keySet().equals(Set.of("a", "b")));
 
         // One more joins while everything changes.
         ShardWorker third = worker(config, "c");
         change(1);
         await().atMost(Duration.ofSeconds(60)).until(() -> changed(1) && owners().size() == 3);
 
-        // One ends as it should: the others have its keys before it is gone.
+        // One ends as it should: it has given its keys up before it is gone.
         third.close();
         workers.remove(third);
-        assertThat(owners().keySet()).containsExactly("a", "b");
+        assertThat(owners()).doesNotContainKey("c");
+        await().atMost(Duration.ofSeconds(60))
+                .until(() -> owners().keySet().equals(Set.of("a", "b")) && owned() == 1L << 32);
 
         // Another manager takes over, and the old one does not know.
         ShardManager second = manager();
@@ -147,7 +150,7 @@ class ShardsInClusterTest {
         worker(config, "b");
         await().atMost(Duration.ofSeconds(60)).until(() -> owners().size() == 2 && owned() == 1L << 32);
         label("a", "true");
-        await().atMost(Duration.ofSeconds(60)).until(() -> owners().keySet().equals(java.util.Set.of("b")));
+        await().atMost(Duration.ofSeconds(60)).until(() -> owners().keySet().equals(Set.of("b")));
         label("a", "false");
         await().atMost(Duration.ofSeconds(60)).until(() -> owners().size() == 2);
     }

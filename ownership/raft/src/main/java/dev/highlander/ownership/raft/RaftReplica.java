@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
@@ -54,6 +55,9 @@ public final class RaftReplica {
     private static final Set<LifeCycle.State> BEFORE_ITS_LOG = EnumSet.of(LifeCycle.State.NEW,
             LifeCycle.State.STARTING);
     private static final long SHORTEST_TRANSFER_MILLIS = 1_000;
+    /** How Ratis refuses a transfer during a membership change; it has no exception type or query for that. */
+    private static final String RECONFIGURING = "reconfiguration in progress";
+    private static final Executor AFTER_REFUSAL = CompletableFuture.delayedExecutor(20, TimeUnit.MILLISECONDS);
 
     private final String name;
     private final RaftGroupId id;
@@ -230,8 +234,27 @@ public final class RaftReplica {
         return null;
     }
 
-    /** Hands leadership over if there is somebody who was heard lately, and waits for that no longer than an election takes, or a second. */
+    /**
+     * Hands leadership over if there is somebody who was heard lately, and waits for that no longer than an election takes, or a second.
+     *
+     * <p>A membership change in flight is finished first. It needs a majority of the old voters too, and if those are two, the group could
+     * elect nobody after this node has left.
+     */
     CompletionStage<Void> leave(Duration election) {
+        return leave(election, System.nanoTime() + patience.toNanos());
+    }
+
+    private CompletionStage<Void> leave(Duration election, long deadline) {
+        return transferToSuccessor(election).exceptionallyCompose(failed -> {
+            boolean changing = String.valueOf(failed.getMessage()).contains(RECONFIGURING);
+            return changing && System.nanoTime() - deadline < 0
+                    ? CompletableFuture.supplyAsync(() -> leave(election, deadline), AFTER_REFUSAL)
+                            .thenCompose(Function.identity())
+                    : CompletableFuture.failedFuture(failure(failed));
+        });
+    }
+
+    private CompletionStage<Void> transferToSuccessor(Duration election) {
         RaftPeerId next = successor();
         long millis = Math.max(election.toMillis(), SHORTEST_TRANSFER_MILLIS);
         boolean heard = next != null && status().members().stream()

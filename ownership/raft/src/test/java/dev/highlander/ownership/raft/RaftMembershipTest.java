@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -19,6 +20,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -74,6 +76,27 @@ class RaftMembershipTest {
             // And it is a whole member: the other two can do without each of them.
             String gone = group.leader().status().node();
             group.stop(gone);
+            assertThat(get(group.leader().map().get("key"))).contains(written);
+        }
+    }
+
+    @Test
+    void aLeaderThatStopsDuringAPromotionLeavesAGroupThatWorks() throws Exception {
+        try (SystemTime time = new SystemTime("test-time");
+                TestGroup group = new TestGroup(folder, time, 3, List.of("default"))) {
+            group.limit(2);
+            group.start("n0");
+            group.start("n1");
+            RaftReplica leader = group.leader();
+            MapEntry written = get(leader.map().put("key", "value"));
+            group.limit(3);
+            group.start("n2");
+
+            // The leader shows the third voter as soon as the change begins. Until it is committed, both old voters are needed.
+            Awaitility.await("the promotion of n2").pollInSameThread().pollInterval(Duration.ofMillis(1))
+                    .atMost(Duration.ofSeconds(40)).until(() -> voters(leader).contains("n2"));
+            group.stop(leader.status().node());
+
             assertThat(get(group.leader().map().get("key"))).contains(written);
         }
     }
