@@ -171,8 +171,9 @@ class KubectlStreamsTest {
 
     @Test
     void debugOpensATerminalBesideAContainer() throws Exception {
+        // Without root it sees the target among all processes of the machine.
         Kubectl.Result result = kubectl.inTerminal("debug -it web --image=none --target=main -- sh", """
-                cat /proc/1/cmdline | tr '\\0' ' '
+                cat /proc/$([ $(id -u) = 0 ] && echo 1 || echo '[0-9]*')/cmdline | tr '\\0' ' '
                 exit
                 """);
         assertThat(result.output()).contains("/containers/main/0/init");

@@ -36,10 +36,16 @@ record Isolation(String name, List<String> unshare, boolean mounts, boolean proc
                 ownUser);
     }
 
-    /** With the processes of a container that runs, by its main process. */
+    /**
+     * With the processes of a container that runs, by its main process. Without root these are all of the machine's, which include them:
+     * nsenter loses the capabilities that mounts need when it runs a command in another user namespace.
+     */
     Isolation joining(long pid) {
-        List<String> words = join(List.of("nsenter", "-t", Long.toString(pid)), USER.subList(0, ownUser ? 2 : 0));
-        return new Isolation(name, join(words, List.of("-p", "unshare", "-m")), mounts, true, ownUser);
+        if (ownUser) {
+            return sharingProcesses();
+        }
+        return new Isolation(name, List.of("nsenter", "-t", Long.toString(pid), "-p", "unshare", "-m"), mounts, true,
+                false);
     }
 
     /** The command that enters the namespaces of a process. */
