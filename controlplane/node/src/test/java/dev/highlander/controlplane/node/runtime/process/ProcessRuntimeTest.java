@@ -312,7 +312,8 @@ class ProcessRuntimeTest {
         Files.createDirectory(host.resolve("folder"));
         for (var entry : Map.of("closed", "---------", "unlisted", "--x--x--x", "fixed", "r-xr-xr-x").entrySet()) {
             Files.createDirectories(host.resolve(entry.getKey()).resolve("old"));
-            Files.setPosixFilePermissions(host.resolve(entry.getKey()), PosixFilePermissions.fromString(entry.getValue()));
+            Files.setPosixFilePermissions(host.resolve(entry.getKey()),
+                    PosixFilePermissions.fromString(entry.getValue()));
         }
         Mount file = new Mount("file", volumeAt("/").source().resolve("file"), host + "/folder", true);
         assertThat(output("cd " + host + "; cat file/file folder unlisted/old/file unlisted/a/b/file fixed/a/file",
