@@ -113,6 +113,16 @@ groups:
         annotations:
           summary: "{{ $labels.type }} {{ $labels.name }} is not tried any more ({{ $labels.error_type }})"
           description: It has failed too often, or cannot be run as it is written. Change it, or delete its pod to have it tried again.
+      - alert: HighlanderGuardFailover
+        expr: >-
+          increase(k8_highlander_guard_failovers_total{cause=~"expired|vanished"}[10m]) > 0
+          or k8_highlander_guard_failovers_total{cause=~"expired|vanished"}
+          unless k8_highlander_guard_failovers_total offset 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The lease of {{ $labels.type }} {{ $labels.namespace }}/{{ $labels.name }} has {{ $labels.cause }}"
+          description: Another pod has taken over. The event Failover names both pods and the gap.
       - alert: HighlanderConfigurationRefused
         expr: k8_highlander_config_last_reload_successful == 0
         for: 5m

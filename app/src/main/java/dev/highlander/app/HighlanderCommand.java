@@ -3,6 +3,8 @@ package dev.highlander.app;
 import dev.highlander.app.bench.BenchCommand;
 import dev.highlander.app.controller.ControllerCommand;
 import dev.highlander.app.controller.EpochCommand;
+import dev.highlander.app.guard.InjectCommand;
+import dev.highlander.app.guard.LockCommand;
 import dev.highlander.app.operate.HistoryCommand;
 import dev.highlander.app.operate.LeaderCommand;
 import dev.highlander.app.operate.LogsCommand;
@@ -10,6 +12,7 @@ import dev.highlander.app.operate.OrderCommand;
 import dev.highlander.app.operate.PodsCommand;
 import dev.highlander.app.operate.StatusCommand;
 import dev.highlander.app.operate.StepDownCommand;
+import dev.highlander.app.operate.SwitchoverCommand;
 import dev.highlander.app.operate.WorkloadsCommand;
 import dev.highlander.app.raft.RaftCommand;
 import dev.highlander.app.roles.ControllerManagerCommand;
@@ -36,7 +39,8 @@ import picocli.CommandLine.Spec;
     "  highlander --config my.yaml                  the same: options without a command are the controller's",
     "  highlander workloads                         what runs, and how it stands",
     "  highlander suspend heartbeat                 stops it for now; resume, restart and logs go with it",
-    "  highlander step-down                         the leader on this machine hands over",
+    "  highlander lock reports -- ./report.sh       runs a program on one machine at a time",
+"  highlander step-down                         the leader on this machine hands over",
     "  highlander raft status                       who leads where controllers agree by Raft",
     "  highlander validate examples/quickstart.yaml what is wrong with a configuration",
     "  highlander bench api --quick                 how fast the API server is here",
@@ -46,7 +50,7 @@ final class HighlanderCommand implements Runnable {
     private static final List<Class<?>> COMMANDS = List.of(UpCommand.class, ControllerCommand.class,
             StatusCommand.class, WorkloadsCommand.class, PodsCommand.class, LeaderCommand.class, HistoryCommand.class,
             OrderCommand.Suspend.class, OrderCommand.Resume.class, OrderCommand.Restart.class, OrderCommand.Run.class,
-            LogsCommand.class, StepDownCommand.class, EpochCommand.class, RaftCommand.class, ValidateCommand.class,
+            SwitchoverCommand.class, LockCommand.class, InjectCommand.class, LogsCommand.class, StepDownCommand.class, EpochCommand.class, RaftCommand.class, ValidateCommand.class,
             ApiServerCommand.class, SchedulerCommand.class, ControllerManagerCommand.class, NodeCommand.class,
             KubeconfigCommand.class, ShardsCommand.class, BenchCommand.class, CompletionCommand.class,
             HelpCommand.class);

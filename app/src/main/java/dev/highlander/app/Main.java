@@ -18,7 +18,8 @@ public final class Main {
     /** Runs a command and returns its exit code. */
     static int run(String... arguments) {
         String[] complete = HighlanderCommand.withDefaultCommand(arguments);
-        return commandLine(complete).execute(complete);
+        // The words of a locked command are its own, even if one begins with @.
+return commandLine(complete).setExpandAtFiles(complete.length == 0 || !complete[0].equals("lock")).execute(complete);
     }
 
     /** All commands, ready to run. */

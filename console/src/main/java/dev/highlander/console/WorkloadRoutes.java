@@ -36,7 +36,7 @@ final class WorkloadRoutes {
 
     private static final Logger log = LoggerFactory.getLogger(WorkloadRoutes.class);
     private static final String NAME = "([a-z0-9][-a-z0-9.]*(?:/[a-z0-9][-a-z0-9.]*)?)";
-    private static final Pattern ORDER = Pattern.compile("/api/workloads/" + NAME + "/(suspend|resume|restart|run)");
+    private static final Pattern ORDER = Pattern.compile("/api/workloads/" + NAME + "/(suspend|resume|restart|run|switchover)");
     private static final Pattern LOG = Pattern.compile("/api/logs/" + NAME);
     private static final Pattern TEXT = Pattern.compile("[a-z0-9][-a-z0-9.]{0,252}");
     private static final int MOST = 10_000_000;
@@ -78,10 +78,10 @@ final class WorkloadRoutes {
     }
 
     Answer carryOut(String path, Fields query) {
-        WorkloadControl.Order order = WorkloadControl.Order.valueOf(order(path).toUpperCase(Locale.ROOT));
+        String order = order(path).toUpperCase(Locale.ROOT);
         try {
             WorkloadControl.Name name = find(ORDER, path, query);
-            String said = control.carryOut(order, name);
+            String said = order.equals("SWITCHOVER") ? control.switchover(name, text(query, "to")) : control.carryOut(WorkloadControl.Order.valueOf(order), name);
             log.info("event=order order={} workload=\"{}\" said=\"{}\"", order, name, said);
             Map<String, Object> done = new LinkedHashMap<>();
             done.put("type", name.kind().type());

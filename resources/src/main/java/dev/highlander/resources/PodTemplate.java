@@ -47,7 +47,8 @@ public record PodTemplate(
         @Field(doc = "Taints of nodes that do not keep the pods away.", max = 100) List<Toleration> tolerations,
         @Field(doc = "Near what the pods run, and far from what.") Optional<Affinity> affinity,
         @Field(doc = "Whether it is stopped for now.", byDefault = "false") boolean suspend,
-        @Field(doc = "A whole PodTemplateSpec. The short fields are merged over it; the main container is the one named main, else the first.") Optional<PodTemplateSpec> template) {
+        @Field(doc = "A whole PodTemplateSpec. The short fields are merged over it; the main container is the one named main, else the first.") Optional<PodTemplateSpec> template,
+@Field(doc = "Makes the workload hold a lease itself, so that it fails over from a lost node and never runs twice.") Optional<Guard> guard) {
 
     /** Short fields only. */
     public PodTemplate(String image, Optional<Script> script, List<String> command, List<String> args,
@@ -59,7 +60,7 @@ public record PodTemplate(
             Optional<Affinity> affinity, boolean suspend) {
         this(image, script, command, args, env, envFrom, resources, configMaps, secrets, labels, annotations,
                 nodeSelector, restartPolicy, ports, sidecars, terminationGracePeriod, securityContext,
-                serviceAccountName, imagePullSecrets, tolerations, affinity, suspend, Optional.empty());
+                serviceAccountName, imagePullSecrets, tolerations, affinity, suspend, Optional.empty(), Optional.empty());
     }
 
     /** The main container of {@code template}: the one named {@code main}, else the first. */
@@ -94,6 +95,6 @@ public record PodTemplate(
         together.putAll(more);
         return new PodTemplate(image, script, command, args, env, envFrom, resources, configMaps, secrets, labels,
                 together, nodeSelector, restartPolicy, ports, sidecars, terminationGracePeriod, securityContext,
-                serviceAccountName, imagePullSecrets, tolerations, affinity, stopped, template);
+                serviceAccountName, imagePullSecrets, tolerations, affinity, stopped, template, guard);
     }
 }

@@ -56,7 +56,8 @@ final class SpecRules {
             checkSidecar(template, volumes, template.sidecars().get(i), "sidecars[" + i + "]");
         }
         checkRestartPolicy(spec);
-        switch (spec) {
+GuardRules.of(spec).forEach(obstacle -> refuse(obstacle.field(), obstacle.found(), obstacle.expected()));
+switch (spec) {
             case ServiceSpec service -> {
                 checkHealth(template, service.healthCheckPath(), service.healthCheckPort());
                 checkStrategy(service);

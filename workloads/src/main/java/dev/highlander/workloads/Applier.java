@@ -4,11 +4,14 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.highlander.guard.lease.LeaseObject;
+import dev.highlander.guard.lease.RemoteLeaseObject;
 import dev.highlander.ownership.Ownership;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.custom.WorkloadRecord;
 import dev.highlander.resources.custom.WorkloadResource;
 import dev.highlander.resources.custom.WorkloadStatus;
+import dev.highlander.workloads.guard.ClientApi;
 import dev.highlander.workloads.objects.Change;
 import dev.highlander.workloads.render.MarkedObject;
 import dev.highlander.workloads.render.Marks;
@@ -29,6 +32,7 @@ import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -58,7 +62,9 @@ final class Applier {
     private static final PatchContext FOR_OTHERS = new PatchContext.Builder().withPatchType(PatchType.JSON_MERGE)
             .withFieldManager("highlander-preserved").build();
 
-    private final KubernetesClient client;
+    private static final Duration LEASE_TIMEOUT = Duration.ofSeconds(5);
+
+private final KubernetesClient client;
     private final Authority authority;
     private final WorkloadSettings settings;
 
@@ -228,7 +234,35 @@ final class Applier {
         delete(pod, JSON.objectNode().put("gracePeriodSeconds", 0));
     }
 
-    /** Whether a node is not there any more, or has not been heard of for so long that the cluster says so. */
+    /** The same for a guarded pod that holds no lease, whatever has happened to it since it was read. */
+void abandonGuarded(Pod pod) {
+write(() -> client.raw(path(pod), "DELETE", Map.of("apiVersion", "v1", "kind", "DeleteOptions", "gracePeriodSeconds", 0, "preconditions", Map.of("uid", pod.getMetadata().getUid()))));
+}
+
+/** A guard's Lease. Its writes are compare-and-swaps that anybody may make, so they need no ownership. */
+LeaseObject lease(String namespace, String name) {
+return new RemoteLeaseObject(new ClientApi(client, LEASE_TIMEOUT), namespace, name);
+}
+
+/**
+ * Creates an object that the controller may not read.
+ *
+ * @param overwrite whether one that exists is replaced
+ */
+void createUnlessPresent(HasMetadata object, boolean overwrite) {
+try {
+write(() -> client.resource(object).create());
+} catch (KubernetesClientException e) {
+if (e.getCode() != 409) {
+throw e;
+}
+if (overwrite) {
+write(() -> client.raw(path(object), "PUT", object));
+}
+}
+}
+
+/** Whether a node is not there any more, or has not been heard of for so long that the cluster says so. */
     boolean isLost(String node) {
         Node seen = client.nodes().withName(node).get();
         return seen == null || seen.getStatus() == null || seen.getStatus().getConditions().stream()

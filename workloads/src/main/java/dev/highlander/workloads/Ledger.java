@@ -18,7 +18,8 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 final class Ledger {
     private final TimeSource time;
-    private final ConcurrentHashMap<WorkloadKey, Entry> entries = new ConcurrentHashMap<>();
+    /** By the namespace and name of the pod. */
+    private final ConcurrentHashMap<String, Entry> entries = new ConcurrentHashMap<>();
 
     /**
      * @param uid the pod last seen
@@ -36,8 +37,8 @@ final class Ledger {
     }
 
     /** Takes note of the pod that is there now. */
-    void observe(WorkloadKey key, Optional<Pod> pod) {
-        pod.ifPresent(seen -> entries.compute(key, (_, before) -> {
+    void observe(String namespace, String name, Optional<Pod> pod) {
+        pod.ifPresent(seen -> entries.compute(namespace + "/" + name, (_, before) -> {
             String uid = uid(seen);
             boolean same = before != null && before.uid.equals(uid);
             boolean ended = new PodFacts(seen).finished();
@@ -50,32 +51,32 @@ final class Ledger {
     }
 
     /** Notes that a pod is being told to end. */
-    void retire(WorkloadKey key, Step.Retire retire) {
-        entries.computeIfPresent(key,
+    void retire(Step.Retire retire) {
+        entries.computeIfPresent(retire.pod().getMetadata().getNamespace() + "/" + retire.pod().getMetadata().getName(),
                 (_, before) -> new Entry(uid(retire.pod()), retire.counters(), true, before.ended, before.failedAt,
                         before.ending, before.endingAt));
     }
 
     /** What a pod made now would carry. */
-    Counters next(WorkloadKey key, WorkloadStatus known) {
-        Entry entry = entries.get(key);
+    Counters next(String namespace, String name, WorkloadStatus known) {
+        Entry entry = entries.get(namespace + "/" + name);
         return entry == null ? new Counters(known.restarts(), known.failuresInRow()) : entry.next;
     }
 
     /** How long ago the pod that is there was first seen to have ended. */
-    Duration sinceFailure(WorkloadKey key) {
-        Entry entry = entries.get(key);
+    Duration sinceFailure(String namespace, String name) {
+        Entry entry = entries.get(namespace + "/" + name);
         return entry == null || !entry.ended ? Duration.ZERO : time.since(entry.failedAt);
     }
 
     /** How long ago the pod that is there was first seen to have been told to end. */
-    Duration sinceEnding(WorkloadKey key) {
-        Entry entry = entries.get(key);
+    Duration sinceEnding(String namespace, String name) {
+        Entry entry = entries.get(namespace + "/" + name);
         return entry == null || !entry.ending ? Duration.ZERO : time.since(entry.endingAt);
     }
 
-    void forget(WorkloadKey key) {
-        entries.remove(key);
+    void forget(WorkloadKey  key) {
+        Standbys.podNames(key).forEach(name -> entries.remove(key.namespace() + "/" + name));
     }
 
     private static String uid(Pod pod) {

@@ -4,10 +4,12 @@ import dev.highlander.resources.PersistentSpec;
 import dev.highlander.resources.ServiceSpec;
 import dev.highlander.resources.Workload;
 import dev.highlander.resources.WorkloadKey;
+import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.WorkloadSpec;
 import dev.highlander.workloads.cron.CronHealth;
 import dev.highlander.workloads.cron.CronState;
 import dev.highlander.workloads.cron.Run;
+import dev.highlander.workloads.guard.GuardedPod;
 import dev.highlander.workloads.objects.Decision;
 import dev.highlander.workloads.objects.ObjectRules;
 import dev.highlander.workloads.objects.ObjectSituation;
@@ -18,6 +20,7 @@ import dev.highlander.workloads.render.MarkedObject;
 import dev.highlander.workloads.render.PodTemplates;
 import dev.highlander.workloads.render.RenderIdentity;
 import dev.highlander.workloads.render.Rendered;
+import dev.highlander.workloads.render.WorkloadGuard;
 import dev.highlander.workloads.report.Fault;
 import dev.highlander.workloads.report.PodFacts;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -77,12 +80,13 @@ final class ObjectPlanner {
                 there -> !(there instanceof Service) && new MarkedObject(there).belongsTo(identity.tenant(), key))
                 .findFirst();
         List<Pod> pods = view.podsOf(key);
-        String waitsFor = workload.map(run -> waitsFor(run, main)).orElse("");
+        String waitsFor = workload.map(run -> otherwiseGuarded(run, pods).orElseGet(() -> waitsFor(run, main))).orElse("");
         List<Rendered> wanted = current;
         if (main.isPresent() && workload.isPresent()) {
             wanted = waitsFor.isEmpty()
                     ? TemplateUpgrade.choose(main.get(), pods, current, () -> renderings.plain(workload.get()))
                     : renderings.of(suspended(workload.get()));
+WorkloadGuard.keepImage(main.get(), wanted.getFirst().object());
         }
         ObjectSituation situation = new ObjectSituation(key, wanted, present, waitsFor, ownerUid, identity.tenant(),
                 identity.controllerId(), epoch, ledger.settled(key));
@@ -129,7 +133,14 @@ final class ObjectPlanner {
         return runsIt ? "" : predecessors.of(workload, main.isPresent());
     }
 
-    private static Workload suspended(Workload workload) {
+    /** A guarded pod does not exclude an unguarded one, so a service stops before it gains or loses its guard. */
+private static Optional<String> otherwiseGuarded(Workload workload, List<Pod> pods) {
+boolean guarded = workload.spec().orElseThrow().template().guard().isPresent();
+return pods.stream().filter(pod -> workload.key().kind() == WorkloadKind.SERVICE && GuardedPod.isGuarded(pod.getSpec()) != guarded && !new PodFacts(pod).ended())
+.findFirst().map(pod -> "pod " + pod.getMetadata().getName());
+}
+
+private static Workload suspended(Workload workload) {
         WorkloadSpec spec = workload.spec().orElseThrow();
         return Workload.of(workload.key(), workload.origin(), spec.with(spec.template().with(true, Map.of())));
     }

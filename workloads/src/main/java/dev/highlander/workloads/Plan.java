@@ -61,9 +61,10 @@ sealed interface Plan {
      * @param situation what was decided upon; nothing if that was not needed
      * @param pod the pod of its name, if there is one
      * @param completion what its record must say before anything else is done
+     * @param standbys the plans for its other pods
      */
     record OfProcess(Verdict verdict, Optional<Situation> situation, Optional<Pod> pod,
-            RunHistory.Completion completion) implements Plan {
+            RunHistory.Completion completion, List<OfProcess> standbys) implements Plan {
         @Override
         public boolean refused() {
             return verdict.phase() == Phase.Refused;
@@ -71,7 +72,7 @@ sealed interface Plan {
 
         @Override
         public boolean gone() {
-            return verdict.step() instanceof Step.Gone;
+            return verdict.step() instanceof Step.Gone && standbys.stream().allMatch(Plan::gone);
         }
 
         @Override
@@ -86,8 +87,8 @@ sealed interface Plan {
 
         @Override
         public boolean calm() {
-            return switch (verdict.step()) {
-                case Step.Rest _,Step.Wait _,Step.Adopt _,Step.Touch _ -> true;
+            return standbys.stream().allMatch(Plan::calm) && switch (verdict.step()) {
+case Step.Rest _,Step.Wait _,Step.Adopt _,Step.Touch _ -> true;
                 case Step.Create _,Step.Retire _,Step.LetGo _,Step.Abandon _,Step.Gone _ -> false;
             };
         }

@@ -1,13 +1,16 @@
 package dev.highlander.workloads;
 
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.highlander.workloads.guard.GuardedPod;
 import dev.highlander.workloads.render.Marks;
 import dev.highlander.workloads.render.PodTemplates;
 import dev.highlander.workloads.report.PodFacts;
 import dev.highlander.workloads.report.Timestamps;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -23,19 +26,32 @@ final class PodGates {
     /** Beyond its grace period, for a node that is slow to report that a pod has ended. */
     private static final Duration SLOW_NODE = Duration.ofSeconds(10);
 
-    private final Applier applier;
+    private static final JsonMapper JSON = new JsonMapper();
+
+private final Applier applier;
     private final Reporter reporter;
+private final GuardStates guards;
     private final InstantSource clock;
 
-    PodGates(Applier applier, Reporter reporter, InstantSource clock) {
+    PodGates(Applier applier, Reporter reporter, GuardStates guards, InstantSource clock) {
+this.guards = guards;
         this.applier = applier;
         this.reporter = reporter;
         this.clock = clock;
     }
 
-    /** Opens the gates that may be opened. Returns whether a pod still waits. */
+    /** Lets guarded pods start at once, as they wait for their lease by themselves; if possible not on a node that has just lost it. */
+void admitGuarded(Snapshot snapshot, List<Pod> pods) {
+for (Pod cached : pods.stream().filter(pod -> waits(pod) && GuardedPod.isGuarded(pod.getSpec())).toList()) {
+Pod pod = new PodBuilder(cached).build();
+guards.lostNodes(snapshot.key()).forEach(node -> GuardedPod.avoid(pod.getSpec(), node));
+open(pod);
+}
+}
+
+/** Opens the gates that may be opened. Returns whether a pod still waits. */
     boolean admit(Snapshot snapshot, Deployment deployment, List<Pod> cached) {
-        if (cached.stream().noneMatch(PodGates::waits) || deployment.getSpec().getReplicas() == 0) {
+        if (cached.stream().noneMatch(PodGates::waits) || GuardedPod.isGuarded(deployment.getSpec().getTemplate().getSpec()) || deployment.getSpec().getReplicas() == 0) {
             return false;
         }
         // The cache may not show a gate that was just opened, by this leader or the last.
@@ -70,7 +86,10 @@ final class PodGates {
         ArrayNode gates = patch.putObject("spec").putArray("schedulingGates");
         pod.getSpec().getSchedulingGates().stream().filter(gate -> !Marks.GATE.equals(gate.getName()))
                 .forEach(gate -> gates.addObject().put("name", gate.getName()));
-        applier.patchWithoutEpoch(pod, patch);
+        if (pod.getSpec().getAffinity() != null) {
+patch.withObject("/spec").set("affinity", JSON.valueToTree(pod.getSpec().getAffinity()));
+}
+applier.patchWithoutEpoch(pod, patch);
     }
 
     private static boolean waits(Pod pod) {

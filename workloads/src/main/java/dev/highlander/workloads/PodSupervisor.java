@@ -49,12 +49,12 @@ final class PodSupervisor {
      */
     record Result(Optional<Fault> fault, Optional<Duration> again) {}
 
-    PodSupervisor(KubernetesClient client, Applier applier, Reporter reporter, CronExecutor cron, InstantSource clock) {
+    PodSupervisor(KubernetesClient client, Applier applier, Reporter reporter, CronExecutor cron, GuardStates guards, InstantSource clock) {
         this.client = client;
         this.applier = applier;
         this.reporter = reporter;
         this.cron = cron;
-        this.gates = new PodGates(applier, reporter, clock);
+        this.gates = new PodGates(applier, reporter, guards, clock);
         this.claims = new VolumeClaims(client, applier, reporter);
     }
 
@@ -63,7 +63,8 @@ final class PodSupervisor {
         main.ifPresent(applier::refuseNewer);
         List<Pod> pods = plan.seen().pods();
         try {
-            return switch (main.orElse(null)) {
+gates.admitGuarded(snapshot, pods);
+return switch (main.orElse(null)) {
                 case Deployment deployment -> new Result(Optional.empty(),
                         gates.admit(snapshot, deployment, pods)
                                 ? Optional.of(WorkloadReconciler.RESYNC)

@@ -40,17 +40,24 @@ final class ProcessExecutor {
     }
 
     Outcome carryOut(Snapshot snapshot, Plan.OfProcess plan) {
-        Verdict verdict = plan.verdict();
-        if (verdict.step() instanceof Step.Create create) {
-            return create(snapshot, plan, create);
-        }
-        reporter.report(snapshot);
-        return switch (verdict.step()) {
+if (!(plan.verdict().step() instanceof Step.Create)) {
+reporter.report(snapshot);
+}
+Outcome outcome = step(snapshot, plan);
+for (Plan.OfProcess standby : plan.standbys()) {
+outcome = WorkloadReconciler.sooner(outcome, step(snapshot, standby));
+}
+return outcome;
+}
+
+private Outcome step(Snapshot snapshot, Plan.OfProcess plan) {
+Verdict verdict = plan.verdict();
+return switch (verdict.step()) {
             case Step.Rest _ -> verdict.phase() == Phase.Replacing || verdict.phase() == Phase.Refused
                     ? Outcome.again(WorkloadReconciler.RESYNC)
                     : Outcome.done();
             case Step.Wait(Duration span) -> Outcome.again(span);
-            case Step.Create _ -> throw new IllegalStateException("creation is carried out before");
+            case Step.Create create -> create(snapshot, plan, create);
             case Step.Adopt(Pod pod) -> {
                 adopt(snapshot, plan, pod);
                 yield Outcome.done();
@@ -90,7 +97,7 @@ final class ProcessExecutor {
             Pod made = (Pod) applier.create(desired, Map.of(Marks.RESTARTS, Integer.toString(counters.restarts()),
                     Marks.FAILURES, Integer.toString(counters.failures())), owner(snapshot));
             pending.is(snapshot.key(), made);
-            ledger.observe(snapshot.key(), Optional.of(made));
+            ledger.observe(snapshot.key().namespace(), made.getMetadata().getName(), Optional.of(made));
             stopwatch.created(snapshot.key());
             log.info("workload=\"{}\" pod={} created restarts={} epoch={}", snapshot.key(), name(made),
                     counters.restarts(), applier.epoch());
@@ -124,7 +131,7 @@ final class ProcessExecutor {
     }
 
     private void retire(Snapshot snapshot, Step.Retire retire) {
-        ledger.retire(snapshot.key(), retire);
+        ledger.retire(retire);
         Pod pod = retire.pod();
         applier.delete(applier.mark(pod)).ifPresent(ending -> pending.is(snapshot.key(), ending));
         stopwatch.stopping(snapshot.key());
@@ -134,7 +141,7 @@ final class ProcessExecutor {
         String why = switch (retire.cause()) {
             case CHANGED -> "its spec has changed";
             case FAILED -> "it failed and is tried again";
-            case INTERRUPTED -> "it was evicted, preempted or shut down";
+            case INTERRUPTED -> "it was evicted, preempted or shut down, or has lost its lease";
             case COMPLETED -> "its main container has completed and a sidecar runs on";
             case SUSPENDED -> "it is suspended";
             case UNWANTED -> "nobody wants it any more";

@@ -9,6 +9,7 @@ import dev.highlander.resources.custom.RunHistory;
 import dev.highlander.resources.custom.RunHistory.Completion;
 import dev.highlander.resources.custom.RunHistory.Schedule;
 import dev.highlander.resources.custom.WorkloadRecord;
+import dev.highlander.workloads.guard.GuardSettings;
 import dev.highlander.workloads.render.Marks;
 import dev.highlander.workloads.report.PodFacts;
 import dev.highlander.workloads.report.Timestamps;
@@ -78,11 +79,12 @@ final class Records {
      * The completion of a process, by its record, its pods and other clusters.
      *
      * @param fingerprint of the spec that is wanted; empty if none is known
+     * @param byLease the fingerprint that its guard's Lease says has completed
      */
-    Completion completion(WorkloadKey key, Optional<String> fingerprint, Optional<Pod> pod, Instant now) {
+    Completion completion(WorkloadKey key, Optional<String> fingerprint, Optional<Pod> pod, Optional<String> byLease, Instant now) {
         Optional<String> seen = pod.map(PodFacts::new)
                 .filter(facts -> facts.completed() && facts.belongsTo(tenant, key.name()))
-                .map(facts -> facts.annotation(Marks.FINGERPRINT)).or(() -> view.exits().completedFingerprint(key));
+                .map(facts -> facts.annotation(Marks.FINGERPRINT)).or(() -> view.exits().completedFingerprint(key)).or(() -> byLease);
         Completion recorded = history(key).completion();
         // Specs differ between clusters, so a completion elsewhere counts for the spec that is wanted here on arrival.
         Optional<String> elsewhere = newerImport(key, recorded.time())
@@ -143,7 +145,12 @@ final class Records {
         });
     }
 
-    /** By workload, a word and a time: whether a process has completed, or a digest of a cron job's schedule and its cursor. */
+    /** The record that owns the rights of a workload's guard, as it is to be created. */
+WorkloadRecord guardOwner(WorkloadKey key) {
+return blank(key.namespace(), GuardSettings.name(key.kind().type(), key.name()) + tenantSuffix, Map.of(Marks.APP, key.name(), Marks.KIND, key.kind().type()));
+}
+
+/** By workload, a word and a time: whether a process has completed, or a digest of a cron job's schedule and its cursor. */
     Map<String, String> export() {
         Map<String, String> all = new TreeMap<>(imported);
         Stream.concat(view.recorded(), pending.keys().stream()).forEach(key -> {

@@ -2,11 +2,13 @@ package dev.highlander.workloads;
 
 import dev.highlander.resources.Workload;
 import dev.highlander.resources.WorkloadKey;
+import dev.highlander.workloads.guard.GuardSettings;
 import dev.highlander.workloads.render.PodTemplates;
 import dev.highlander.workloads.render.RenderIdentity;
 import dev.highlander.workloads.render.Rendered;
 import dev.highlander.workloads.render.Renderer;
 import dev.highlander.workloads.render.Safeguards;
+import dev.highlander.workloads.render.WorkloadGuard;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -24,13 +26,15 @@ final class Renderings {
     private static final Pattern BEFORE_1_29 = Pattern.compile("v1\\.(1[0-9]|2[0-8])\\..*");
 
     private final RenderIdentity identity;
+private final String guardImage;
     private final ConcurrentHashMap<WorkloadKey, Digests> cache = new ConcurrentHashMap<>();
     private volatile boolean versionKnown;
     private volatile boolean modernCluster = true;
 
     private record Digests(Workload workload, List<String> fingerprints, String program, String template) {}
 
-    Renderings(RenderIdentity identity) {
+    Renderings(RenderIdentity identity, String guardImage) {
+this.guardImage = guardImage;
         this.identity = identity;
     }
 
@@ -60,8 +64,19 @@ final class Renderings {
         List<Rendered> objects = plain(workload);
         new Safeguards(digests.program, digests.template, modernCluster).applyTo(objects.getFirst().object(),
                 workload.spec().orElseThrow());
-        return objects;
-    }
+guard(workload).ifPresent(settings -> WorkloadGuard.applyTo(objects.getFirst().object(), workload, settings));
+return objects;
+}
+
+/** How a workload's pods are guarded, if they are. */
+Optional<GuardSettings> guard(Workload workload) {
+return WorkloadGuard.settings(workload, fingerprint(workload), guardImage);
+}
+
+/** The fingerprint of a workload's main object. */
+String fingerprint(Workload workload) {
+return digests(workload).fingerprints.getFirst();
+}
 
     /** The same without {@link Safeguards}, to compare with what an earlier version wrote. */
     List<Rendered> plain(Workload workload) {

@@ -21,15 +21,17 @@ final class Reporter {
     private static final Logger log = LoggerFactory.getLogger(Reporter.class);
     /** What somebody should look at. */
     private static final Set<Phase> ALARMING = Set.of(Phase.Failed, Phase.Refused, Phase.Stalled);
-    private static final Set<String> TRANSIENT = Set.of("Adopting", "Creating", "Restarting", "NotReady");
+    private static final Set<String> TRANSIENT = Set.of("Adopting", "Creating", "Restarting", "NotReady", "WaitingForLease");
 
     private final WorkloadObserver observer;
     private final Applier applier;
     private final Events events;
     private final Stopwatch stopwatch;
+private final GuardStates guards;
     private final InstantSource clock;
 
-    Reporter(WorkloadObserver observer, Applier applier, Events events, Stopwatch stopwatch, InstantSource clock) {
+    Reporter(WorkloadObserver observer, Applier applier, Events events, Stopwatch stopwatch, GuardStates guards, InstantSource clock) {
+this.guards = guards;
         this.observer = observer;
         this.applier = applier;
         this.events = events;
@@ -52,8 +54,9 @@ final class Reporter {
         report(snapshot, other.status(snapshot.generation(), snapshot.previous(), clock.instant()));
     }
 
-    private void report(Snapshot snapshot, WorkloadStatus status) {
-        WorkloadStatus before = snapshot.previous();
+    private void report(Snapshot snapshot, WorkloadStatus found) {
+WorkloadStatus before = snapshot.previous();
+WorkloadStatus status = guards.addTo(snapshot.key(), found, before, clock.instant());
         observer.remember(snapshot.key(), status);
         if (status.phase() != before.phase() && ALARMING.contains(status.phase())) {
             String condition = status.phase() == Phase.Refused ? Condition.ACCEPTED : Condition.HEALTHY;
@@ -84,7 +87,13 @@ final class Reporter {
                         && (status.phase() != Phase.Pending || status.failuresInRow() == 0));
     }
 
-    /** Says of a workload that it has ended here because it runs in another cluster. */
+    /** Says that a workload cannot be run because its guard cannot be set up. */
+void reportGuardFailure(Snapshot snapshot, String message) {
+WorkloadStatus before = snapshot.previous();
+report(snapshot, Finding.refused("GuardUnavailable", message).status(Figures.ofProcess("", before.restarts(), 0), snapshot.generation(), before, clock.instant()));
+}
+
+/** Says of a workload that it has ended here because it runs in another cluster. */
     void reportInactive(Snapshot snapshot) {
         WorkloadStatus before = snapshot.previous();
         report(snapshot,

@@ -3,6 +3,7 @@ package dev.highlander.workloads;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.highlander.resources.custom.GuardStatus;
 import dev.highlander.resources.custom.WorkloadStatus;
 
 /** A status as a merge patch: what is empty is written as nothing, so that the patch removes it. */
@@ -21,6 +22,9 @@ final class StatusJson {
                 written.putNull(field);
             }
         }
-        return written;
+        if (status.guard().equals(GuardStatus.NONE)) {
+written.putNull("guard");
+}
+return written;
     }
 }

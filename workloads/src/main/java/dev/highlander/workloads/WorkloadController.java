@@ -59,6 +59,7 @@ public final class WorkloadController implements AutoCloseable {
     private final WorkloadOrders orders;
     private final Renderings renderings;
     private final Records records;
+private final GuardStates guards = new GuardStates();
     private final ObjectPlanner objectPlanner;
     private final Thread onlooker = Thread.ofVirtual().name("workloads-onlooker").unstarted(this::lookOn);
     /** Set while this controller acts. */
@@ -77,15 +78,14 @@ public final class WorkloadController implements AutoCloseable {
         this.view = new WorkloadView(client, settings, this::concern);
         this.desiredStates = new DesiredStates(view);
         this.pending = new PendingWrites(view);
-        this.renderings = new Renderings(settings.identity());
+        this.renderings = new Renderings(settings.identity(), settings.guardImage());
         this.predecessors = new Predecessors(view, desiredStates, renderings);
         this.records = new Records(view, settings.identity().tenant(), listener::recorded);
         this.objectPlanner = new ObjectPlanner(view, objectLedger, pending, predecessors, renderings,
                 settings.identity(), records);
         this.observer = new WorkloadObserver(desiredStates,
-                new ProcessPlanner(view, ledger, pending, predecessors, renderings, settings.identity(), records),
-                objectPlanner, predecessors, renderings, clock);
-        this.orders = new WorkloadOrders(client, desiredStates, view.interventions(), clock);
+                new ProcessPlanner(view, ledger, pending, predecessors, renderings, settings.identity(), records, guards), objectPlanner, predecessors, renderings, clock);
+        this.orders = new WorkloadOrders(client, desiredStates, view, clock);
     }
 
     /**
@@ -244,6 +244,7 @@ public final class WorkloadController implements AutoCloseable {
         Acting ending = acting.getAndSet(null);
         if (ending != null) {
             ending.close();
+guards.clear();
             observer.leading(false);
 
             desiredStates.evacuate(false);
@@ -332,14 +333,15 @@ public final class WorkloadController implements AutoCloseable {
             epoch = authority.epoch();
             events = new Events(client, "k8-highlander", null, clock, time);
             Applier applier = new Applier(client, authority, settings);
-            Reporter reporter = new Reporter(observer, applier, events, stopwatch, clock);
+            Reporter reporter = new Reporter(observer, applier, events, stopwatch, guards, clock);
             PodSupervisor supervisor = new PodSupervisor(client, applier, reporter,
-                    new CronExecutor(applier, objectPlanner, records, reporter, stopwatch, clock), clock);
+                    new CronExecutor(applier, objectPlanner, records, reporter, stopwatch, clock), guards, clock);
             WorkloadReconciler reconciler = new WorkloadReconciler(observer, applier, reporter,
                     new ProcessExecutor(applier, ledger, pending, reporter, stopwatch, records),
                     new ObjectExecutor(applier, objectLedger, pending, reporter, stopwatch, supervisor),
-                    new HistoryKeeper(applier, records, new ExitRecorder(client, view), desiredStates), predecessors,
-                    stopwatch, this::superseded);
+                    new HistoryKeeper(applier, records, new ExitRecorder(client, view), desiredStates),
+new GuardProvisioner(view, desiredStates, renderings, records, applier, guards, time),
+new GuardSupervisor(view, applier, reporter, guards, listener, time, clock), predecessors, stopwatch, this::superseded);
             controller = Controller.named("workloads").<WorkloadKey>reconciler(key -> {
                 try {
                     Outcome outcome = authority.turn(key, () -> reconciler.reconcile(key));

@@ -43,7 +43,15 @@ public interface WorkloadListener {
     /** What {@link WorkloadController#runRecords} returns may have changed. */
     default void recorded() {}
 
-    /** A turn succeeded after one or more that failed. */
+    /**
+ * The lease of a guarded workload has a new holder.
+ *
+ * @param cause {@code released}, {@code switchover}, {@code expired} or {@code vanished}
+ * @param gap since the old holder's release or last renewal
+ */
+default void failedOver(WorkloadKey key, String cause, Duration gap) {}
+
+/** A turn succeeded after one or more that failed. */
     default void recovered(WorkloadKey key) {}
 
     /** A workload has become active, so long after its pod was made by this controller. */

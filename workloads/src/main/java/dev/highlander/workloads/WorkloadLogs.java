@@ -1,5 +1,6 @@
 package dev.highlander.workloads;
 
+import dev.highlander.guard.agent.PodLayout;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.custom.RunHistory;
@@ -63,9 +64,9 @@ public final class WorkloadLogs {
      */
     public Log open(WorkloadKey key, Part part) {
         List<Pod> pods = key.kind() == WorkloadKind.PROCESS
-                ? view.pod(key).stream().toList()
-                : view.podsOf(key).stream().sorted(Comparator
-                        .comparing((Pod pod) -> String.valueOf(pod.getMetadata().getCreationTimestamp())).reversed())
+                ? Stream.concat(view.pod(key).stream(), view.podsOf(key).stream()).distinct().sorted(Comparator.comparing(pod -> !new PodFacts(pod).ready())).toList()
+                : view.podsOf(key).stream().sorted(Comparator.comparing((Pod pod) -> new PodFacts(pod).label(PodLayout.ROLE_LABEL))
+.thenComparing(pod -> String.valueOf(pod.getMetadata().getCreationTimestamp())).reversed())
                         .toList();
         Optional<Pod> found = pods.stream()
                 .filter(pod -> part.pod.isEmpty() || part.pod.get().equals(pod.getMetadata().getName())).findFirst();

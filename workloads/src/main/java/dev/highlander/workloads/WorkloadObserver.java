@@ -5,6 +5,7 @@ import dev.highlander.resources.Workload;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.custom.Condition;
+import dev.highlander.resources.custom.GuardStatus;
 import dev.highlander.resources.custom.WorkloadResource;
 import dev.highlander.resources.custom.WorkloadStatus;
 import dev.highlander.workloads.report.Figures;
@@ -101,7 +102,14 @@ final class WorkloadObserver {
         WorkloadStatus shown = leaderless && !leading ? UnknownStatus.of(status, clock.instant()) : status;
         shown.condition(Condition.HEALTHY).filter(_ -> !shown.healthy())
                 .ifPresent(condition -> details.put("reason", condition.reason()));
-        return new WorkloadReport(key, snapshot.origin(), shown, details);
+        if (!shown.guard().equals(GuardStatus.NONE)) {
+details.put("holder", shown.guard().holder());
+details.put("epoch", shown.guard().epoch());
+details.put("standbys", shown.guard().standbys());
+details.put("lastFailoverCause", shown.guard().lastFailoverCause());
+details.put("lastFailoverGapMillis", shown.guard().lastFailoverGapMillis());
+}
+return new WorkloadReport(key, snapshot.origin(), shown, details);
     }
 
     /** While no controller leads, every status is reported as unknown. */

@@ -11,12 +11,14 @@ import dev.highlander.resources.custom.CustomResources;
 import dev.highlander.resources.custom.WorkloadResource;
 import dev.highlander.workloads.Interventions.Intervention;
 import dev.highlander.workloads.cron.Run;
+import dev.highlander.workloads.guard.Switchover;
 import dev.highlander.workloads.render.Marks;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
+import java.io.IOException;
 import java.time.InstantSource;
 import java.util.Optional;
 
@@ -35,14 +37,16 @@ public final class WorkloadOrders {
 
     private final KubernetesClient client;
     private final DesiredStates desiredStates;
-    private final Interventions interventions;
+    private final WorkloadView view;
+private final Interventions interventions;
     private final InstantSource clock;
 
-    WorkloadOrders(KubernetesClient client, DesiredStates desiredStates, Interventions interventions,
+    WorkloadOrders(KubernetesClient client, DesiredStates desiredStates, WorkloadView view,
             InstantSource clock) {
         this.client = client;
         this.desiredStates = desiredStates;
-        this.interventions = interventions;
+        this.view = view;
+this.interventions = view.interventions();
         this.clock = clock;
     }
 
@@ -127,7 +131,20 @@ public final class WorkloadOrders {
         return key + " runs now, as job " + made.getMetadata().getName();
     }
 
-    private Optional<Job> goingOn(WorkloadKey key) {
+    /**
+ * Has the holder of a guarded workload's lease hand over to a standby. Returns what that means, in a sentence.
+ *
+ * @param successor the standby's pod; any if empty
+ */
+public String switchover(WorkloadKey key, Optional<String> successor) {
+try {
+return key + ": " + Switchover.request(client, view.podsOf(key), successor);
+} catch (Switchover.ImpossibleException | IOException e) {
+throw new OrderRefusedException(key + " cannot switch over: " + e.getMessage());
+}
+}
+
+private Optional<Job> goingOn(WorkloadKey key) {
         return client.batch().v1().jobs().inNamespace(key.namespace()).withLabel(Marks.APP, key.name())
                 .withLabel(Marks.KIND, key.kind().type()).list().getItems().stream()
                 .filter(job -> !new Run(job).finished()).findFirst();

@@ -35,6 +35,8 @@ final class WorkloadReconciler implements Reconciler<WorkloadKey> {
     private final ObjectExecutor objects;
     private final Stopwatch stopwatch;
     private final HistoryKeeper history;
+private final GuardProvisioner provisioner;
+private final GuardSupervisor guards;
     private final Predecessors predecessors;
     private final Consumer<StaleEpochException> superseded;
     private final AtomicBoolean overtaken = new AtomicBoolean();
@@ -46,9 +48,11 @@ final class WorkloadReconciler implements Reconciler<WorkloadKey> {
      */
     WorkloadReconciler(WorkloadObserver observer, Applier applier, Reporter reporter, ProcessExecutor processes,
             ObjectExecutor objects,
-            HistoryKeeper history, Predecessors predecessors, Stopwatch stopwatch,
+            HistoryKeeper history, GuardProvisioner provisioner, GuardSupervisor guards, Predecessors predecessors, Stopwatch stopwatch,
             Consumer<StaleEpochException> superseded) {
         this.history = history;
+this.provisioner = provisioner;
+this.guards = guards;
         this.predecessors = predecessors;
         this.observer = observer;
         this.applier = applier;
@@ -140,14 +144,30 @@ final class WorkloadReconciler implements Reconciler<WorkloadKey> {
         }
         reporter.reportClash(snapshot);
         history.update(snapshot);
-        if (snapshot.plan().gone()) {
-            return gone(snapshot);
-        }
-        return switch (snapshot.plan()) {
-            case Plan.OfProcess plan -> processes.carryOut(snapshot, plan);
-            case Plan.OfObjects plan -> objects.carryOut(snapshot, plan);
-        };
-    }
+        Optional<Duration> poll;
+try {
+provisioner.provide(key);
+poll = guards.supervise(snapshot);
+} catch (KubernetesClientException e) {
+if (isFinal(e) || (e.getCode() == 404 && !isOvertaken(e))) {
+reporter.reportGuardFailure(snapshot, "its guard cannot be set up or followed: " + words(e));
+}
+throw e;
+}
+if (snapshot.plan().gone()) {
+return gone(snapshot);
+}
+Outcome outcome = switch (snapshot.plan()) {
+case Plan.OfProcess plan -> processes.carryOut(snapshot, plan);
+case Plan.OfObjects plan -> objects.carryOut(snapshot, plan);
+};
+return poll.map(span -> sooner(outcome, Outcome.again(span))).orElse(outcome);
+}
+
+/** The one of two outcomes that looks again first. */
+static Outcome sooner(Outcome one, Outcome other) {
+return one instanceof Outcome.Again(Duration first) && !(other instanceof Outcome.Again(Duration second) && second.compareTo(first) < 0) ? one : other;
+}
 
     private Outcome gone(Snapshot snapshot) {
         Optional<WorkloadResource> waiting = snapshot.resource()
@@ -162,6 +182,7 @@ final class WorkloadReconciler implements Reconciler<WorkloadKey> {
         }
         processes.forget(snapshot);
         objects.forget(snapshot);
+guards.forget(snapshot.key());
         observer.forget(snapshot.key());
         return Outcome.done();
     }

@@ -1,5 +1,6 @@
 package dev.highlander.workloads;
 
+import dev.highlander.workloads.guard.GuardSettings;
 import dev.highlander.workloads.render.RenderIdentity;
 import java.time.Duration;
 
@@ -12,13 +13,23 @@ import java.time.Duration;
  *            in its cluster
  * @param workers how many workloads may be worked on at once
  * @param writeBound the longest that a write to the API server may take to happen; the ownership must last for it
+ * @param guardImage the image that supplies guarded pods with their agent and gate
  */
-public record WorkloadSettings(RenderIdentity identity, String namespace, boolean everyNamespace, int workers,
-        Duration writeBound) {
+public record WorkloadSettings(RenderIdentity identity, String namespace, boolean everyNamespace, int workers, Duration writeBound, String guardImage) {
     private static final int WORKERS = 16;
     private static final Duration LONGEST_WRITE = Duration.ofSeconds(2);
 
-    /** Settings with sixteen workers and a bound of two seconds. */
+    /** With the default image for guards. */
+public WorkloadSettings(RenderIdentity identity, String namespace, boolean everyNamespace, int workers, Duration writeBound) {
+this(identity, namespace, everyNamespace, workers, writeBound, GuardSettings.DEFAULT_IMAGE);
+}
+
+/** The same with another image for guards. */
+public WorkloadSettings withGuardImage(String image) {
+return new WorkloadSettings(identity, namespace, everyNamespace, workers, writeBound, image);
+}
+
+/** Settings with sixteen workers and a bound of two seconds. */
     public static WorkloadSettings of(RenderIdentity identity, String namespace, boolean everyNamespace) {
         return new WorkloadSettings(identity, namespace, everyNamespace, WORKERS, LONGEST_WRITE);
     }
@@ -30,6 +41,6 @@ public record WorkloadSettings(RenderIdentity identity, String namespace, boolea
     public WorkloadSettings within(Duration ttl) {
         Duration quarter = ttl.dividedBy(4);
         return new WorkloadSettings(identity, namespace, everyNamespace, workers,
-                quarter.compareTo(LONGEST_WRITE) < 0 ? quarter : LONGEST_WRITE);
+                quarter.compareTo(LONGEST_WRITE) < 0 ? quarter : LONGEST_WRITE, guardImage);
     }
 }

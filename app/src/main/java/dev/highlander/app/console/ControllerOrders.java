@@ -9,6 +9,7 @@ import dev.highlander.workloads.WorkloadController;
 import dev.highlander.workloads.WorkloadLogs;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.util.Arrays;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /** Passes on to the workload controller what the console is asked to do about workloads. */
@@ -32,7 +33,12 @@ public final class ControllerOrders implements WorkloadControl {
     }
 
     @Override
-    public Log log(Name workload, LogPart part) {
+public String switchover(Name workload, Optional<String> successor) {
+return refusing(() -> workloads.orders().switchover(key(workload), successor));
+}
+
+@Override
+public Log log(Name workload, LogPart part) {
         return refusing(() -> {
             WorkloadLogs.Log log = workloads.logs().open(key(workload), new WorkloadLogs.Part(part.pod(),
                     part.container(), part.previous(), part.tail(), part.last(), part.since(), part.timestamps()));

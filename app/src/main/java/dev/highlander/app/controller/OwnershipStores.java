@@ -80,14 +80,28 @@ public final class OwnershipStores {
                 : open(config, Fence.none(), client, time, clock).leases();
     }
 
-    private static OwnershipStore open(HighlanderConfig config, Fence fence, Supplier<KubernetesClient> client,
+    /**
+ * The store that a configuration names, for a guard: only time ends its leases, as the program may outlive the process that holds them.
+ *
+ * @throws UserError as {@link #lookInto}
+ */
+public static LeaseStore forGuard(HighlanderConfig config, Supplier<KubernetesClient> client, TimeSource time, InstantSource clock) {
+try {
+return config.storageType() == StorageType.DATABASE ? postgres(config, Fence.none(), time, false).leases() : lookInto(config, client, time, clock);
+} catch (IllegalArgumentException e) {
+throw new UserError(String.valueOf(e.getMessage()));
+}
+}
+
+private static OwnershipStore open(HighlanderConfig config, Fence fence, Supplier<KubernetesClient> client,
             TimeSource time, InstantSource clock) {
         try {
             return switch (config.storageType()) {
                 case MEMORY -> throw new UserError(
                         "storageType: `memory` is kept inside one process, and cannot be asked from another");
                 case REDIS -> redis(config, fence, time);
-                case DATABASE -> postgres(config, fence, time);
+                // The right to run workloads must outlast the controller that renewed it last.
+case DATABASE -> postgres(config, fence, time, config.cluster().lossPolicy() != NodeLossPolicy.REPLACE || config.cluster().lossTimeout().compareTo(Duration.ofMinutes(1)) > 0);
                 case LEASE -> kubernetes(config, fence, client.get(), time, clock);
                 case RAFT -> raft(config, fence, time, clock);
             };
@@ -110,14 +124,12 @@ public final class OwnershipStores {
         return new OwnershipStore(store, fence, StorageType.REDIS, settings.uri(), store::isConnected);
     }
 
-    private static OwnershipStore postgres(HighlanderConfig config, Fence fence, TimeSource time) {
+    private static OwnershipStore postgres(HighlanderConfig config, Fence fence, TimeSource time, boolean sessionWatch) {
         DatabaseUrl url = config.databaseUrl().orElseThrow();
         PostgresLeaseStoreConfig settings = PostgresLeaseStoreConfig.builder(url.withoutPassword())
                 .password(url.password().reveal())
                 .clusterName(config.cluster().name())
-                // The right to run workloads must outlast the controller that renewed it last.
-                .sessionWatch(config.cluster().lossPolicy() != NodeLossPolicy.REPLACE
-                        || config.cluster().lossTimeout().compareTo(Duration.ofMinutes(1)) > 0)
+                .sessionWatch(sessionWatch)
                 .answerTimeout(answerTime(config, Duration.ofSeconds(2))).build();
         PostgresLeaseStore store = PostgresLeaseStore.open(settings, time);
         return new OwnershipStore(store, fence, StorageType.DATABASE, url.toString(), store::isConnected);

@@ -79,7 +79,7 @@ public final class SingletonController implements AutoCloseable {
             Consumer<String> spoken, Runnable changed) {
         WorkloadSettings settings = WorkloadSettings.of(
                 new RenderIdentity(config.id(), config.cluster().name(), config.tenant()), config.namespace(), alone)
-                .within(config.leader().lockTtl());
+                .within(config.leader().lockTtl()).withGuardImage(GuardImage.of(config, client));
         CompletableFuture<Elector> candidate = new CompletableFuture<>();
         AtomicReference<Optional<SingletonController>> started = new AtomicReference<>(Optional.empty());
         WorkloadController workloads = WorkloadController.start(client, settings, config.workloads(), clock, time,

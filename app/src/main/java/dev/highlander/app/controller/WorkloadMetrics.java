@@ -59,7 +59,12 @@ final class WorkloadMetrics implements WorkloadListener {
     }
 
     @Override
-    public void recovered(WorkloadKey key) {
+public void failedOver(WorkloadKey key, String cause, Duration gap) {
+metrics.guardFailedOver(key.kind().type(), key.name(), key.namespace(), cause);
+}
+
+@Override
+public void recovered(WorkloadKey key) {
         metrics.recovered();
     }
 

@@ -5,7 +5,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** What this process does on a signal. Supported by every JDK, but javac warns of its use, and that warning can't be switched off. */
-final class Signals {
+public final class Signals {
     private static final Logger LOG = LoggerFactory.getLogger(Signals.class);
 
     private Signals() {}
@@ -18,7 +18,7 @@ final class Signals {
      */
     // A proxy equals itself alone.
     @SuppressWarnings("ReferenceEquality")
-    static void on(String name, Runnable action) {
+    public static void on(String name, Runnable action) {
         try {
             Class<?> signal = Class.forName("sun.misc.Signal");
             Class<?> handler = Class.forName("sun.misc.SignalHandler");

@@ -139,8 +139,8 @@ public final class Runtimes {
 
     private ContainerRuntime processes(Optional<AddressRange> podRange) throws IOException, InterruptedException {
         OperatingSystem.current().requireProcessRuntime();
-        return podRange.isPresent()
-                ? ProcessRuntime.open(directory, clock, podRange.get())
+        GuardProgram.install(directory);
+return podRange.isPresent() ? ProcessRuntime.open(directory, clock, podRange.get())
                 : ProcessRuntime.open(directory, clock);
     }
 }

@@ -38,7 +38,8 @@ public final class HighlanderMetrics {
     private final Counter clusterTransitions = counter("cluster_transitions", "Moves of leadership between clusters.",
             "from_cluster",
             "to_cluster");
-    private final StoreMetrics store;
+    private final Counter guardFailovers = counter("guard_failovers", "How often the lease of a guarded workload has changed hands.", "type", "name", "namespace", "cause");
+private final StoreMetrics store;
 
     /**
      * Metrics in a registry of their own.
@@ -93,7 +94,12 @@ public final class HighlanderMetrics {
         failoverTime.observe(seconds(time));
     }
 
-    /** A take-over failed. */
+    /** The lease of a guarded workload has changed hands. */
+public void guardFailedOver(String type, String name, String namespace, String cause) {
+guardFailovers.labelValues(type, name, namespace, cause).inc();
+}
+
+/** A take-over failed. */
     public void failoverFailed() {
         failoverErrors.inc();
     }

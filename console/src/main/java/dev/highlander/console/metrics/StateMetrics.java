@@ -46,7 +46,26 @@ public final class StateMetrics {
                 () -> ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed());
     }
 
-    private static void workloads(PrometheusRegistry registry, StatusSource source) {
+    /** A gauge of each guarded workload, from a number in its details. */
+private static void guard(PrometheusRegistry registry, StatusSource source, String name, String help, String detail, double unit) {
+GaugeWithCallback.builder().name(HighlanderMetrics.PREFIX + name).help(help).labelNames("type", "name", "namespace")
+.callback(gauge -> distinct(source.workloads()).forEach(workload -> {
+if (workload.details().get(detail) instanceof Number value) {
+gauge.call(value.doubleValue() * unit, workload.kind().type(), workload.name(), workload.namespace());
+}
+})).register(registry);
+}
+
+private static void workloads(PrometheusRegistry registry, StatusSource source) {
+guard(registry, source, "guard_epoch", "The epoch of a guarded workload's present or last holder.", "epoch", 1);
+guard(registry, source, "guard_standbys", "Pods of a guarded workload that wait at the gate.", "standbys", 1);
+guard(registry, source, "guard_last_gap_seconds", "For how long a guarded workload's lease had no live holder when it last changed hands.", "lastFailoverGapMillis", 0.001);
+GaugeWithCallback.builder().name(HighlanderMetrics.PREFIX + "guard_holder").help("1 for the pod that holds a guarded workload's lease.").labelNames("type", "name", "namespace", "holder")
+.callback(gauge -> distinct(source.workloads()).forEach(workload -> {
+if (workload.details().get("holder") instanceof String holder && !holder.isEmpty()) {
+gauge.call(1, workload.kind().type(), workload.name(), workload.namespace(), holder);
+}
+})).register(registry);
         GaugeWithCallback.builder().name(HighlanderMetrics.PREFIX + "workload_status")
                 .help("Whether a workload is active.")
                 .labelNames("type", "name", "namespace").callback(gauge -> distinct(source.workloads()).forEach(

@@ -34,6 +34,17 @@ public interface WorkloadControl {
      */
     String carryOut(Order order, Name workload);
 
+/**
+ * Has a guarded workload hand over to a standby.
+ *
+ * @param successor the standby's pod; any if empty
+ * @return what comes of it, in a sentence
+ * @throws RefusedException as {@link #carryOut}
+ */
+default String switchover(Name workload, Optional<String> successor) {
+throw new RefusedException(workload + " has no guard");
+}
+
     /**
      * Opens the log of a workload's pod, as it is at that moment.
      *

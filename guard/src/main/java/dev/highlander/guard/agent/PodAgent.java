@@ -21,9 +21,7 @@ import java.util.concurrent.TimeUnit;
  * pod's containers are processes of this machine.
  */
 public final class PodAgent implements Agent.Listener {
-    /** Options that keep the JVM small. */
-    public static final List<String> JVM_OPTIONS = List.of("-Xms4m", "-Xmx24m", "-Xmn2m", "-Xss256k", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1",
-            "-XX:ReservedCodeCacheSize=16m", "-XX:-UsePerfData", "-XX:+ExitOnOutOfMemoryError");
+    
     private static final Duration WATCH_RETRY = Duration.ofSeconds(1);
 
     private final InstantSource clock;
@@ -50,7 +48,7 @@ public final class PodAgent implements Agent.Listener {
         String uid = required(environment, Variable.POD_UID.name());
         String leaseName = required(environment, Variable.GUARD_LEASE.name());
         this.api = new InClusterApi(required(environment, "KUBERNETES_SERVICE_HOST"), required(environment, "KUBERNETES_SERVICE_PORT"), PodLayout.CREDENTIALS, duration.dividedBy(5));
-        this.object = new RemoteLeaseObject(api, namespace, leaseName.endsWith(".") ? leaseName + name.substring(name.lastIndexOf('-') + 1) : leaseName);
+        this.object = new RemoteLeaseObject(api, namespace, PodLayout.leaseName(leaseName, name));
         this.lease = new KubernetesGuardLease(object, new LeaseRecord.Candidate(name, uid, required(environment, Variable.NODE_NAME.name()), duration),
                 environment.getOrDefault(Variable.GUARD_WORK.name(), ""), time, clock);
         this.pod = new OwnPod(api, namespace, name, uid, time);

@@ -10,8 +10,12 @@ public final class PodLayout {
 
     /** The gate's tools, which an init container installs. */
     public static final GateTools TOOLS = new GateTools(ROOT.resolve("bin"));
-    /** Each of the two files is on a volume of its own. */
-    public static final GateFiles FILES = new GateFiles(ROOT.resolve("agent/grant"), ROOT.resolve("gate/status"));
+    /** The volume that only the agent can write. */
+public static final Path GRANT_VOLUME = ROOT.resolve("agent");
+/** The volume that only the guarded container can write. */
+public static final Path STATUS_VOLUME = ROOT.resolve("gate");
+/** The files on those two. */
+public static final GateFiles FILES = new GateFiles(GRANT_VOLUME.resolve("grant"), STATUS_VOLUME.resolve("status"));
     /** The token and the CA certificate; only the agent's container mounts them. */
     public static final Path CREDENTIALS = ROOT.resolve("credentials");
     /** The label that the holder has among pods whose standbys are ready, so that a Service can select it. Its value is {@link #HOLDER}. */
@@ -20,6 +24,11 @@ public final class PodLayout {
     public static final String HOLDER = "holder";
 
     private PodLayout() {}
+
+/** The name of a pod's Lease, by the value of {@link Variable#GUARD_LEASE}. */
+public static String leaseName(String variable, String pod) {
+return variable.endsWith(".") ? variable + pod.substring(pod.lastIndexOf('-') + 1) : variable;
+}
 
     /** The agent's environment variables. */
     public enum Variable {

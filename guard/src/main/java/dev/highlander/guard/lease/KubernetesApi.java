@@ -19,7 +19,22 @@ public interface KubernetesApi {
         return method.equals("PATCH") ? "application/merge-patch+json" : "application/json";
     }
 
-    /** A response of any status. */
+    /** The API server has responded with an error. */
+final class RejectedException extends IOException {
+private final int status;
+
+RejectedException(int status, String message) {
+super(message);
+this.status = status;
+}
+
+/** The HTTP status. */
+public int status() {
+return status;
+}
+}
+
+/** A response of any status. */
     record Response(int status, String body) {
         /**
          * The body of a success.
@@ -28,7 +43,7 @@ public interface KubernetesApi {
          */
         public String succeeded() throws IOException {
             if (status / 100 != 2) {
-                throw new IOException("the API server responded with " + status + (body.startsWith("{") ? ": " + Json.flatten(body).getOrDefault("/message", "") : ""));
+                throw new RejectedException(status, "the API server responded with " + status + (body.startsWith("{") ? ": " + Json.flatten(body).getOrDefault("/message", "") : ""));
             }
             return body;
         }

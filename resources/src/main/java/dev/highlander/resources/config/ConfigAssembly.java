@@ -181,7 +181,7 @@ final class ConfigAssembly {
                 read(Setting.CLUSTER_NAME, "default", ConfigAssembly::labelValue, Format.LABEL_VALUE.expected()),
                 kubeconfig, read(Setting.CLUSTER_LOSS_POLICY, NodeLossPolicy.WAIT, choice(NodeLossPolicy.values()),
                         expected(NodeLossPolicy.values())),
-                timeout);
+timeout, Optional.of(read(Setting.GUARD_IMAGE, "", text -> Optional.of(text).filter(Format.IMAGE::accepts), Format.IMAGE.expected())).filter(image -> !image.isEmpty()));
     }
 
     private HighlanderConfig.Leader leader(StorageType storage) {

@@ -104,8 +104,14 @@ public record HighlanderConfig(String id, String tenant, int port, Console conso
      * @param kubeconfig how to reach it; by the service account of the pod if left out
      * @param lossPolicy what becomes of its workloads when its controllers are silent and another cluster takes over
      * @param lossTimeout how long it may be silent, if it is replaced then
+     * @param guardImage the image that supplies its guarded pods with agent and gate; the controller's own if left out
      */
-    public record Cluster(String name, Optional<Path> kubeconfig, NodeLossPolicy lossPolicy, Duration lossTimeout) {}
+    public record Cluster(String name, Optional<Path> kubeconfig, NodeLossPolicy lossPolicy, Duration lossTimeout, Optional<String> guardImage) {
+/** Without an image for guards. */
+public Cluster(String name, Optional<Path> kubeconfig, NodeLossPolicy lossPolicy, Duration lossTimeout) {
+this(name, kubeconfig, lossPolicy, lossTimeout, Optional.empty());
+}
+}
 
     /** What is logged, and how. */
     public record Logging(LogLevel level, LogFormat format) {}

@@ -66,7 +66,9 @@ public enum Setting {
     CLUSTER_LOSS_POLICY("cluster.lossPolicy", "HIGHLANDER_CLUSTER_LOSS_POLICY", "", "wait"),
     /** How long a cluster may be silent before it is replaced. */
     CLUSTER_LOSS_TIMEOUT("cluster.lossTimeout", "HIGHLANDER_CLUSTER_LOSS_TIMEOUT", "", "2m"),
-    /** Path of a kubeconfig. */
+    /** The image that supplies guarded pods with agent and gate. */
+GUARD_IMAGE("cluster.guardImage", "HIGHLANDER_GUARD_IMAGE", "", ""),
+/** Path of a kubeconfig. */
     KUBECONFIG("cluster.kubeconfig", "HIGHLANDER_KUBECONFIG", "--kubeconfig", ""),
     /** How much is logged. */
     LOG_LEVEL("", "HIGHLANDER_LOG_LEVEL", "--log-level", "info"),

@@ -79,6 +79,7 @@ final class WorkloadDefinitions {
         to.column("Image", "string", ".spec.image", Shown.WIDE, "What it runs.")
                 .column("Error", "string", ".status.lastError", Shown.WIDE, "What last went wrong.")
                 .column("Reason", "string", ".status.conditions[?(@.type==\"Healthy\")].reason", Shown.WIDE,
-                        "Why it is healthy or not.");
+                        "Why it is healthy or not.")
+.column("Holder", "string", ".status.guard.holder", Shown.WIDE, "The pod that holds the lease of its guard.");
     }
 }

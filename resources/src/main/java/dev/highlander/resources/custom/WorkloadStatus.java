@@ -43,7 +43,8 @@ public record WorkloadStatus(
         @Field(doc = "Those of them that are ready.", min = 0) int readyReplicas,
         @Field(doc = "Selects those pods.") String selector,
         @Field(doc = "Runs of a cron job that have not ended.", min = 0) int activeJobs,
-        @Field(doc = "When a cron job last began to run.") String lastScheduleTime) {
+        @Field(doc = "When a cron job last began to run.") String lastScheduleTime,
+@Field(doc = "Of a guarded workload: who holds its lease.")  GuardStatus guard) {
 
     /** What is said of a workload of which nothing is known. */
     public static final WorkloadStatus UNKNOWN = new WorkloadStatus(false, false, Phase.Pending, 0, List.of(), "", "",
@@ -58,7 +59,18 @@ public record WorkloadStatus(
         podName = Objects.requireNonNullElse(podName, "");
         selector = Objects.requireNonNullElse(selector, "");
         lastScheduleTime = Objects.requireNonNullElse(lastScheduleTime, "");
-    }
+guard = Objects.requireNonNullElse(guard, GuardStatus.NONE);
+}
+
+/** Of a workload without a guard. */
+public WorkloadStatus(boolean active, boolean healthy, Phase phase, long observedGeneration, List<Condition> conditions, String lastError, String lastTransitionTime, String podName, int restarts, int failuresInRow, int replicas, int readyReplicas, String selector, int activeJobs, String lastScheduleTime) {
+this(active, healthy, phase, observedGeneration, conditions, lastError, lastTransitionTime, podName, restarts, failuresInRow, replicas, readyReplicas, selector, activeJobs, lastScheduleTime, GuardStatus.NONE);
+}
+
+/** The same with what its guard says. */
+public WorkloadStatus with(GuardStatus other) {
+return new WorkloadStatus(active, healthy, phase, observedGeneration, conditions, lastError, lastTransitionTime, podName, restarts, failuresInRow, replicas, readyReplicas, selector, activeJobs, lastScheduleTime, other);
+}
 
     /** The condition of a type, if there is one. */
     public Optional<Condition> condition(String type) {

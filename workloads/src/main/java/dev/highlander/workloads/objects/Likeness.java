@@ -1,5 +1,6 @@
 package dev.highlander.workloads.objects;
 
+import dev.highlander.guard.agent.PodLayout;
 import dev.highlander.workloads.render.MarkedObject;
 import dev.highlander.workloads.render.PodLikeness;
 import dev.highlander.workloads.render.PodTemplates;
@@ -43,7 +44,7 @@ final class Likeness {
             case StatefulSet set -> set.getSpec().getSelector().getMatchLabels();
             default -> Map.of();
         };
-        return wanted.object() instanceof Service service && selector != null && !selector.isEmpty()
+        return wanted.object() instanceof Service service && selector != null && !selector.isEmpty() && !service.getSpec().getSelector().containsKey(PodLayout.ROLE_LABEL)
                 ? new Rendered(new ServiceBuilder(service).editSpec().withSelector(selector).endSpec().build(),
                         wanted.fingerprint())
                 : wanted;

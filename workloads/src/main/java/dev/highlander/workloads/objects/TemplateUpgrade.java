@@ -1,5 +1,6 @@
 package dev.highlander.workloads.objects;
 
+import dev.highlander.workloads.guard.GuardedPod;
 import dev.highlander.workloads.render.MarkedObject;
 import dev.highlander.workloads.render.Marks;
 import dev.highlander.workloads.render.PodTemplates;
@@ -30,7 +31,7 @@ public final class TemplateUpgrade {
      */
     public static List<Rendered> choose(HasMetadata present, List<Pod> pods, List<Rendered> current,
             Supplier<List<Rendered>> plain) {
-        if (present instanceof CronJob || PodTemplates.hasSafeguards(present) || isBeingReplaced(present, pods)) {
+        if (present instanceof CronJob || PodTemplates.hasSafeguards(present) || isBeingReplaced(present, pods) || PodTemplates.of(current.getFirst().object()).filter(pod -> GuardedPod.isGuarded(pod.getSpec())).isPresent()) {
             return current;
         }
         List<Rendered> objects = plain.get();

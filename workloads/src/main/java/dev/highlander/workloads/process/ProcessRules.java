@@ -185,7 +185,7 @@ public final class ProcessRules {
                 wait.isPositive()
                         ? new Step.Wait(wait)
                         : new Step.Retire(facts.pod(), Step.Cause.INTERRUPTED, ifVanished(facts.pod())),
-                Phase.Replacing, "Interrupted", "its pod was evicted, preempted or shut down");
+                Phase.Replacing, "Interrupted", "its pod was evicted, preempted or shut down, or has lost its lease");
     }
 
     private static Verdict failed(PodFacts facts, Situation.Wanted wanted, Situation situation) {

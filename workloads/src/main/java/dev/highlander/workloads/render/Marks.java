@@ -43,7 +43,9 @@ public final class Marks {
     public static final String PROGRAM = "highlander.plexobject.io/program";
     /** Annotation: a digest of the pod template that an object was rendered with. */
     public static final String TEMPLATE = "highlander.plexobject.io/template";
-    /** Annotation of CronJobs: {@code true} if the workload is suspended. The CronJob itself always is, because the leader starts its Jobs. */
+    /** Annotation of guarded pods: the settings of the guard whose change replaces them. */
+public static final String GUARD = "highlander.plexobject.io/guard";
+/** Annotation of CronJobs: {@code true} if the workload is suspended. The CronJob itself always is, because the leader starts its Jobs. */
     public static final String SUSPENDED = "highlander.plexobject.io/suspended";
     /** Annotation of Jobs: {@link #PENDING}, then the time at which the leader let the Job start. */
     public static final String ADMITTED = "highlander.plexobject.io/admitted";

@@ -52,7 +52,7 @@ public final class Renderer {
                 .orElseThrow(() -> new IllegalArgumentException(
                         workload.key() + " refers to a spec that was not looked up"));
         WorkloadKey key = workload.key();
-        return switch (spec) {
+        return WorkloadGuard.mark(switch (spec) {
             case ProcessSpec process -> List.of(pod(key, process, identity));
             case CronJobSpec cron -> List.of(PodOwners.cronJob(key, cron, identity));
             case ServiceSpec service ->
@@ -60,7 +60,7 @@ public final class Renderer {
                         ServiceShape.of(key, service, identity).stream()).toList();
             case PersistentSpec set -> List.of(PodOwners.statefulSet(key, set, identity),
                     ServiceShape.of(key, set, identity));
-        };
+}, spec);
     }
 
     /** A process is one pod, whose name is a function of the workload's, so that a second one cannot exist. */

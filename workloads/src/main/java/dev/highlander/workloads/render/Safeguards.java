@@ -66,7 +66,7 @@ public record Safeguards(String program, String template, boolean modernCluster)
     }
 
     /** At any number of replicas, so that scaling does not change the template. A gated pod may not name its node, but may select it. */
-    private static void addSchedulingGate(PodSpec pod) {
+    static void addSchedulingGate(PodSpec pod) {
         pod.setSchedulingGates(Stream
                 .concat(pod.getSchedulingGates().stream(), Stream.of(new PodSchedulingGate(Marks.GATE))).toList());
         if (pod.getNodeName() != null && !pod.getNodeName().isEmpty()) {

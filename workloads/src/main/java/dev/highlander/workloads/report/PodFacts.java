@@ -1,5 +1,6 @@
 package dev.highlander.workloads.report;
 
+import dev.highlander.guard.gate.Gate;
 import dev.highlander.workloads.render.MarkedObject;
 import dev.highlander.workloads.render.Marks;
 import io.fabric8.kubernetes.api.model.ContainerState;
@@ -54,10 +55,10 @@ public record PodFacts(Pod pod) {
                 && blank(pod.getStatus().getReason());
     }
 
-    /** Whether it was stopped from outside: deleted, evicted, preempted, or shut down with its node. */
+    /** Whether it was stopped from outside: deleted, evicted, preempted, shut down with its node, or stopped by its guard. */
     public boolean interrupted() {
-        return ending()
-                || (pod.getStatus() != null && (DISRUPTIONS.contains(String.valueOf(pod.getStatus().getReason()))
+        return ending() || (!annotation(Marks.GUARD).isEmpty() && exit().filter(exit -> Objects.equals(exit.getExitCode(), Gate.LEASE_LOST)).isPresent())
+|| (pod.getStatus() != null && (DISRUPTIONS.contains(String.valueOf(pod.getStatus().getReason()))
                         || pod.getStatus().getConditions().stream()
                                 .anyMatch(condition -> "DisruptionTarget".equals(condition.getType())
                                         && "True".equals(condition.getStatus()))));

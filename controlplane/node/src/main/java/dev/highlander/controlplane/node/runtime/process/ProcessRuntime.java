@@ -39,6 +39,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -69,6 +70,7 @@ public final class ProcessRuntime implements ContainerRuntime {
     private final Supervision supervision;
     private final AttemptWatch watch;
     private final Launcher launcher;
+private final Path programs;
     private final OwnNetworks networks;
     private final Optional<AddressRange> podRange;
     private final List<Consumer<PodUid>> listeners = new CopyOnWriteArrayList<>();
@@ -83,6 +85,7 @@ public final class ProcessRuntime implements ContainerRuntime {
         this.launcher = new Launcher(machine, directories);
         this.networks = new OwnNetworks(directories.folders());
         this.podRange = podRange;
+this.programs = programs(directory).toAbsolutePath();
     }
 
     /**
@@ -120,7 +123,12 @@ public final class ProcessRuntime implements ContainerRuntime {
         OwnNetworks.check(podRange);
     }
 
-    private static ProcessRuntime begin(ProcessRuntime runtime) throws IOException, InterruptedException {
+    /** The folder for programs that containers may name as their command although the machine's {@code PATH} does not have them. */
+public static Path programs(Path directory) {
+return directory.resolve("programs");
+}
+
+private static ProcessRuntime begin(ProcessRuntime runtime) throws IOException, InterruptedException {
         runtime.adopt();
         runtime.watch.start();
         return runtime;
@@ -227,18 +235,25 @@ public final class ProcessRuntime implements ContainerRuntime {
     }
 
     /** Without an image only somebody who wants to type into a terminal can be meant to get anything: a shell. */
-    private static Launch withCommand(Launch launch) throws StartRefused {
-        Program program = launch.program();
-        if (!program.words().isEmpty()) {
-            return launch;
-        }
+    private Launch withCommand(Launch launch) throws StartRefused {
+Program program = launch.program();
+List<String> words = program.words();
+if (!words.isEmpty()) {
+return words.getFirst().matches("[a-z-]+") && Files.isExecutable(programs.resolve(words.getFirst()))
+? withWords(launch, Stream.concat(Stream.of(programs.resolve(words.getFirst()).toString()), words.stream().skip(1)).toList())
+: launch;
+}
         if (!launch.console().input() || !launch.console().terminal()) {
             throw new StartRefused("ErrImageNeverPull",
                     "the process runtime runs commands of this machine and pulls no image; set command of container "
                             + launch.attempt().container());
         }
-        return new Launch(launch.attempt(), launch.streak(), launch.podName(), launch.labels(),
-                new Program(program.image(), List.of("sh"), List.of(), program.environment(),
+        return withWords(launch, List.of("sh"));
+}
+
+private static Launch withWords(Launch launch, List<String> words) {
+Program program = launch.program();
+return new Launch(launch.attempt(), launch.streak(), launch.podName(), launch.labels(), new Program(program.image(), words, List.of(), program.environment(),
                         program.workingDirectory()),
                 launch.mounts(), launch.runAs(), launch.rights(), launch.limits(), launch.sharing(), launch.console());
     }

@@ -1,0 +1,45 @@
+package dev.highlander.app.operate;
+
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Has a guarded workload hand over to a standby. */
+@Command(name = "switchover", mixinStandardHelpOptions = true, description = {"Has the holder of a guarded workload's lease stop its program and hand over to a standby."},
+        footer = {"", "Examples:", "  highlander switchover queue", "  highlander switchover queue --to queue-pod-2", "",
+        "Exit code 0 once the holder is asked, 1 if that was refused, 2 for a mistake in the options."})
+public final class SwitchoverCommand extends ConsoleCommand {
+    @Parameters(paramLabel = "NAME", description = "The workload, as queue or default/queue.")
+    String name;
+
+    @Option(names = "--to", paramLabel = "POD", description = "The standby that takes over. Default: any.")
+    @Nullable
+    String successor;
+
+    @Mixin
+    WorkloadChoice choice = new WorkloadChoice();
+
+    @Override
+    int ask(ConsoleClient console) throws IOException, InterruptedException {
+        WorkloadChoice.checked(name);
+        Map<String, String> query = new LinkedHashMap<>(choice.query());
+        if (successor != null) {
+            query.put("to", successor);
+        }
+        try {
+            out().println(console.order("api/workloads/" + name + "/switchover", "switchover", query).path("message").asText());
+        } catch (ConsoleClient.RefusedException e) {
+            if (e.code() == 404) {
+                throw WorkloadChoice.unknown(console, name, String.valueOf(e.getMessage()));
+            }
+            throw e;
+        }
+        return ExitCode.OK;
+    }
+}

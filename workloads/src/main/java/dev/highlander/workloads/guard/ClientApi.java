@@ -1,0 +1,44 @@
+package dev.highlander.workloads.guard;
+
+import dev.highlander.guard.lease.KubernetesApi;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.fabric8.kubernetes.client.http.HttpClient;
+import io.fabric8.kubernetes.client.http.HttpRequest;
+import io.fabric8.kubernetes.client.http.HttpResponse;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/** Sends the guard's requests through a full client, with its credentials. */
+public record ClientApi(KubernetesClient client, Duration timeout) implements KubernetesApi {
+    /** A failure of a request for a Lease, as the client itself would report it. */
+public static KubernetesClientException unchecked(String lease, IOException failure) {
+return new KubernetesClientException("Lease " + lease + ": " + failure.getMessage(), failure, failure instanceof RejectedException rejected ? rejected.status() : 0, null, (HttpRequest) null);
+}
+
+@Override
+public Response send(String method, String path, String body) throws IOException {
+        HttpClient http = client.getHttpClient();
+        HttpRequest.Builder request = http.newHttpRequestBuilder().uri(client.getMasterUrl().toString().replaceFirst("/$", "") + path);
+        if (!body.isEmpty()) {
+            request.method(method, KubernetesApi.contentType(method), body);
+        }
+        CompletableFuture<HttpResponse<String>> sent = http.sendAsync(request.build(), String.class);
+        try {
+            HttpResponse<String> response = sent.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+            return new Response(response.code(), Objects.requireNonNullElse(response.body(), ""));
+        } catch (ExecutionException | TimeoutException e) {
+            sent.cancel(true);
+            throw new IOException("no response from " + client.getMasterUrl() + ": " + Objects.requireNonNullElse(e.getCause(), e), e);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException();
+        }
+    }
+}

@@ -1,0 +1,69 @@
+package dev.highlander.workloads.guard;
+
+import dev.highlander.guard.lease.LeaseObject;
+import dev.highlander.guard.lease.LeaseRecord;
+import dev.highlander.guard.lease.LeaseRecord.Field;
+import dev.highlander.guard.lease.RemoteLeaseObject;
+import io.fabric8.kubernetes.api.model.ContainerStatus;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Asks the holder of a guard's lease to hand over to a standby. Its agent does the rest, so this needs no controller. */
+public final class Switchover {
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    private static final int TRIES = 5;
+
+    private Switchover() {}
+
+    /** There is nobody to hand over, or nobody to hand over to. */
+    public static final class ImpossibleException extends Exception {
+        ImpossibleException(String message) {
+            super(message);
+        }
+    }
+
+    /**
+     * Asks.
+     *
+     * @param pods those of one workload
+     * @param successor a standby; any if empty
+     * @return what will happen, in a sentence
+     */
+    public static String request(KubernetesClient client, List<Pod> pods, Optional<String> successor) throws IOException, ImpossibleException {
+        List<String> leases = pods.stream().flatMap(pod -> GuardedPod.lease(pod).stream()).distinct().toList();
+        if (leases.size() != 1) {
+            throw new ImpossibleException(leases.isEmpty() ? "it has no guarded pod; a switchover needs `guard: {standbys: 1}`" : "each of its pods has a lease of its own, and no standby");
+        }
+        LeaseObject lease = new RemoteLeaseObject(new ClientApi(client, TIMEOUT), pods.getFirst().getMetadata().getNamespace(), leases.getFirst());
+        for (int i = 0; i < TRIES; i++) {
+            LeaseRecord record = lease.read().filter(read -> !read.get(Field.HOLDER).isEmpty()).orElseThrow(() -> new ImpossibleException("no pod holds its lease at the moment"));
+            String holder = record.get(Field.HOLDER);
+            List<String> standbys = pods.stream().filter(Switchover::isAtGate).map(pod -> pod.getMetadata().getName()).filter(name -> !name.equals(holder)).sorted().toList();
+            if (successor.equals(Optional.of(holder))) {
+                return holder + " holds the lease already";
+            }
+            if (standbys.isEmpty() || !successor.map(standbys::contains).orElse(true)) {
+                throw new ImpossibleException(standbys.isEmpty()
+                        ? "no standby waits to take over from " + holder + "; set `guard.standbys`, or wait until its pod runs"
+                        : successor.orElseThrow() + " is no standby; expected one of " + String.join(", ", standbys));
+            }
+            if (lease.write(record.with(Field.SWITCHOVER, successor.orElse(LeaseRecord.ANYBODY))).isPresent()) {
+                return holder + " stops its program and hands over to " + successor.orElse(String.join(" or ", standbys));
+            }
+        }
+        throw new IOException("the Lease " + leases.getFirst() + " has changed " + TRIES + " times between a read and a write");
+    }
+
+    /** Whether a guarded pod's agent and containers run, so that it holds the lease or could take it. */
+    public static boolean isAtGate(Pod pod) {
+        return GuardedPod.isGuarded(pod.getSpec()) && !pod.isMarkedForDeletion() && pod.getStatus() != null && "Running".equals(pod.getStatus().getPhase())
+                && Stream.concat(pod.getStatus().getContainerStatuses().stream(),
+                        pod.getStatus().getInitContainerStatuses().stream().filter(status -> GuardedPod.AGENT.equals(status.getName())))
+                        .map(ContainerStatus::getState).allMatch(state -> state != null && state.getRunning() != null);
+    }
+}
