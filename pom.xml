@@ -72,6 +72,7 @@
     <helm.version>0.0.19</helm.version>
     <hikari.version>7.1.0</hikari.version>
     <jackson.version>2.22.0</jackson.version>
+    <japicmp.version>0.27.0</japicmp.version>
     <jetty.version>12.1.12</jetty.version>
     <jib.version>0.28.1</jib.version>
     <jmh.version>1.37</jmh.version>
@@ -273,6 +274,11 @@
         <groupId>com.github.docker-java</groupId>
         <artifactId>docker-java-transport-zerodep</artifactId>
         <version>${docker-java.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.github.siom79.japicmp</groupId>
+        <artifactId>japicmp</artifactId>
+        <version>${japicmp.version}</version>
       </dependency>
       <dependency>
         <groupId>com.tngtech.archunit</groupId>
@@ -633,6 +639,7 @@
       </activation>
       <modules>
         <module>compatibility</module>
+        <module>compatibility/release</module>
         <module>bench/rehearsal</module>
       </modules>
     </profile>

@@ -1,0 +1,84 @@
+package dev.highlander.release;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** A child process whose output goes to a file. */
+final class Child implements AutoCloseable {
+    /** Generous, for a machine that is busy with other work. */
+    static final Duration TIMEOUT = Duration.ofMinutes(3);
+
+    private final Process process;
+    private final Path log;
+
+    private Child(Process process, Path log) {
+        this.process = process;
+        this.log = log;
+    }
+
+    static Child start(ProcessBuilder builder, Path log) throws IOException {
+        return new Child(builder.redirectErrorStream(true).redirectOutput(log.toFile()).start(), log);
+    }
+
+    /** For a server that cannot be given port 0. */
+    static int freePort() throws IOException {
+        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            return socket.getLocalPort();
+        }
+    }
+
+    String output() {
+        try {
+            return new String(Files.readAllBytes(log), StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Waits until the output has a match of the expression, and returns its first group. */
+    String awaitOutput(String regex) {
+        Pattern pattern = Pattern.compile(regex);
+        await().atMost(TIMEOUT).until(() -> !process.isAlive() || pattern.matcher(output()).find());
+        Matcher match = pattern.matcher(output());
+        assertThat(match.find()).as("%s in:%n%s", regex, output()).isTrue();
+        return match.group(1);
+    }
+
+    int awaitExit() throws InterruptedException {
+        assertThat(process.waitFor(TIMEOUT)).as("the process ends; its output:%n%s", output()).isTrue();
+        return process.exitValue();
+    }
+
+    void awaitSuccess() throws InterruptedException {
+        assertThat(awaitExit()).as("exit code; the output:%n%s", output()).isZero();
+    }
+
+    /** Sends SIGKILL. */
+    void kill() throws InterruptedException {
+        process.destroyForcibly().waitFor();
+    }
+
+    /** Sends SIGTERM, and SIGKILL after the timeout. */
+    @Override
+    public void close() {
+        process.destroy();
+        try {
+            process.waitFor(TIMEOUT);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } finally {
+            process.destroyForcibly();
+        }
+    }
+}

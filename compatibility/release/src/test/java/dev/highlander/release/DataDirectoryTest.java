@@ -1,0 +1,87 @@
+package dev.highlander.release;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The released {@code up} is stopped in good order, and the working tree's starts on its data directory. */
+class DataDirectoryTest {
+    /** Where volumes cannot be mounted, the variable names the volume's directory. */
+    private static final String CONFIG = """
+            storageType: memory
+            workloads:
+              processes:
+                - name: daemon
+                  image: busybox
+                  gracePeriod: 1s
+                  script: {commands: ["echo started >> '%1$s/daemon'", "exec sleep 1800"]}
+                - name: done
+                  image: busybox
+                  script: {commands: ["echo started >> '%1$s/done'"]}
+              persistentSets:
+                - name: diary
+                  image: busybox
+                  gracePeriod: 1s
+                  persistentVolumes: [{name: data, mountPath: /var/diary, size: 1Mi}]
+                  script:
+                    commands:
+                      - cd "${HIGHLANDER_MOUNT_DATA:-/var/diary}"
+                      - echo started >> entries && cp entries '%1$s/diary'
+                      - exec sleep 1800
+            """;
+    private static final String OBJECTS = """
+            {apiVersion: v1, kind: Namespace, metadata: {name: team, labels: {owner: a}}}
+            ---
+            apiVersion: v1
+            kind: ConfigMap
+            metadata: {name: settings, namespace: team, labels: {a: b}, annotations: {note: größe}, finalizers: [example.com/keep]}
+            data: {key: value}
+            binaryData: {bytes: AAEC/w==}
+            ---
+            {apiVersion: v1, kind: Secret, metadata: {name: login, namespace: team}, stringData: {user: me}}
+            ---
+            {apiVersion: v1, kind: Service, metadata: {name: web, namespace: team}, spec: {ports: [{port: 80}]}}
+            """;
+
+    @Test
+    void objectsCredentialsVolumesAndEpochsSurvive(@TempDir Path directory) throws Exception {
+        Cluster cluster = new Cluster(directory);
+        Files.writeString(cluster.config(), CONFIG.formatted(directory));
+        List<HasMetadata> objects;
+        long epoch;
+        KubernetesClient withOldCredentials;
+        try (Child old = cluster.up(Release.build())) {
+            ConsoleClient console = new ConsoleClient(old);
+            awaitStarts(directory, console, 1);
+            epoch = console.json("/status").path("epoch").asLong();
+            withOldCredentials = cluster.client();
+            objects = withOldCredentials.resourceList(OBJECTS).serverSideApply();
+        }
+
+        try (KubernetesClient client = withOldCredentials; Child up = cluster.up(Build.current())) {
+            assertThat(objects).hasSize(4).allSatisfy(object -> assertThat(client.resource(object).get())
+                    .as("with its uid, resourceVersion and managedFields").isEqualTo(object));
+            ConsoleClient console = new ConsoleClient(up);
+            awaitStarts(directory, console, 2);
+            assertThat(console.json("/status").path("epoch").asLong()).isEqualTo(epoch + 1);
+        }
+    }
+
+    private static void awaitStarts(Path directory, ConsoleClient console, int starts) {
+        await().atMost(Child.TIMEOUT).untilAsserted(() -> {
+            assertThat(directory.resolve("daemon")).hasContent("started\n".repeat(starts));
+            assertThat(directory.resolve("diary")).hasContent("started\n".repeat(starts));
+            assertThat(directory.resolve("done")).hasContent("started\n");
+            assertThat(console.workloads()).hasSize(3)
+                    .allSatisfy((_, status) -> assertThat(status.path("healthy").asBoolean()).as("%s", status).isTrue())
+                    .hasEntrySatisfying("done", done -> assertThat(done.path("phase").asText()).isEqualTo("Completed"));
+        });
+    }
+}

@@ -1,0 +1,151 @@
+package dev.highlander.release;
+
+import static dev.highlander.release.StoredData.EPOCH;
+import static dev.highlander.release.StoredData.HELD;
+import static dev.highlander.release.StoredData.HOLDER;
+import static dev.highlander.release.StoredData.RELEASED;
+import static dev.highlander.release.StoredData.TTL;
+import static dev.highlander.release.StoredData.describe;
+import static dev.highlander.release.StoredData.get;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.highlander.controlplane.store.Change;
+import dev.highlander.controlplane.store.Key;
+import dev.highlander.controlplane.store.Store;
+import dev.highlander.ownership.Epoch;
+import dev.highlander.ownership.Fence;
+import dev.highlander.ownership.HolderId;
+import dev.highlander.ownership.LeaseAnswer;
+import dev.highlander.ownership.LeaseStore;
+import dev.highlander.ownership.raft.RaftNode;
+import dev.highlander.ownership.raft.RaftReplica;
+import dev.highlander.testkit.TestCluster;
+import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import redis.embedded.core.ExecutableProvider;
+
+/** The release fills every store and crashes. The working tree must read the same content and continue its revisions and epochs. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class StoredDataTest {
+    private static final HolderId NEXT = HolderId.of("new", "2");
+
+    private final Deque<AutoCloseable> open = new ArrayDeque<>();
+    private Stores stores;
+
+    @BeforeAll
+    void writeWithTheRelease(@TempDir Path directory) throws Exception {
+        Build release = Release.build();
+        EmbeddedPostgres postgres = closeLater(EmbeddedPostgres.builder().setServerConfig("fsync", "off")
+                .setPGStartupWait(Child.TIMEOUT).start());
+        TestCluster cluster = closeLater(TestCluster.start());
+        stores = closeLater(
+                new Stores(directory, postgres.getPort(), startRedis(directory), Child.freePort(), cluster.kubeconfig()));
+        try (Child writer = release.start(directory.resolve("writer.log"), StoredData.class, stores.arguments())) {
+            writer.awaitSuccess();
+        }
+    }
+
+    @AfterAll
+    void stop() throws Exception {
+        for (AutoCloseable resource : open) {
+            resource.close();
+        }
+    }
+
+    @Test
+    void theJournalAndItsSnapshotOpenWhole() throws Exception {
+        try (Store store = stores.journal()) {
+            assertObjects(store, "journal");
+        }
+    }
+
+    @Test
+    void thePostgresObjectStoreOpensWhole() throws Exception {
+        try (Store store = stores.postgresObjects()) {
+            assertObjects(store, "postgres-objects");
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void leasesKeepTheirHoldersAndEpochs(Stores.Leases kind) throws Exception {
+        try (LeaseStore leases = stores.leases(kind)) {
+            assertThat(describe(leases)).isEqualTo(expected(kind.name()));
+            assertLeasesContinue(leases);
+        }
+    }
+
+    @Test
+    void theLeaseOfADeadPostgresSessionIsTakenOverBeforeItExpires() throws Exception {
+        try (LeaseStore leases = stores.postgresLeases("with_sessions", true)) {
+            assertThat(await().atMost(Child.TIMEOUT).until(() -> get(leases.acquire(HELD, NEXT, TTL)),
+                    LeaseAnswer.Granted.class::isInstance)).isEqualTo(new LeaseAnswer.Granted(new Epoch(2)));
+        }
+    }
+
+    @Test
+    void theRaftSnapshotAndTheLogAfterItOpenWhole() throws Exception {
+        try (RaftNode node = stores.raft()) {
+            RaftReplica replica = StoredData.leader(node);
+            assertThat(describe(replica)).isEqualTo(expected("raft"))
+                    .anyMatch(line -> line.startsWith("in-snapshot=größe@"))
+                    .anyMatch(line -> line.startsWith("overwritten=second@"));
+            assertThat(replica.term()).isGreaterThan(1);
+            assertLeasesContinue(replica.leases());
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aFenceStillRejectsOlderEpochs(Stores.Fences kind) throws Exception {
+        Fence fence = stores.fence(kind);
+        assertThat(get(fence.raise(HELD, NEXT, new Epoch(EPOCH.value() - 1)))).isEqualTo(new Fence.Answer(false, EPOCH));
+        assertThat(get(fence.raise(HELD, NEXT, EPOCH)).accepted()).as("the epoch of another holder").isFalse();
+        assertThat(get(fence.raise(HELD, HOLDER, EPOCH)).accepted()).as("the holder's own epoch").isTrue();
+        assertThat(get(fence.raise(HELD, NEXT, EPOCH.next()))).isEqualTo(new Fence.Answer(true, EPOCH.next()));
+    }
+
+    private void assertObjects(Store store, String name) throws Exception {
+        assertThat(describe(store)).hasSize(1 + 60).isEqualTo(expected(name));
+        long revision = store.latest().revision().value();
+        Key key = new Key("pods", "default", "new");
+        assertThat(StoredData.commit(store, Change.create(key, StoredData.document(key, "new"))).event().revision()
+                .value()).isEqualTo(revision + 1);
+    }
+
+    private static void assertLeasesContinue(LeaseStore leases) throws Exception {
+        assertThat(get(leases.acquire(HELD, NEXT, TTL))).isInstanceOf(LeaseAnswer.Held.class);
+        assertThat(get(leases.renew(HELD, HOLDER, EPOCH, TTL))).isInstanceOf(LeaseAnswer.Renewed.class);
+        assertThat(get(leases.acquire(RELEASED, NEXT, TTL))).isEqualTo(new LeaseAnswer.Granted(new Epoch(3)));
+    }
+
+    private List<String> expected(String name) throws IOException {
+        return Files.readAllLines(stores.directory().resolve(name + ".expected"));
+    }
+
+    private int startRedis(Path directory) throws IOException {
+        int port = Child.freePort();
+        closeLater(Child.start(new ProcessBuilder(ExecutableProvider.newJarResourceProvider().get().getPath(), "--bind",
+                "127.0.0.1", "--port", String.valueOf(port), "--save", "").directory(directory.toFile()),
+                directory.resolve("redis.log"))).awaitOutput("(?i)(ready to accept connections)");
+        return port;
+    }
+
+    private <T extends AutoCloseable> T closeLater(T resource) {
+        open.push(resource);
+        return resource;
+    }
+}
