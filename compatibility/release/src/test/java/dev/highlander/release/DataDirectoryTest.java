@@ -21,10 +21,10 @@ class DataDirectoryTest {
                 - name: daemon
                   image: busybox
                   gracePeriod: 1s
-                  script: {commands: ["echo started >> '%1$s/daemon'", "exec sleep 1800"]}
+                  script: {commands: ["echo started >> '@DIRECTORY@/daemon'", "exec sleep 1800"]}
                 - name: done
                   image: busybox
-                  script: {commands: ["echo started >> '%1$s/done'"]}
+                  script: {commands: ["echo started >> '@DIRECTORY@/done'"]}
               persistentSets:
                 - name: diary
                   image: busybox
@@ -33,10 +33,11 @@ class DataDirectoryTest {
                   script:
                     commands:
                       - cd "${HIGHLANDER_MOUNT_DATA:-/var/diary}"
-                      - echo started >> entries && cp entries '%1$s/diary'
+                      - echo started >> entries && cp entries '@DIRECTORY@/diary'
                       - exec sleep 1800
             """;
     private static final String OBJECTS = """
+            ---
             {apiVersion: v1, kind: Namespace, metadata: {name: team, labels: {owner: a}}}
             ---
             apiVersion: v1
@@ -53,7 +54,7 @@ class DataDirectoryTest {
     @Test
     void objectsCredentialsVolumesAndEpochsSurvive(@TempDir Path directory) throws Exception {
         Cluster cluster = new Cluster(directory);
-        Files.writeString(cluster.config(), CONFIG.formatted(directory));
+        Files.writeString(cluster.config(), CONFIG.replace("@DIRECTORY@", directory.toString()));
         List<HasMetadata> objects;
         long epoch;
         KubernetesClient withOldCredentials;

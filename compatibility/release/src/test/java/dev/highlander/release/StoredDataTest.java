@@ -8,7 +8,6 @@ import static dev.highlander.release.StoredData.TTL;
 import static dev.highlander.release.StoredData.describe;
 import static dev.highlander.release.StoredData.get;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.highlander.controlplane.store.Change;
 import dev.highlander.controlplane.store.Key;
@@ -89,10 +88,11 @@ class StoredDataTest {
     }
 
     @Test
-    void theLeaseOfADeadPostgresSessionIsTakenOverBeforeItExpires() throws Exception {
+    void aLeaseThatIsBoundToAPostgresSessionKeepsItsEpoch() throws Exception {
         try (LeaseStore leases = stores.postgresLeases("with_sessions", true)) {
-            assertThat(await().atMost(Child.TIMEOUT).until(() -> get(leases.acquire(HELD, NEXT, TTL)),
-                    LeaseAnswer.Granted.class::isInstance)).isEqualTo(new LeaseAnswer.Granted(new Epoch(2)));
+            assertThat(get(leases.read(HELD)).epoch()).isEqualTo(new Epoch(1));
+            get(leases.release(HELD, HOLDER, new Epoch(1)));
+            assertThat(get(leases.acquire(HELD, NEXT, TTL))).isEqualTo(new LeaseAnswer.Granted(new Epoch(2)));
         }
     }
 

@@ -220,6 +220,6 @@ class UpgradeTest {
     }
 
     private static ConditionFactory eventually() {
-        return await().atMost(Duration.ofSeconds(Long.getLong("T", 120))).pollInterval(Duration.ofMillis(500));
+        return await().atMost(Child.TIMEOUT).pollInterval(Duration.ofMillis(500));
     }
 }
