@@ -22,7 +22,8 @@ record Build(Path home, List<Path> classes) {
             .of(System.getProperty("java.class.path").split(File.pathSeparator, -1)).filter(entry -> !entry.isEmpty())
             .map(entry -> Path.of(entry).toAbsolutePath()).filter(Files::exists).toList();
     private static final List<Path> PRODUCT = CLASS_PATH.stream()
-            .filter(entry -> contains(entry, "dev/highlander/") && !contains(entry, "dev/highlander/release/")).toList();
+            .filter(entry -> contains(entry, "dev/highlander/") && !contains(entry, "dev/highlander/release/"))
+            .toList();
 
     /** The working tree. */
     static Build current() {

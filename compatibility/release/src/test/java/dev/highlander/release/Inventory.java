@@ -41,7 +41,8 @@ final class Inventory {
     }
 
     static JsonNode yaml(String text) {
-        return JSON.valueToTree(new Load(LoadSettings.builder().setSchema(new CoreSchema()).build()).loadFromString(text));
+        return JSON
+                .valueToTree(new Load(LoadSettings.builder().setSchema(new CoreSchema()).build()).loadFromString(text));
     }
 
     /** Adds an entry if it is new, and returns its attributes. */

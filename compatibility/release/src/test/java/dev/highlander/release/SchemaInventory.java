@@ -62,7 +62,8 @@ final class SchemaInventory {
         for (Map.Entry<String, JsonNode> keyword : schema.properties()) {
             JsonNode value = keyword.getValue();
             switch (keyword.getKey()) {
-                case "description", "title", "$schema", "$defs", "$comment", "if" -> {}
+                case "description", "title", "$schema", "$defs", "$comment", "if" -> {
+                }
                 case "$ref" -> addSchema(path, root.at(value.asText().substring(1)), root);
                 case "properties" ->
                     value.properties().forEach(field -> addSchema(path + "." + field.getKey(), field.getValue(), root));

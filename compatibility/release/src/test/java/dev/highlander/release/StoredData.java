@@ -121,7 +121,8 @@ final class StoredData {
     }
 
     static Document document(Key key, String text) {
-        return new Document("{\"resourceVersion\":\"".getBytes(UTF_8), ("\",\"text\":\"" + text + "\"}").getBytes(UTF_8),
+        return new Document("{\"resourceVersion\":\"".getBytes(UTF_8),
+                ("\",\"text\":\"" + text + "\"}").getBytes(UTF_8),
                 new Index("uid-" + key.name(), Map.of("app", key.name(), "empty", ""), List.of("owner-1", "owner-2"),
                         Map.of("spec.nodeName", "node")));
     }
@@ -133,7 +134,8 @@ final class StoredData {
     private static boolean hasSnapshot(Stores stores) throws SQLException {
         try (Connection connection = stores.database().getConnection();
                 Statement statement = connection.createStatement();
-                ResultSet rows = statement.executeQuery("SELECT 1 FROM objects.highlander_snapshots WHERE finished IS NOT NULL")) {
+                ResultSet rows = statement
+                        .executeQuery("SELECT 1 FROM objects.highlander_snapshots WHERE finished IS NOT NULL")) {
             return rows.next();
         }
     }
@@ -143,7 +145,8 @@ final class StoredData {
         acquire(leases, HELD);
         for (int i = 0; i < 2; i++) {
             HolderId once = HolderId.of("old", "once" + i);
-            get(leases.release(RELEASED, once, ((LeaseAnswer.Granted) get(leases.acquire(RELEASED, once, TTL))).epoch()));
+            get(leases.release(RELEASED, once,
+                    ((LeaseAnswer.Granted) get(leases.acquire(RELEASED, once, TTL))).epoch()));
         }
         get(leases.submit(new LeaseRequest.Release(HANDED_OVER, HOLDER, acquire(leases, HANDED_OVER), "next", TTL)));
     }
@@ -185,7 +188,8 @@ final class StoredData {
 
     static List<String> describe(RaftReplica raft) throws Exception {
         List<String> lines = describe(raft.leases());
-        get(raft.map().list("")).forEach(entry -> lines.add(entry.key() + "=" + entry.value() + "@" + entry.revision()));
+        get(raft.map().list(""))
+                .forEach(entry -> lines.add(entry.key() + "=" + entry.value() + "@" + entry.revision()));
         return lines;
     }
 

@@ -51,7 +51,8 @@ class StoredDataTest {
                 .setPGStartupWait(Child.TIMEOUT).start());
         TestCluster cluster = closeLater(TestCluster.start());
         stores = closeLater(
-                new Stores(directory, postgres.getPort(), startRedis(directory), Child.freePort(), cluster.kubeconfig()));
+                new Stores(directory, postgres.getPort(), startRedis(directory), Child.freePort(),
+                        cluster.kubeconfig()));
         try (Child writer = release.start(directory.resolve("writer.log"), StoredData.class, stores.arguments())) {
             writer.awaitSuccess();
         }
@@ -112,7 +113,8 @@ class StoredDataTest {
     @EnumSource
     void aFenceStillRejectsOlderEpochs(Stores.Fences kind) throws Exception {
         Fence fence = stores.fence(kind);
-        assertThat(get(fence.raise(HELD, NEXT, new Epoch(EPOCH.value() - 1)))).isEqualTo(new Fence.Answer(false, EPOCH));
+        assertThat(get(fence.raise(HELD, NEXT, new Epoch(EPOCH.value() - 1))))
+                .isEqualTo(new Fence.Answer(false, EPOCH));
         assertThat(get(fence.raise(HELD, NEXT, EPOCH)).accepted()).as("the epoch of another holder").isFalse();
         assertThat(get(fence.raise(HELD, HOLDER, EPOCH)).accepted()).as("the holder's own epoch").isTrue();
         assertThat(get(fence.raise(HELD, NEXT, EPOCH.next()))).isEqualTo(new Fence.Answer(true, EPOCH.next()));

@@ -119,7 +119,8 @@ class UpgradeTest {
         eventually().untilAsserted(() -> {
             assertThat(workloads.starts()).isEqualTo(starts);
             assertThat(names("done")).extracting(phases(console)::get).containsOnly("Completed");
-            assertThat(names("cron")).allSatisfy(cron -> assertThat(pods(client, cron)).anyMatch(Readiness::isPodReady));
+            assertThat(names("cron"))
+                    .allSatisfy(cron -> assertThat(pods(client, cron)).anyMatch(Readiness::isPodReady));
             assertHealthy(console);
         });
         assertThat(client.pods().inNamespace("default").list().getItems()).noneMatch(UpgradeTest::hasNewRendering);
@@ -199,7 +200,8 @@ class UpgradeTest {
         SortedSet<String> marks = new TreeSet<>();
         all(client).forEach(object -> Stream.of(object.getMetadata().getLabels(), object.getMetadata().getAnnotations())
                 .forEach(map -> map.forEach(
-                        (key, value) -> marks.add(name(object) + " " + key + (LEADER_MARKS.contains(key) ? "" : "=" + value)))));
+                        (key, value) -> marks
+                                .add(name(object) + " " + key + (LEADER_MARKS.contains(key) ? "" : "=" + value)))));
         return marks;
     }
 
