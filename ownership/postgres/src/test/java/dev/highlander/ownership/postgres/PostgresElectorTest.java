@@ -64,13 +64,14 @@ class PostgresElectorTest {
             try (Elector ann = elector(one, "ann", ofSeconds(30))) {
                 await().atMost(ofSeconds(20)).until(ann::isOwner);
             }
-            assertThat(told).startsWith("ann gained 42");
+            await().atMost(ofSeconds(20)).untilAsserted(() -> assertThat(told).startsWith("ann gained 42"));
             server.execute(database, "truncate leader_locks, leader_epochs");
 
             try (Elector bob = elector(one, "bob", ofSeconds(3))) {
                 await().atMost(ofSeconds(20)).until(() -> bob.status().state() == ElectorState.REGRESSED);
                 assertThat(bob.isOwner()).isFalse();
-                assertThat(told).contains("bob regressed 1 below 42");
+                // Listeners are called on another thread, after the state has changed.
+                await().atMost(ofSeconds(20)).until(() -> told.contains("bob regressed 1 below 42"));
 
                 Server.call(one.advance(LEASE, fence.seen(LEASE)));
 

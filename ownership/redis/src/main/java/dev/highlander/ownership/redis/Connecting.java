@@ -5,6 +5,7 @@ import io.lettuce.core.ClientOptions;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.SocketOptions;
 import io.lettuce.core.SslOptions;
+import io.lettuce.core.TimeoutOptions;
 import io.lettuce.core.SslVerifyMode;
 import io.lettuce.core.cluster.ClusterClientOptions;
 import io.lettuce.core.cluster.ClusterTopologyRefreshOptions;
@@ -17,6 +18,8 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -73,6 +76,9 @@ final class Connecting {
                 // The same for one that was sent before the connection broke; the elector asks again by itself.
                 .replayFilter(_ -> true)
                 .requestQueueSize(MOST_UNDER_WAY)
+                // Lettuce would take the URI's timeout, which is the one for connecting, and cut a longer command timeout short.
+                .timeoutOptions(TimeoutOptions.enabled(Collections
+                        .max(List.of(config.connectTimeout(), config.commandTimeout().multipliedBy(2)))))
                 .socketOptions(SocketOptions.builder().connectTimeout(config.connectTimeout()).keepAlive(true)
                         .tcpNoDelay(true).build());
         if (config.address().tls()) {

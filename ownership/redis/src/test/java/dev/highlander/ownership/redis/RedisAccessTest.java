@@ -130,7 +130,7 @@ class RedisAccessTest {
         int port = RedisProcess.freePort();
         try (RedisProcess _ = serverWithTls(port, certificate, key)) {
             String uri = "rediss://127.0.0.1:" + port;
-            try (RedisLeaseStore store = RedisLeaseStore.open(RedisLeaseStoreConfig.builder(uri)
+            try (RedisLeaseStore store = RedisLeaseStore.open(forSlowHandshake(uri)
                     .trustedCertificates(certificate).clientCertificate(certificate, key).build(), time)) {
                 assertThat(Waiting.get(store.acquire(lease, ann, TTL))).isInstanceOf(LeaseAnswer.Granted.class);
                 await().atMost(LONG).until(store::hearsWakeUps);
@@ -147,9 +147,10 @@ class RedisAccessTest {
         makeCertificate(certificate, key, "dns:elsewhere.example");
         int port = RedisProcess.freePort();
         try (RedisProcess _ = serverWithTls(port, certificate, key)) {
-            RedisLeaseStoreConfig.Builder config = RedisLeaseStoreConfig.builder("rediss://127.0.0.1:" + port)
+            RedisLeaseStoreConfig.Builder config = forSlowHandshake("rediss://127.0.0.1:" + port)
                     .trustedCertificates(certificate).clientCertificate(certificate, key);
-            refused(config.build());
+            refused(RedisLeaseStoreConfig.builder("rediss://127.0.0.1:" + port).trustedCertificates(certificate)
+                    .clientCertificate(certificate, key).build());
             try (RedisLeaseStore store = RedisLeaseStore.open(config.verifyHostName(false).build(), time)) {
                 assertThat(Waiting.get(store.acquire(lease, ann, TTL))).isInstanceOf(LeaseAnswer.Granted.class);
             }
@@ -162,6 +163,12 @@ class RedisAccessTest {
                 .trustedCertificates(folder.resolve("none.pem")).build(), time))
                 .isInstanceOf(IllegalArgumentException.class).hasMessageContaining("trustedCertificates: ")
                 .hasMessageContaining("none.pem");
+    }
+
+    /** The first TLS handshake of a JVM can take longer than the default timeouts, which these tests are not about. */
+    private static RedisLeaseStoreConfig.Builder forSlowHandshake(String uri) {
+        return RedisLeaseStoreConfig.builder(uri).connectTimeout(Duration.ofSeconds(20))
+                .commandTimeout(Duration.ofSeconds(20));
     }
 
     private void refused(RedisLeaseStoreConfig config) {

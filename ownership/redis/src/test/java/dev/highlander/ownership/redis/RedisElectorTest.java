@@ -62,7 +62,8 @@ class RedisElectorTest {
         int count = 10_000;
         try (RedisProcess server = RedisProcess.start(folder);
                 SystemTime time = new SystemTime("test-time");
-                RedisLeaseStore store = RedisLeaseStore.open(RedisLeaseStoreConfig.of(server.uri()), time)) {
+                RedisLeaseStore store = RedisLeaseStore.open(RedisLeaseStoreConfig.builder(server.uri())
+                        .commandTimeout(Duration.ofSeconds(8)).build(), time)) {
             List<Elector> electors = new ArrayList<>(count);
             Surroundings around = Surroundings.of(store, time).withAnnouncer(Runnable::run);
             for (int i = 0; i < count; i++) {

@@ -112,6 +112,14 @@ class RedisLeaseStoreTest extends LeaseStoreContract {
     }
 
     @Test
+    void aResponseIsAwaitedForTheCommandTimeoutEvenIfTheConnectTimeoutIsShorter() {
+        Waiting.get(store.read(lease));
+        server.raw(raw -> raw.clientPause(3_000));
+
+        assertThat(Waiting.get(store.acquire(lease, ann, ttl()))).isInstanceOf(LeaseAnswer.Granted.class);
+    }
+
+    @Test
     void aScriptThatTheServerHasForgottenIsSentAgain() {
         Waiting.get(store.read(lease));
         server.raw(raw -> raw.scriptFlush());
