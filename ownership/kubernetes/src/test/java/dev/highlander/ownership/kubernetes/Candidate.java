@@ -36,8 +36,9 @@ final class Candidate implements OwnershipListener, AutoCloseable {
         return elector;
     }
 
+    /** Whether it owns the lease and its listener, which is called on another thread, has recorded that. */
     boolean isOwner() {
-        return elector.isOwner();
+        return elector.isOwner() && !gains.isEmpty() && gains.getLast().isHeld();
     }
 
     @Override
