@@ -14,7 +14,10 @@ class TlsKubernetesLeaseStoreTest extends LeaseStoreContract {
     private final KubernetesLeaseStore store;
 
     TlsKubernetesLeaseStoreTest() throws IOException {
-        store = world.store(world.client(world.network()), time, time.clock());
+        // The first TLS handshake of a JVM can take longer than the default request timeout.
+        store = world.keep(new KubernetesLeaseStore(world.client(world.network()),
+                KubernetesLeaseOptions.in(World.NAMESPACE).withRequestTimeout(Duration.ofSeconds(25)), time,
+                time.clock()));
     }
 
     @Override

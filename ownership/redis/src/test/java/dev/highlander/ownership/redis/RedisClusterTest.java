@@ -40,7 +40,8 @@ class RedisClusterTest extends LeaseStoreContract {
     private final SystemTime time = new SystemTime("test-time");
     private final RedisLeaseStore store = RedisLeaseStore.open(
             RedisLeaseStoreConfig.builder(uri()).connectTimeout(Duration.ofSeconds(20))
-                    .commandTimeout(Duration.ofSeconds(20)).build(), time);
+                    .commandTimeout(Duration.ofSeconds(20)).build(),
+            time);
     private final String prefix = "cluster/" + Long.toHexString(System.identityHashCode(this)) + "/";
     private final HolderId ann = HolderId.of("ann", "1");
 

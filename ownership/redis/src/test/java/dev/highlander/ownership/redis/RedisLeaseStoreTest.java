@@ -40,7 +40,8 @@ class RedisLeaseStoreTest extends LeaseStoreContract {
     private final SystemTime time = new SystemTime("test-time");
     private final RedisLeaseStore store = RedisLeaseStore.open(
             RedisLeaseStoreConfig.builder(server.uri()).connectTimeout(Duration.ofSeconds(20))
-                    .commandTimeout(Duration.ofSeconds(20)).build(), time);
+                    .commandTimeout(Duration.ofSeconds(20)).build(),
+            time);
     private final LeaseName lease = LeaseName.of("redis/" + Long.toHexString(System.identityHashCode(this)));
     private final HolderId ann = HolderId.of("ann", "1");
 
