@@ -1,5 +1,5 @@
 # Rendered by `kubectl kustomize` from files with this digest; with -Dhighlander.deploy=write the test does it anew.
-# 77933493762aa39bb6943e2a4fbb5406d3c1b1d718f72a2e85e55646ce7b203b
+# 3e12215aad91a657d4ae5703243f586bb70f25874be114ad0995470d671116a2
 apiVersion: v1
 kind: Namespace
 metadata:
@@ -167,6 +167,7 @@ rules:
   - batch
   resources:
   - cronjobs
+  - jobs
   verbs:
   - list
   - watch
@@ -177,6 +178,7 @@ rules:
   - workloadcronjobs
   - workloadservices
   - workloadpersistents
+  - workloadrecords
   verbs:
   - list
   - watch
@@ -201,6 +203,7 @@ rules:
   - workloadcronjobs.highlander.plexobject.io
   - workloadservices.highlander.plexobject.io
   - workloadpersistents.highlander.plexobject.io
+  - workloadrecords.highlander.plexobject.io
   - shardconfigs.shard.io
   - shardinstances.shard.io
   resources:
@@ -246,6 +249,7 @@ rules:
   - batch
   resources:
   - cronjobs
+  - jobs
   verbs:
   - list
   - watch
@@ -256,6 +260,7 @@ rules:
   - workloadcronjobs
   - workloadservices
   - workloadpersistents
+  - workloadrecords
   verbs:
   - list
   - watch
@@ -280,6 +285,7 @@ rules:
   - workloadcronjobs.highlander.plexobject.io
   - workloadservices.highlander.plexobject.io
   - workloadpersistents.highlander.plexobject.io
+  - workloadrecords.highlander.plexobject.io
   - shardconfigs.shard.io
   - shardinstances.shard.io
   resources:
@@ -363,8 +369,38 @@ rules:
   resources:
   - jobs
   verbs:
-  - list
   - create
+  - patch
+  - delete
+- apiGroups:
+  - batch
+  resources:
+  - cronjobs/status
+  verbs:
+  - patch
+- apiGroups:
+  - batch
+  resources:
+  - cronjobs/finalizers
+  verbs:
+  - update
+- apiGroups:
+  - ""
+  resources:
+  - persistentvolumeclaims
+  verbs:
+  - get
+  - patch
+  - delete
+- apiGroups:
+  - highlander.plexobject.io
+  resources:
+  - workloadrecords
+  verbs:
+  - get
+  - create
+  - update
+  - delete
 - apiGroups:
   - highlander.plexobject.io
   resources:
@@ -455,8 +491,38 @@ rules:
   resources:
   - jobs
   verbs:
-  - list
   - create
+  - patch
+  - delete
+- apiGroups:
+  - batch
+  resources:
+  - cronjobs/status
+  verbs:
+  - patch
+- apiGroups:
+  - batch
+  resources:
+  - cronjobs/finalizers
+  verbs:
+  - update
+- apiGroups:
+  - ""
+  resources:
+  - persistentvolumeclaims
+  verbs:
+  - get
+  - patch
+  - delete
+- apiGroups:
+  - highlander.plexobject.io
+  resources:
+  - workloadrecords
+  verbs:
+  - get
+  - create
+  - update
+  - delete
 - apiGroups:
   - highlander.plexobject.io
   resources:

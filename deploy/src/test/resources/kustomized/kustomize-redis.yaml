@@ -1,5 +1,5 @@
 # Rendered by `kubectl kustomize` from files with this digest; with -Dhighlander.deploy=write the test does it anew.
-# 77933493762aa39bb6943e2a4fbb5406d3c1b1d718f72a2e85e55646ce7b203b
+# 3e12215aad91a657d4ae5703243f586bb70f25874be114ad0995470d671116a2
 apiVersion: v1
 kind: Namespace
 metadata:
@@ -98,6 +98,7 @@ rules:
   - batch
   resources:
   - cronjobs
+  - jobs
   verbs:
   - list
   - watch
@@ -108,6 +109,7 @@ rules:
   - workloadcronjobs
   - workloadservices
   - workloadpersistents
+  - workloadrecords
   verbs:
   - list
   - watch
@@ -132,6 +134,7 @@ rules:
   - workloadcronjobs.highlander.plexobject.io
   - workloadservices.highlander.plexobject.io
   - workloadpersistents.highlander.plexobject.io
+  - workloadrecords.highlander.plexobject.io
   - shardconfigs.shard.io
   - shardinstances.shard.io
   resources:
@@ -215,8 +218,38 @@ rules:
   resources:
   - jobs
   verbs:
-  - list
   - create
+  - patch
+  - delete
+- apiGroups:
+  - batch
+  resources:
+  - cronjobs/status
+  verbs:
+  - patch
+- apiGroups:
+  - batch
+  resources:
+  - cronjobs/finalizers
+  verbs:
+  - update
+- apiGroups:
+  - ""
+  resources:
+  - persistentvolumeclaims
+  verbs:
+  - get
+  - patch
+  - delete
+- apiGroups:
+  - highlander.plexobject.io
+  resources:
+  - workloadrecords
+  verbs:
+  - get
+  - create
+  - update
+  - delete
 - apiGroups:
   - highlander.plexobject.io
   resources:

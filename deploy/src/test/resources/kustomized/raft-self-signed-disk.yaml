@@ -1,5 +1,5 @@
 # Rendered by `kubectl kustomize` from files with this digest; with -Dhighlander.deploy=write the test does it anew.
-# 77933493762aa39bb6943e2a4fbb5406d3c1b1d718f72a2e85e55646ce7b203b
+# 3e12215aad91a657d4ae5703243f586bb70f25874be114ad0995470d671116a2
 apiVersion: v1
 kind: Namespace
 metadata:
@@ -119,7 +119,41 @@ rules:
   - jobs
   verbs:
   - list
+  - watch
   - create
+  - patch
+  - delete
+- apiGroups:
+  - batch
+  resources:
+  - cronjobs/status
+  verbs:
+  - patch
+- apiGroups:
+  - batch
+  resources:
+  - cronjobs/finalizers
+  verbs:
+  - update
+- apiGroups:
+  - ""
+  resources:
+  - persistentvolumeclaims
+  verbs:
+  - get
+  - patch
+  - delete
+- apiGroups:
+  - highlander.plexobject.io
+  resources:
+  - workloadrecords
+  verbs:
+  - get
+  - list
+  - watch
+  - create
+  - update
+  - delete
 - apiGroups:
   - ""
   resources:
@@ -195,6 +229,7 @@ rules:
   - workloadservices.highlander.plexobject.io
   - workloadcronjobs.highlander.plexobject.io
   - workloadpersistents.highlander.plexobject.io
+  - workloadrecords.highlander.plexobject.io
   - shardconfigs.shard.io
   - shardinstances.shard.io
   resources:
