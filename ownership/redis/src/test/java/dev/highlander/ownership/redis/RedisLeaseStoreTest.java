@@ -39,7 +39,9 @@ class RedisLeaseStoreTest extends LeaseStoreContract {
 
     private final SystemTime time = new SystemTime("test-time");
     private final RedisLeaseStore store = RedisLeaseStore.open(
-            RedisLeaseStoreConfig.builder(server.uri()).commandTimeout(Duration.ofSeconds(20)).build(), time);
+            RedisLeaseStoreConfig.builder(server.uri()).connectTimeout(Duration.ofSeconds(20))
+                    .commandTimeout(Duration.ofSeconds(20)).build(),
+            time);
     private final LeaseName lease = LeaseName.of("redis/" + Long.toHexString(System.identityHashCode(this)));
     private final HolderId ann = HolderId.of("ann", "1");
 
@@ -109,6 +111,14 @@ class RedisLeaseStoreTest extends LeaseStoreContract {
             answers.forEach(answer -> assertThat(Waiting.get(answer)).isEqualTo(new LeaseAnswer.Renewed()));
             assertThat(calls() - before).isLessThan(100);
         }
+    }
+
+    @Test
+    void aResponseIsAwaitedForTheCommandTimeoutEvenIfTheConnectTimeoutIsShorter() {
+        Waiting.get(store.read(lease));
+        server.raw(raw -> raw.clientPause(3_000));
+
+        assertThat(Waiting.get(store.acquire(lease, ann, ttl()))).isInstanceOf(LeaseAnswer.Granted.class);
     }
 
     @Test
