@@ -3526,6 +3526,24 @@ spec:
                                     type: string
                   description: A whole PodTemplateSpec. The short fields are merged over it; the main container is the one
                     named main, else the first.
+                guard:
+                  type: object
+                  properties:
+                    leaseDuration:
+                      type: string
+                      pattern: ^([0-9]+(\.[0-9]+)?(ns|us|µs|ms|s|m|h))+$
+                      maxLength: 32
+                      description: How soon another pod takes over from a lost node, and how long the API server may be unreachable.
+                      default: 15s
+                    standbys:
+                      type: integer
+                      format: int32
+                      minimum: 0
+                      maximum: 8
+                      description: Pods of a process or service that wait to take over.
+                      default: 0
+                  description: Makes the workload hold a lease itself, so that it fails over from a lost node and never runs
+                    twice.
                 replicas:
                   type: integer
                   format: int32
@@ -3708,6 +3726,38 @@ spec:
                   type: string
                   maxLength: 65536
                   description: When a cron job last began to run.
+                guard:
+                  type: object
+                  properties:
+                    holder:
+                      type: string
+                      maxLength: 65536
+                      description: The pod that holds the lease; of a persistent set each such pod, with commas between.
+                    epoch:
+                      type: integer
+                      format: int64
+                      minimum: 0
+                      description: The fencing token that the holder sees as HIGHLANDER_EPOCH; of a persistent set the highest.
+                    standbys:
+                      type: integer
+                      format: int32
+                      minimum: 0
+                      description: Pods that wait at the gate.
+                    lastFailoverTime:
+                      type: string
+                      maxLength: 65536
+                      description: When the lease last changed hands.
+                    lastFailoverCause:
+                      type: string
+                      maxLength: 65536
+                      description: 'Why: released, switchover, expired or vanished.'
+                    lastFailoverGapMillis:
+                      type: integer
+                      format: int64
+                      minimum: 0
+                      description: From the old holder's release or last renewal to the new holder's grant, by the two nodes'
+                        clocks.
+                  description: 'Of a guarded workload: who holds its lease.'
               description: What the controller says of it.
       subresources:
         status: {}
@@ -3757,4 +3807,9 @@ spec:
           type: string
           jsonPath: .status.conditions[?(@.type=="Healthy")].reason
           description: Why it is healthy or not.
+          priority: 1
+        - name: Holder
+          type: string
+          jsonPath: .status.guard.holder
+          description: The pod that holds the lease of its guard.
           priority: 1

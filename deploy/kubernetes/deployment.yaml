@@ -94,7 +94,7 @@ rules:
     resources: ["customresourcedefinitions"]
     verbs: ["create"]
 ---
-# What they write. Not pods/status: that is the nodes'. No secrets: workloads only name them.
+# What they write. Not pods/status: that is the nodes'.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -138,6 +138,19 @@ rules:
   - apiGroups: [""]
     resources: ["persistentvolumeclaims"]
     verbs: ["get", "patch", "delete"]
+  # For guarded workloads: their Leases, and an account for each agent. No Secret is read.
+  - apiGroups: ["coordination.k8s.io"]
+    resources: ["leases"]
+    verbs: ["get", "watch", "create", "update", "patch"]
+  - apiGroups: [""]
+    resources: ["serviceaccounts", "secrets"]
+    verbs: ["create"]
+  - apiGroups: ["rbac.authorization.k8s.io"]
+    resources: ["roles"]
+    verbs: ["create", "update"]
+  - apiGroups: ["rbac.authorization.k8s.io"]
+    resources: ["rolebindings"]
+    verbs: ["create"]
   # Completions, schedule positions and last exits.
   - apiGroups: ["highlander.plexobject.io"]
     resources: ["workloadrecords"]

@@ -102,7 +102,8 @@ record Controllers(Cluster cluster, String namespace, String workload, String te
             if (pod.getStatus().getPhase().equals("Running")) {
                 assertThat(cluster.kubectl("logs -n " + namespace + " " + Cluster.name(pod)).lines())
                         .as("log of %s", Cluster.name(pod))
-                        .noneMatch(line -> line.matches("(?i).*(forbidden|denied request|missing permission).*"));
+                        .filteredOn(line -> !line.matches(".*(violates PodSecurity|cannot be expanded).*")) // the workload's fault
+.noneMatch(line -> line.matches("(?i).*(forbidden|denied request|missing permission).*"));
             }
         }
     }

@@ -107,34 +107,34 @@ class WorkloadModelTest {
 
         private String operate(Entry entry) {
             List<Pod> pods = cluster.kubelet.running(entry.program);
-            switch (random.nextInt(7)) {
+            return switch (random.nextInt(7)) {
                 case 0 -> {
                     pods.forEach(pod -> cluster.kubelet.exit(pod, 1));
-                    return "crashes";
+                    yield "crashes";
                 }
                 case 1 -> {
                     pods.forEach(cluster.kubelet::evict);
-                    return "is evicted";
+                    yield "is evicted";
                 }
                 case 2, 3 -> {
                     pods.forEach(pod -> cluster.client.resource(pod).delete());
-                    return "is deleted";
+                    yield "is deleted";
                 }
                 case 4 -> {
                     cluster.stopLeader();
                     cluster.lead();
                     cluster.standby();
-                    return "sees a hand-over";
+                    yield "sees a hand-over";
                 }
                 default -> {
                     if (entry.inFile && swapped) {
-                        return "stays";
+                        yield "stays";
                     }
                     entry.image = random.nextInt(4) == 0 ? "missing" : "app:" + history.size();
                     write(entry);
-                    return "gets image " + entry.image;
+                    yield "gets image " + entry.image;
                 }
-            }
+            };
         }
 
         private String move(Entry entry) {
@@ -146,7 +146,7 @@ class WorkloadModelTest {
                     entry.image = "app:" + history.size();
                 }
                 case 1 -> entry.namespace = entry.namespace.equals("default") ? "kube-public" : "default";
-                case 2 -> entry.kind = WorkloadKind.values()[random.nextInt(4)];
+                case 2 -> entry.kind = List.of(WorkloadKind.values()).get(random.nextInt(4));
                 case 3 -> {
                     WorkloadKey key = new WorkloadKey(entry.kind, entry.namespace, entry.name);
                     entry.kind = other.kind;

@@ -14,6 +14,7 @@ import java.net.http.HttpTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -110,9 +111,9 @@ public final class Clusters {
         return config;
     }
 
-    private static boolean isSlow(KubernetesClientException failure) {
+    static boolean isSlow(KubernetesClientException failure) {
         Throwable cause = failure;
-        while (cause != null && !(cause instanceof HttpTimeoutException)) {
+        while (cause != null && !(cause instanceof HttpTimeoutException || cause instanceof TimeoutException)) {
             cause = cause.getCause();
         }
         return cause != null;

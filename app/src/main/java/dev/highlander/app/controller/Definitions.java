@@ -26,8 +26,9 @@ import org.slf4j.LoggerFactory;
 /** Installs the definitions of our custom resources. They are handled as trees: their typed form takes longer to read than to install. */
 public final class Definitions {
     private static final Logger LOG = LoggerFactory.getLogger(Definitions.class);
-    private static final long PATIENCE_SECONDS = 10;
-    private static final String BY_HAND = "kubectl apply --server-side -f deploy/crds";
+    private static final long ESTABLISHED_SECONDS = 60;
+    private static final int RETRIES = 5;
+private static final String BY_HAND = "kubectl apply --server-side -f deploy/crds";
 
     /** Told to the client, which would otherwise look through all kinds that it knows. */
     private static final ResourceDefinitionContext KIND = new ResourceDefinitionContext.Builder()
@@ -48,7 +49,7 @@ public final class Definitions {
         try (Aside aside = new Aside()) {
             List<Future<Optional<String>>> denials = new ArrayList<>();
             for (GenericKubernetesResource definition : definitions) {
-                denials.add(aside.begin(() -> install(client, definition)));
+                denials.add(aside.begin(() -> install(client, definition, RETRIES)));
             }
             for (int i = 0; i < denials.size(); i++) {
                 String name = definitions.get(i).getMetadata().getName();
@@ -74,8 +75,8 @@ public final class Definitions {
     }
 
     /** Returns why the API server forbade it, if it did. */
-    private static Optional<String> install(KubernetesClient client, GenericKubernetesResource definition) {
-        Resource<GenericKubernetesResource> resource = client.genericKubernetesResources(KIND).resource(definition);
+    private static Optional<String> install(KubernetesClient client, GenericKubernetesResource definition, int retries) {
+Resource<GenericKubernetesResource> resource = client.genericKubernetesResources(KIND).resource(definition);
         try {
             GenericKubernetesResource present = resource.get();
             if (present == null) {
@@ -86,15 +87,15 @@ public final class Definitions {
                 present = client.genericKubernetesResources(KIND).resource(definition).update();
             }
             if (!isEstablished(present)) {
-                resource.waitUntilCondition(Definitions::isEstablished, PATIENCE_SECONDS, TimeUnit.SECONDS);
+                resource.waitUntilCondition(Definitions::isEstablished, ESTABLISHED_SECONDS, TimeUnit.SECONDS);
             }
             return Optional.empty();
         } catch (KubernetesClientException e) {
-            if (e.getCode() == 409) {
-                // Another controller, started at the same time, was first: what it has left is read again.
+            if (retries > 0 && (e.getCode() == 409 || Clusters.isSlow(e))) {
+// Another controller, started at the same time, was first, or the request timed out: read it again.
                 definition.getMetadata().setResourceVersion(null);
-                return install(client, definition);
-            }
+                return install(client, definition, retries - 1);
+}
             Optional<String> denial = MissingPermission.in(e).map(MissingPermission::toString);
             if (denial.isEmpty() && e.getCode() != 403) {
                 throw e;

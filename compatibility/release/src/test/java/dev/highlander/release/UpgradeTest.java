@@ -65,7 +65,7 @@ class UpgradeTest {
     }
 
     @Test
-    void aNewControllerRestartsNoPodAndUsesTheNewRenderingWhenAPodIsDeleted() throws Exception {
+    void aNewControllerRestartsNoPodAndUsesTheNewRenderingForTheNextPod() throws Exception {
         Build release = Release.build();
         try (Child _ = cluster.up(Build.current(), "--controllers", 0); KubernetesClient client = cluster.client()) {
             Before before;
@@ -81,7 +81,11 @@ class UpgradeTest {
                 assertUndisturbed(before, console, client);
 
                 List<String> replaced = names("daemon", "always", "service", "set");
-                replaced.forEach(name -> pods(client, name).forEach(pod -> client.resource(pod).delete()));
+                names("daemon", "always").forEach(name -> pods(client, name).forEach(pod -> client.resource(pod).delete()));
+// Kubernetes would make the successor of a deleted pod from the old template, before any controller can change that.
+for (String name : names("service", "set")) {
+console.post(name, "restart");
+}
                 assertReplacedOnce(replaced, before, console, client);
             }
         }

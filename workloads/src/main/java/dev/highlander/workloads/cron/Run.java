@@ -80,7 +80,9 @@ public record Run(Job job) {
 
     /** Whether it waits for admission. */
     boolean held() {
-        return annotation(Marks.ADMITTED).equals(Marks.PENDING) && Boolean.TRUE.equals(job.getSpec().getSuspend());
+        // One that somebody has made from the template's spec alone lacks the annotation.
+boolean unmarked = annotation(Marks.ADMITTED).isEmpty() && job.getSpec().getTemplate().getMetadata() != null && job.getSpec().getTemplate().getMetadata().getAnnotations().containsKey(Marks.PROGRAM);
+return (unmarked || annotation(Marks.ADMITTED).equals(Marks.PENDING)) && Boolean.TRUE.equals(job.getSpec().getSuspend());
     }
 
     /** Whether it has succeeded or failed for good. */
