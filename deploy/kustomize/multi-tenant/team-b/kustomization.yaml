@@ -8,6 +8,13 @@ namespace: team-b
 # Roles of the whole cluster need a name for each tenant.
 nameSuffix: -team-b
 patches:
+  # The tenant's workloads are in this namespace, too, and "restricted" refuses any without a securityContext.
+  - target:
+      kind: Namespace
+    patch: |-
+      - op: replace
+        path: /metadata/labels/pod-security.kubernetes.io~1enforce
+        value: baseline
   - patch: |-
       apiVersion: apps/v1
       kind: Deployment

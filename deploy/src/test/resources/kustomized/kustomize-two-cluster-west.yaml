@@ -1,5 +1,5 @@
 # Rendered by `kubectl kustomize` from files with this digest; with -Dhighlander.deploy=write the test does it anew.
-# 3e12215aad91a657d4ae5703243f586bb70f25874be114ad0995470d671116a2
+# c1ef7b54fcf86431b77d6170493bcdeed3fac89f6c97d472247f818924c0aa40
 apiVersion: v1
 kind: Namespace
 metadata:

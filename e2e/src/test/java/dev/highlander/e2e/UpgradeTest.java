@@ -82,6 +82,8 @@ class UpgradeTest {
                         "existingConfigMap: k8-highlander-config"))
                         .contains("ServiceAccount k8-highlander was there already");
             } else {
+                cluster.kubectl("annotate serviceaccount k8-highlander -n k8-highlander"
+                        + " kubectl.kubernetes.io/last-applied-configuration-");
                 cluster.kubectl("apply -f deploy/kubernetes/deployment.yaml -f deploy/fencing/");
             }
 
