@@ -1,5 +1,5 @@
 # Rendered by `kubectl kustomize` from files with this digest; with -Dhighlander.deploy=write the test does it anew.
-# 0e79a64b402b1bd03c0d9a9b3616def6dd5ddb72d8ddb41b4b10135a4248da1a
+# 93ffff5bf0f11a2cf391cfd6854099260ddcb52f748db331a1e3825899d88f84
 apiVersion: v1
 kind: Namespace
 metadata:

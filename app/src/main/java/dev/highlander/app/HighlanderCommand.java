@@ -40,7 +40,7 @@ import picocli.CommandLine.Spec;
     "  highlander workloads                         what runs, and how it stands",
     "  highlander suspend heartbeat                 stops it for now; resume, restart and logs go with it",
     "  highlander lock reports -- ./report.sh       runs a program on one machine at a time",
-"  highlander step-down                         the leader on this machine hands over",
+    "  highlander step-down                         the leader on this machine hands over",
     "  highlander raft status                       who leads where controllers agree by Raft",
     "  highlander validate examples/quickstart.yaml what is wrong with a configuration",
     "  highlander bench api --quick                 how fast the API server is here",
@@ -50,7 +50,8 @@ final class HighlanderCommand implements Runnable {
     private static final List<Class<?>> COMMANDS = List.of(UpCommand.class, ControllerCommand.class,
             StatusCommand.class, WorkloadsCommand.class, PodsCommand.class, LeaderCommand.class, HistoryCommand.class,
             OrderCommand.Suspend.class, OrderCommand.Resume.class, OrderCommand.Restart.class, OrderCommand.Run.class,
-            SwitchoverCommand.class, LockCommand.class, InjectCommand.class, LogsCommand.class, StepDownCommand.class, EpochCommand.class, RaftCommand.class, ValidateCommand.class,
+            SwitchoverCommand.class, LockCommand.class, InjectCommand.class, LogsCommand.class, StepDownCommand.class,
+            EpochCommand.class, RaftCommand.class, ValidateCommand.class,
             ApiServerCommand.class, SchedulerCommand.class, ControllerManagerCommand.class, NodeCommand.class,
             KubeconfigCommand.class, ShardsCommand.class, BenchCommand.class, CompletionCommand.class,
             HelpCommand.class);

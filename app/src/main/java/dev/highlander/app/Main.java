@@ -19,7 +19,8 @@ public final class Main {
     static int run(String... arguments) {
         String[] complete = HighlanderCommand.withDefaultCommand(arguments);
         // The words of a locked command are its own, even if one begins with @.
-return commandLine(complete).setExpandAtFiles(complete.length == 0 || !complete[0].equals("lock")).execute(complete);
+        return commandLine(complete).setExpandAtFiles(complete.length == 0 || !complete[0].equals("lock"))
+                .execute(complete);
     }
 
     /** All commands, ready to run. */

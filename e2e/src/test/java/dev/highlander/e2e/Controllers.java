@@ -103,7 +103,7 @@ record Controllers(Cluster cluster, String namespace, String workload, String te
                 assertThat(cluster.kubectl("logs -n " + namespace + " " + Cluster.name(pod)).lines())
                         .as("log of %s", Cluster.name(pod))
                         .filteredOn(line -> !line.matches(".*(violates PodSecurity|cannot be expanded).*")) // the workload's fault
-.noneMatch(line -> line.matches("(?i).*(forbidden|denied request|missing permission).*"));
+                        .noneMatch(line -> line.matches("(?i).*(forbidden|denied request|missing permission).*"));
             }
         }
     }

@@ -30,10 +30,12 @@ public final class GuardRules {
     public static List<Obstacle> of(PodSpec pod, Optional<Container> main, boolean readyStandbys) {
         List<Obstacle> obstacles = new ArrayList<>();
         if (Boolean.TRUE.equals(pod.getShareProcessNamespace())) {
-            obstacles.add(new Obstacle("shareProcessNamespace", "true", "expected it to be left out: the guard's gate must be PID 1 to stop every process"));
+            obstacles.add(new Obstacle("shareProcessNamespace", "true",
+                    "expected it to be left out: the guard's gate must be PID 1 to stop every process"));
         }
         if (Boolean.TRUE.equals(pod.getHostPID())) {
-            obstacles.add(new Obstacle("hostPID", "true", "expected it to be left out: the guard's gate must be PID 1 to stop every process"));
+            obstacles.add(new Obstacle("hostPID", "true",
+                    "expected it to be left out: the guard's gate must be PID 1 to stop every process"));
         }
         main.ifPresent(container -> {
             String path = "containers[" + pod.getContainers().indexOf(container) + "].";
@@ -41,9 +43,11 @@ public final class GuardRules {
                 checkProbe(container.getLivenessProbe(), path + "livenessProbe", obstacles);
                 checkProbe(container.getReadinessProbe(), path + "readinessProbe", obstacles);
             }
-            if (container.getLifecycle() != null && container.getLifecycle().getPostStart() != null && container.getLifecycle().getPostStart().getHttpGet() != null
+            if (container.getLifecycle() != null && container.getLifecycle().getPostStart() != null
+                    && container.getLifecycle().getPostStart().getHttpGet() != null
                     && "HTTPS".equals(container.getLifecycle().getPostStart().getHttpGet().getScheme())) {
-                obstacles.add(new Obstacle(path + "lifecycle.postStart", "HTTPS", "expected `exec` or plain HTTP with a guard"));
+                obstacles.add(new Obstacle(path + "lifecycle.postStart", "HTTPS",
+                        "expected `exec` or plain HTTP with a guard"));
             }
         });
         return obstacles;
@@ -62,26 +66,35 @@ public final class GuardRules {
                     "expected " + Spans.format(Guard.SHORTEST_LEASE) + " to " + Spans.format(Guard.LONGEST_LEASE)));
         }
         if (guard.standbys() > 0 && (spec instanceof CronJobSpec || spec instanceof PersistentSpec)) {
-            obstacles.add(new Obstacle("guard.standbys", Integer.toString(guard.standbys()), "expected 0: only processes and services have standbys"));
+            obstacles.add(new Obstacle("guard.standbys", Integer.toString(guard.standbys()),
+                    "expected 0: only processes and services have standbys"));
         }
         if (spec instanceof ServiceSpec service && service.replicas() > 1) {
-            obstacles.add(new Obstacle("replicas", Integer.toString(service.replicas()), "expected 0 or 1 with a guard; for pods that wait, set `guard.standbys`"));
+            obstacles.add(new Obstacle("replicas", Integer.toString(service.replicas()),
+                    "expected 0 or 1 with a guard; for pods that wait, set `guard.standbys`"));
         }
         if (spec instanceof CronJobSpec cron && cron.concurrencyPolicy() == ConcurrencyPolicy.Allow) {
-            obstacles.add(new Obstacle("concurrencyPolicy", "Allow", "expected `Forbid` or `Replace` with a guard, which lets one run at a time"));
+            obstacles.add(new Obstacle("concurrencyPolicy", "Allow",
+                    "expected `Forbid` or `Replace` with a guard, which lets one run at a time"));
         }
-        if (template.script().isEmpty() && template.command().isEmpty() && template.mainContainer().map(Container::getCommand).orElse(List.of()).isEmpty()) {
-            obstacles.add(new Obstacle("command", "nothing", "expected `command` or `script` with a guard, which cannot see the image's entry point"));
+        if (template.script().isEmpty() && template.command().isEmpty()
+                && template.mainContainer().map(Container::getCommand).orElse(List.of()).isEmpty()) {
+            obstacles.add(new Obstacle("command", "nothing",
+                    "expected `command` or `script` with a guard, which cannot see the image's entry point"));
         }
         template.template().map(PodTemplateSpec::getSpec).stream()
-                .flatMap(pod -> of(pod, template.mainContainer(), spec instanceof ServiceSpec && guard.standbys() > 0).stream())
-                .forEach(found -> obstacles.add(new Obstacle("template.spec." + found.field(), found.found(), found.expected())));
+                .flatMap(pod -> of(pod, template.mainContainer(), spec instanceof ServiceSpec && guard.standbys() > 0)
+                        .stream())
+                .forEach(found -> obstacles
+                        .add(new Obstacle("template.spec." + found.field(), found.found(), found.expected())));
         return obstacles;
     }
 
     private static void checkProbe(@Nullable Probe probe, String path, List<Obstacle> obstacles) {
-        if (probe != null && (probe.getGrpc() != null || (probe.getHttpGet() != null && "HTTPS".equals(probe.getHttpGet().getScheme())))) {
-            obstacles.add(new Obstacle(path, probe.getGrpc() != null ? "grpc" : "HTTPS", "expected `exec`, `tcpSocket` or plain HTTP in a pod that may be a standby"));
+        if (probe != null && (probe.getGrpc() != null
+                || (probe.getHttpGet() != null && "HTTPS".equals(probe.getHttpGet().getScheme())))) {
+            obstacles.add(new Obstacle(path, probe.getGrpc() != null ? "grpc" : "HTTPS",
+                    "expected `exec`, `tcpSocket` or plain HTTP in a pod that may be a standby"));
         }
     }
 }

@@ -48,7 +48,7 @@ public record PodTemplate(
         @Field(doc = "Near what the pods run, and far from what.") Optional<Affinity> affinity,
         @Field(doc = "Whether it is stopped for now.", byDefault = "false") boolean suspend,
         @Field(doc = "A whole PodTemplateSpec. The short fields are merged over it; the main container is the one named main, else the first.") Optional<PodTemplateSpec> template,
-@Field(doc = "Makes the workload hold a lease itself, so that it fails over from a lost node and never runs twice.") Optional<Guard> guard) {
+        @Field(doc = "Makes the workload hold a lease itself, so that it fails over from a lost node and never runs twice.") Optional<Guard> guard) {
 
     /** Short fields only. */
     public PodTemplate(String image, Optional<Script> script, List<String> command, List<String> args,
@@ -60,7 +60,8 @@ public record PodTemplate(
             Optional<Affinity> affinity, boolean suspend) {
         this(image, script, command, args, env, envFrom, resources, configMaps, secrets, labels, annotations,
                 nodeSelector, restartPolicy, ports, sidecars, terminationGracePeriod, securityContext,
-                serviceAccountName, imagePullSecrets, tolerations, affinity, suspend, Optional.empty(), Optional.empty());
+                serviceAccountName, imagePullSecrets, tolerations, affinity, suspend, Optional.empty(),
+                Optional.empty());
     }
 
     /** The main container of {@code template}: the one named {@code main}, else the first. */

@@ -64,7 +64,7 @@ final class Applier {
 
     private static final Duration LEASE_TIMEOUT = Duration.ofSeconds(5);
 
-private final KubernetesClient client;
+    private final KubernetesClient client;
     private final Authority authority;
     private final WorkloadSettings settings;
 
@@ -235,34 +235,35 @@ private final KubernetesClient client;
     }
 
     /** The same for a guarded pod that holds no lease, whatever has happened to it since it was read. */
-void abandonGuarded(Pod pod) {
-write(() -> client.raw(path(pod), "DELETE", Map.of("apiVersion", "v1", "kind", "DeleteOptions", "gracePeriodSeconds", 0, "preconditions", Map.of("uid", pod.getMetadata().getUid()))));
-}
+    void abandonGuarded(Pod pod) {
+        write(() -> client.raw(path(pod), "DELETE", Map.of("apiVersion", "v1", "kind", "DeleteOptions",
+                "gracePeriodSeconds", 0, "preconditions", Map.of("uid", pod.getMetadata().getUid()))));
+    }
 
-/** A guard's Lease. Its writes are compare-and-swaps that anybody may make, so they need no ownership. */
-LeaseObject lease(String namespace, String name) {
-return new RemoteLeaseObject(new ClientApi(client, LEASE_TIMEOUT), namespace, name);
-}
+    /** A guard's Lease. Its writes are compare-and-swaps that anybody may make, so they need no ownership. */
+    LeaseObject lease(String namespace, String name) {
+        return new RemoteLeaseObject(new ClientApi(client, LEASE_TIMEOUT), namespace, name);
+    }
 
-/**
- * Creates an object that the controller may not read.
- *
- * @param overwrite whether one that exists is replaced
- */
-void createUnlessPresent(HasMetadata object, boolean overwrite) {
-try {
-write(() -> client.resource(object).create());
-} catch (KubernetesClientException e) {
-if (e.getCode() != 409) {
-throw e;
-}
-if (overwrite) {
-write(() -> client.raw(path(object), "PUT", object));
-}
-}
-}
+    /**
+     * Creates an object that the controller may not read.
+     *
+     * @param overwrite whether one that exists is replaced
+     */
+    void createUnlessPresent(HasMetadata object, boolean overwrite) {
+        try {
+            write(() -> client.resource(object).create());
+        } catch (KubernetesClientException e) {
+            if (e.getCode() != 409) {
+                throw e;
+            }
+            if (overwrite) {
+                write(() -> client.raw(path(object), "PUT", object));
+            }
+        }
+    }
 
-/** Whether a node is not there any more, or has not been heard of for so long that the cluster says so. */
+    /** Whether a node is not there any more, or has not been heard of for so long that the cluster says so. */
     boolean isLost(String node) {
         Node seen = client.nodes().withName(node).get();
         return seen == null || seen.getStatus() == null || seen.getStatus().getConditions().stream()

@@ -44,7 +44,8 @@ final class GuardProvisioner {
 
     private record Written(List<HasMetadata> rights, long at) {}
 
-    GuardProvisioner(WorkloadView view, DesiredStates desiredStates, Renderings renderings, Records records, Applier applier, GuardStates states, TimeSource time) {
+    GuardProvisioner(WorkloadView view, DesiredStates desiredStates, Renderings renderings, Records records,
+            Applier applier, GuardStates states, TimeSource time) {
         this.view = view;
         this.desiredStates = desiredStates;
         this.renderings = renderings;
@@ -57,17 +58,22 @@ final class GuardProvisioner {
     /** Creates what a workload's guard needs, or removes it once no pod needs it. */
     void provide(WorkloadKey key) {
         DesiredState desired = desiredStates.of(key);
-        List<Pod> pods = view.podsOf(key).stream().filter(pod -> GuardedPod.isGuarded(pod.getSpec()) && !new PodFacts(pod).ended()).toList();
+        List<Pod> pods = view.podsOf(key).stream()
+                .filter(pod -> GuardedPod.isGuarded(pod.getSpec()) && !new PodFacts(pod).ended()).toList();
         WorkloadRecord blank = records.guardOwner(key);
         Optional<WorkloadRecord> owner = view.record(key.namespace(), blank.getMetadata().getName());
-        if (desired instanceof DesiredState.Run(Workload workload) && workload.spec().orElseThrow().template().guard().isPresent()) {
+        if (desired instanceof DesiredState.Run(Workload workload)
+                && workload.spec().orElseThrow().template().guard().isPresent()) {
             GuardSettings settings = renderings.guard(workload).orElseThrow();
             // Ordinals that are being scaled away renew until they have stopped.
-            int ordinals = workload.spec().orElseThrow() instanceof PersistentSpec set ? Math.max(set.replicas(), highestOrdinal(pods) + 1) : 1;
-            create(key, settings, ordinals, owner.map(HasMetadata.class::cast).or(() -> applier.look(blank)).orElseGet(() -> {
-                prepareLeases(key, GuardRights.leases(settings, ordinals), pods.isEmpty());
-                return applier.create(blank);
-            }));
+            int ordinals = workload.spec().orElseThrow() instanceof PersistentSpec set
+                    ? Math.max(set.replicas(), highestOrdinal(pods) + 1)
+                    : 1;
+            create(key, settings, ordinals,
+                    owner.map(HasMetadata.class::cast).or(() -> applier.look(blank)).orElseGet(() -> {
+                        prepareLeases(key, GuardRights.leases(settings, ordinals), pods.isEmpty());
+                        return applier.create(blank);
+                    }));
         } else if (!(desired instanceof DesiredState.Flawed) && pods.isEmpty() && owner.isPresent()) {
             applier.delete(owner.get());
             written.remove(key);
@@ -76,10 +82,14 @@ final class GuardProvisioner {
     }
 
     private void create(WorkloadKey key, GuardSettings settings, int ordinals, HasMetadata owner) {
-        List<HasMetadata> rights = GuardRights.of(settings, ordinals, new ObjectMetaBuilder().withNamespace(key.namespace()).addNewOwnerReference()
-                .withApiVersion(owner.getApiVersion()).withKind(owner.getKind()).withName(owner.getMetadata().getName()).withUid(owner.getMetadata().getUid()).endOwnerReference().build());
+        List<HasMetadata> rights = GuardRights.of(settings, ordinals,
+                new ObjectMetaBuilder().withNamespace(key.namespace()).addNewOwnerReference()
+                        .withApiVersion(owner.getApiVersion()).withKind(owner.getKind())
+                        .withName(owner.getMetadata().getName()).withUid(owner.getMetadata().getUid())
+                        .endOwnerReference().build());
         Written last = written.get(key);
-        if (last != null && last.rights.equals(rights) && (!states.holder(key).isEmpty() || time.since(last.at).compareTo(REPAIR) < 0)) {
+        if (last != null && last.rights.equals(rights)
+                && (!states.holder(key).isEmpty() || time.since(last.at).compareTo(REPAIR) < 0)) {
             return;
         }
         for (HasMetadata object : rights) {
@@ -93,7 +103,8 @@ final class GuardProvisioner {
         for (String name : names) {
             try {
                 LeaseObject lease = applier.lease(key.namespace(), name);
-                Optional<LeaseRecord> next = lease.read().map(old -> old.with(Field.COMPLETED, "")).or(() -> Optional.of(LeaseRecord.fresh()).filter(_ -> nothingRuns));
+                Optional<LeaseRecord> next = lease.read().map(old -> old.with(Field.COMPLETED, ""))
+                        .or(() -> Optional.of(LeaseRecord.fresh()).filter(_ -> nothingRuns));
                 if (next.isPresent() && lease.write(next.get()).isEmpty()) {
                     throw new KubernetesClientException("Lease " + name + " has just changed", 409, null);
                 }
@@ -104,6 +115,7 @@ final class GuardProvisioner {
     }
 
     private static int highestOrdinal(List<Pod> pods) {
-        return pods.stream().map(pod -> pod.getMetadata().getName().replaceFirst(".*-", "")).filter(ordinal -> ordinal.matches("[0-9]{1,5}")).mapToInt(Integer::parseInt).max().orElse(-1);
+        return pods.stream().map(pod -> pod.getMetadata().getName().replaceFirst(".*-", ""))
+                .filter(ordinal -> ordinal.matches("[0-9]{1,5}")).mapToInt(Integer::parseInt).max().orElse(-1);
     }
 }

@@ -31,7 +31,8 @@ final class GuardStates {
     }
 
     void withoutPods(WorkloadKey key) {
-        states.computeIfPresent(key, (_, old) -> new State(new GuardStatus("", old.status.epoch(), 0, "", "", 0), true, old.lostNodes));
+        states.computeIfPresent(key,
+                (_, old) -> new State(new GuardStatus("", old.status.epoch(), 0, "", "", 0), true, old.lostNodes));
     }
 
     /** Notes the fingerprint of a process that its Lease says has completed; its pod may never say so. */
@@ -59,14 +60,19 @@ final class GuardStates {
         }
         GuardStatus seen = state.status;
         GuardStatus failover = seen.lastFailoverTime().isEmpty() ? previous.guard() : seen;
-        GuardStatus guard = new GuardStatus(seen.holder(), seen.epoch(), seen.standbys(), failover.lastFailoverTime(), failover.lastFailoverCause(), failover.lastFailoverGapMillis());
-        if (!state.vacant || !status.active() || key.kind() == WorkloadKind.CRON_JOB || status.phase() == Phase.Refused || status.phase() == Phase.Stopping) {
+        GuardStatus guard = new GuardStatus(seen.holder(), seen.epoch(), seen.standbys(), failover.lastFailoverTime(),
+                failover.lastFailoverCause(), failover.lastFailoverGapMillis());
+        if (!state.vacant || !status.active() || key.kind() == WorkloadKind.CRON_JOB || status.phase() == Phase.Refused
+                || status.phase() == Phase.Stopping) {
             return status.with(guard);
         }
-        return new Finding(status.phase() == Phase.Running ? Phase.Pending : status.phase(), "WaitingForLease", "no pod holds the lease, or its holder has stopped renewing it",
+        return new Finding(status.phase() == Phase.Running ? Phase.Pending : status.phase(), "WaitingForLease",
+                "no pod holds the lease, or its holder has stopped renewing it",
                 false, false, false, status.lastError(), Optional.empty())
-                .status(new Figures(status.podName(), status.restarts(), status.failuresInRow(), status.replicas(), status.readyReplicas(), status.selector(), 0, ""),
-                        status.observedGeneration(), previous, now).with(guard);
+                .status(new Figures(status.podName(), status.restarts(), status.failuresInRow(), status.replicas(),
+                        status.readyReplicas(), status.selector(), 0, ""),
+                        status.observedGeneration(), previous, now)
+                .with(guard);
     }
 
     void forget(WorkloadKey key) {

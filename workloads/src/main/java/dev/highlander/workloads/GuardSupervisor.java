@@ -62,7 +62,8 @@ final class GuardSupervisor {
         private long toldEpoch = -1;
     }
 
-    GuardSupervisor(WorkloadView view, Applier applier, Reporter reporter, GuardStates states, WorkloadListener listener, TimeSource time, InstantSource clock) {
+    GuardSupervisor(WorkloadView view, Applier applier, Reporter reporter, GuardStates states,
+            WorkloadListener listener, TimeSource time, InstantSource clock) {
         this.view = view;
         this.applier = applier;
         this.reporter = reporter;
@@ -77,7 +78,8 @@ final class GuardSupervisor {
         WorkloadKey key = snapshot.key();
         Map<String, List<Pod>> pods = new TreeMap<>();
         view.podsOf(key).stream().filter(pod -> view.saysOurs(pod) && !new PodFacts(pod).ended())
-                .forEach(pod -> GuardedPod.lease(pod).ifPresent(lease -> pods.computeIfAbsent(lease, _ -> new ArrayList<>()).add(pod)));
+                .forEach(pod -> GuardedPod.lease(pod)
+                        .ifPresent(lease -> pods.computeIfAbsent(lease, _ -> new ArrayList<>()).add(pod)));
         if (pods.isEmpty()) {
             states.withoutPods(key);
             return Optional.empty();
@@ -88,7 +90,9 @@ final class GuardSupervisor {
         for (Map.Entry<String, List<Pod>> entry : pods.entrySet()) {
             Duration duration = GuardedPod.leaseDuration(entry.getValue().getFirst()).orElse(LONGEST_POLL);
             try {
-                Duration next = follow(snapshot, applier.lease(key.namespace(), entry.getKey()), leases.computeIfAbsent(entry.getKey(), _ -> new Followed()), duration, entry.getValue(), records);
+                Duration next = follow(snapshot, applier.lease(key.namespace(), entry.getKey()),
+                        leases.computeIfAbsent(entry.getKey(), _ -> new Followed()), duration, entry.getValue(),
+                        records);
                 again = next.compareTo(again) < 0 ? next : again;
             } catch (IOException e) {
                 throw ClientApi.unchecked(key.namespace() + "/" + entry.getKey(), e);
@@ -103,7 +107,8 @@ final class GuardSupervisor {
         states.forget(key);
     }
 
-    private Duration follow(Snapshot snapshot, LeaseObject lease, Followed known, Duration duration, List<Pod> pods, List<LeaseRecord> records) throws IOException {
+    private Duration follow(Snapshot snapshot, LeaseObject lease, Followed known, Duration duration, List<Pod> pods,
+            List<LeaseRecord> records) throws IOException {
         Duration poll = duration.dividedBy(POLLS_PER_LEASE);
         Optional<LeaseRecord> read = lease.read();
         if (read.isEmpty()) {
@@ -137,9 +142,12 @@ final class GuardSupervisor {
         }
         boolean holds = pod.getMetadata().getUid().equals(record.get(Field.POD_UID));
         boolean onLostNode = node.equals(record.get(Field.LOST_NODE)) && !node.equals(record.get(Field.NODE))
-                && Timestamps.orEpoch(pod.getMetadata().getCreationTimestamp()).isBefore(record.time(Field.LOST_AT).minusSeconds(1)) && isRecent(record);
-        boolean expired = !holds && (onLostNode || (pod.getMetadata().getUid().equals(record.get(Field.LOST_POD_UID)) && isRecent(record)));
-        if (!expired && (new PodFacts(pod).ready() ||  !applier.isLost(node))) {
+                && Timestamps.orEpoch(pod.getMetadata().getCreationTimestamp())
+                        .isBefore(record.time(Field.LOST_AT).minusSeconds(1))
+                && isRecent(record);
+        boolean expired = !holds && (onLostNode
+                || (pod.getMetadata().getUid().equals(record.get(Field.LOST_POD_UID)) && isRecent(record)));
+        if (!expired && (new PodFacts(pod).ready() || !applier.isLost(node))) {
             return;
         }
         if (holds) {
@@ -149,7 +157,8 @@ final class GuardSupervisor {
             return;
         }
         applier.abandonGuarded(pod);
-        String message = "removed pod " + pod.getMetadata().getName() + " of node " + node + ": " + (expired ? "a lease has expired there" : "the node does not answer");
+        String message = "removed pod " + pod.getMetadata().getName() + " of node " + node + ": "
+                + (expired ? "a lease has expired there" : "the node does not answer");
         log.warn("guarded pod lost workload=\"{}\" message=\"{}\"", snapshot.key(), message);
         reporter.warn(snapshot, "PodLost", message);
     }
@@ -165,7 +174,10 @@ final class GuardSupervisor {
         if (witnessed && !cause.isEmpty()) {
             Duration gap = Duration.ofMillis(record.number(Field.GAP_MILLIS));
             String message = "pod " + record.get(Field.HOLDER) + " holds the lease with epoch " + record.epoch()
-                    + (record.get(Field.PREVIOUS_HOLDER).isEmpty() ? "" : ", after " + record.get(Field.PREVIOUS_HOLDER)) + "; cause " + cause + ", gap " + gap.toMillis() + " ms";
+                    + (record.get(Field.PREVIOUS_HOLDER).isEmpty()
+                            ? ""
+                            : ", after " + record.get(Field.PREVIOUS_HOLDER))
+                    + "; cause " + cause + ", gap " + gap.toMillis() + " ms";
             log.info("lease changed hands workload=\"{}\" message=\"{}\"", snapshot.key(), message);
             listener.failedOver(snapshot.key(), cause, gap);
             if (cause.equals("expired") || cause.equals("vanished")) {
@@ -177,15 +189,21 @@ final class GuardSupervisor {
     }
 
     private GuardStates.State state(List<LeaseRecord> records, List<Pod> pods) {
-        List<String> holders = records.stream().map(record -> record.get(Field.HOLDER)).filter(holder -> !holder.isEmpty()).toList();
-        int standbys = (int) pods.stream().filter(pod -> Switchover.isAtGate(pod) && !holders.contains(pod.getMetadata().getName())).count();
-        Optional<LeaseRecord> failover = records.stream().filter(record -> !record.get(Field.CLAIM).isEmpty() && !record.get(Field.CAUSE).isEmpty())
+        List<String> holders = records.stream().map(record -> record.get(Field.HOLDER))
+                .filter(holder -> !holder.isEmpty()).toList();
+        int standbys = (int) pods.stream()
+                .filter(pod -> Switchover.isAtGate(pod) && !holders.contains(pod.getMetadata().getName())).count();
+        Optional<LeaseRecord> failover = records.stream()
+                .filter(record -> !record.get(Field.CLAIM).isEmpty() && !record.get(Field.CAUSE).isEmpty())
                 .max(Comparator.comparing(record -> record.time(Field.ACQUIRED)));
-        GuardStatus status = new GuardStatus(String.join(",", holders), records.stream().mapToLong(LeaseRecord::epoch).max().orElse(0), standbys,
-                failover.map(record -> record.get(Field.ACQUIRED)).orElse(""), failover.map(record -> record.get(Field.CAUSE)).orElse(""),
+        GuardStatus status = new GuardStatus(String.join(",", holders),
+                records.stream().mapToLong(LeaseRecord::epoch).max().orElse(0), standbys,
+                failover.map(record -> record.get(Field.ACQUIRED)).orElse(""),
+                failover.map(record -> record.get(Field.CAUSE)).orElse(""),
                 failover.map(record -> record.number(Field.GAP_MILLIS)).orElse(0L));
         return new GuardStates.State(status, holders.size() < records.size() || records.isEmpty(),
-                records.stream().filter(this::isRecent).map(record -> record.get(Field.LOST_NODE)).filter(node -> !node.isEmpty()).collect(Collectors.toSet()));
+                records.stream().filter(this::isRecent).map(record -> record.get(Field.LOST_NODE))
+                        .filter(node -> !node.isEmpty()).collect(Collectors.toSet()));
     }
 
     private boolean isRecent(LeaseRecord record) {

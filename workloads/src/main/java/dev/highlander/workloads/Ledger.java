@@ -75,7 +75,7 @@ final class Ledger {
         return entry == null || !entry.ending ? Duration.ZERO : time.since(entry.endingAt);
     }
 
-    void forget(WorkloadKey  key) {
+    void forget(WorkloadKey key) {
         Standbys.podNames(key).forEach(name -> entries.remove(key.namespace() + "/" + name));
     }
 

@@ -80,13 +80,14 @@ final class ObjectPlanner {
                 there -> !(there instanceof Service) && new MarkedObject(there).belongsTo(identity.tenant(), key))
                 .findFirst();
         List<Pod> pods = view.podsOf(key);
-        String waitsFor = workload.map(run -> otherwiseGuarded(run, pods).orElseGet(() -> waitsFor(run, main))).orElse("");
+        String waitsFor = workload.map(run -> otherwiseGuarded(run, pods).orElseGet(() -> waitsFor(run, main)))
+                .orElse("");
         List<Rendered> wanted = current;
         if (main.isPresent() && workload.isPresent()) {
             wanted = waitsFor.isEmpty()
                     ? TemplateUpgrade.choose(main.get(), pods, current, () -> renderings.plain(workload.get()))
                     : renderings.of(suspended(workload.get()));
-WorkloadGuard.keepImage(main.get(), wanted.getFirst().object());
+            WorkloadGuard.keepImage(main.get(), wanted.getFirst().object());
         }
         ObjectSituation situation = new ObjectSituation(key, wanted, present, waitsFor, ownerUid, identity.tenant(),
                 identity.controllerId(), epoch, ledger.settled(key));
@@ -134,13 +135,15 @@ WorkloadGuard.keepImage(main.get(), wanted.getFirst().object());
     }
 
     /** A guarded pod does not exclude an unguarded one, so a service stops before it gains or loses its guard. */
-private static Optional<String> otherwiseGuarded(Workload workload, List<Pod> pods) {
-boolean guarded = workload.spec().orElseThrow().template().guard().isPresent();
-return pods.stream().filter(pod -> workload.key().kind() == WorkloadKind.SERVICE && GuardedPod.isGuarded(pod.getSpec()) != guarded && !new PodFacts(pod).ended())
-.findFirst().map(pod -> "pod " + pod.getMetadata().getName());
-}
+    private static Optional<String> otherwiseGuarded(Workload workload, List<Pod> pods) {
+        boolean guarded = workload.spec().orElseThrow().template().guard().isPresent();
+        return pods.stream()
+                .filter(pod -> workload.key().kind() == WorkloadKind.SERVICE
+                        && GuardedPod.isGuarded(pod.getSpec()) != guarded && !new PodFacts(pod).ended())
+                .findFirst().map(pod -> "pod " + pod.getMetadata().getName());
+    }
 
-private static Workload suspended(Workload workload) {
+    private static Workload suspended(Workload workload) {
         WorkloadSpec spec = workload.spec().orElseThrow();
         return Workload.of(workload.key(), workload.origin(), spec.with(spec.template().with(true, Map.of())));
     }

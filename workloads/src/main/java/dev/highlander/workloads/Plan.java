@@ -88,7 +88,7 @@ sealed interface Plan {
         @Override
         public boolean calm() {
             return standbys.stream().allMatch(Plan::calm) && switch (verdict.step()) {
-case Step.Rest _,Step.Wait _,Step.Adopt _,Step.Touch _ -> true;
+                case Step.Rest _,Step.Wait _,Step.Adopt _,Step.Touch _ -> true;
                 case Step.Create _,Step.Retire _,Step.LetGo _,Step.Abandon _,Step.Gone _ -> false;
             };
         }

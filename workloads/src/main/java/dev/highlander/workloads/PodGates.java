@@ -28,30 +28,32 @@ final class PodGates {
 
     private static final JsonMapper JSON = new JsonMapper();
 
-private final Applier applier;
+    private final Applier applier;
     private final Reporter reporter;
-private final GuardStates guards;
+    private final GuardStates guards;
     private final InstantSource clock;
 
     PodGates(Applier applier, Reporter reporter, GuardStates guards, InstantSource clock) {
-this.guards = guards;
+        this.guards = guards;
         this.applier = applier;
         this.reporter = reporter;
         this.clock = clock;
     }
 
     /** Lets guarded pods start at once, as they wait for their lease by themselves; if possible not on a node that has just lost it. */
-void admitGuarded(Snapshot snapshot, List<Pod> pods) {
-for (Pod cached : pods.stream().filter(pod -> waits(pod) && GuardedPod.isGuarded(pod.getSpec())).toList()) {
-Pod pod = new PodBuilder(cached).build();
-guards.lostNodes(snapshot.key()).forEach(node -> GuardedPod.avoid(pod.getSpec(), node));
-open(pod);
-}
-}
+    void admitGuarded(Snapshot snapshot, List<Pod> pods) {
+        for (Pod cached : pods.stream().filter(pod -> waits(pod) && GuardedPod.isGuarded(pod.getSpec())).toList()) {
+            Pod pod = new PodBuilder(cached).build();
+            guards.lostNodes(snapshot.key()).forEach(node -> GuardedPod.avoid(pod.getSpec(), node));
+            open(pod);
+        }
+    }
 
-/** Opens the gates that may be opened. Returns whether a pod still waits. */
+    /** Opens the gates that may be opened. Returns whether a pod still waits. */
     boolean admit(Snapshot snapshot, Deployment deployment, List<Pod> cached) {
-        if (cached.stream().noneMatch(PodGates::waits) || GuardedPod.isGuarded(deployment.getSpec().getTemplate().getSpec()) || deployment.getSpec().getReplicas() == 0) {
+        if (cached.stream().noneMatch(PodGates::waits)
+                || GuardedPod.isGuarded(deployment.getSpec().getTemplate().getSpec())
+                || deployment.getSpec().getReplicas() == 0) {
             return false;
         }
         // The cache may not show a gate that was just opened, by this leader or the last.
@@ -87,9 +89,9 @@ open(pod);
         pod.getSpec().getSchedulingGates().stream().filter(gate -> !Marks.GATE.equals(gate.getName()))
                 .forEach(gate -> gates.addObject().put("name", gate.getName()));
         if (pod.getSpec().getAffinity() != null) {
-patch.withObject("/spec").set("affinity", JSON.valueToTree(pod.getSpec().getAffinity()));
-}
-applier.patchWithoutEpoch(pod, patch);
+            patch.withObject("/spec").set("affinity", JSON.valueToTree(pod.getSpec().getAffinity()));
+        }
+        applier.patchWithoutEpoch(pod, patch);
     }
 
     private static boolean waits(Pod pod) {

@@ -49,7 +49,8 @@ final class PodSupervisor {
      */
     record Result(Optional<Fault> fault, Optional<Duration> again) {}
 
-    PodSupervisor(KubernetesClient client, Applier applier, Reporter reporter, CronExecutor cron, GuardStates guards, InstantSource clock) {
+    PodSupervisor(KubernetesClient client, Applier applier, Reporter reporter, CronExecutor cron, GuardStates guards,
+            InstantSource clock) {
         this.client = client;
         this.applier = applier;
         this.reporter = reporter;
@@ -63,8 +64,8 @@ final class PodSupervisor {
         main.ifPresent(applier::refuseNewer);
         List<Pod> pods = plan.seen().pods();
         try {
-gates.admitGuarded(snapshot, pods);
-return switch (main.orElse(null)) {
+            gates.admitGuarded(snapshot, pods);
+            return switch (main.orElse(null)) {
                 case Deployment deployment -> new Result(Optional.empty(),
                         gates.admit(snapshot, deployment, pods)
                                 ? Optional.of(WorkloadReconciler.RESYNC)

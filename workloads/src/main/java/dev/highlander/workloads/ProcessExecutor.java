@@ -40,19 +40,19 @@ final class ProcessExecutor {
     }
 
     Outcome carryOut(Snapshot snapshot, Plan.OfProcess plan) {
-if (!(plan.verdict().step() instanceof Step.Create)) {
-reporter.report(snapshot);
-}
-Outcome outcome = step(snapshot, plan);
-for (Plan.OfProcess standby : plan.standbys()) {
-outcome = WorkloadReconciler.sooner(outcome, step(snapshot, standby));
-}
-return outcome;
-}
+        if (!(plan.verdict().step() instanceof Step.Create)) {
+            reporter.report(snapshot);
+        }
+        Outcome outcome = step(snapshot, plan);
+        for (Plan.OfProcess standby : plan.standbys()) {
+            outcome = WorkloadReconciler.sooner(outcome, step(snapshot, standby));
+        }
+        return outcome;
+    }
 
-private Outcome step(Snapshot snapshot, Plan.OfProcess plan) {
-Verdict verdict = plan.verdict();
-return switch (verdict.step()) {
+    private Outcome step(Snapshot snapshot, Plan.OfProcess plan) {
+        Verdict verdict = plan.verdict();
+        return switch (verdict.step()) {
             case Step.Rest _ -> verdict.phase() == Phase.Replacing || verdict.phase() == Phase.Refused
                     ? Outcome.again(WorkloadReconciler.RESYNC)
                     : Outcome.done();

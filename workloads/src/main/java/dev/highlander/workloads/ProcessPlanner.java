@@ -37,7 +37,8 @@ final class ProcessPlanner {
     private final Records records;
     private final GuardStates guards;
 
-    ProcessPlanner(WorkloadView view, Ledger ledger, PendingWrites pending, Predecessors predecessors, Renderings renderings, RenderIdentity identity, Records records,
+    ProcessPlanner(WorkloadView view, Ledger ledger, PendingWrites pending, Predecessors predecessors,
+            Renderings renderings, RenderIdentity identity, Records records,
             GuardStates guards) {
         this.view = view;
         this.ledger = ledger;
@@ -55,31 +56,44 @@ final class ProcessPlanner {
      * @param ownerUid the uid of the custom resource that wants it; empty if none does
      * @param previous what was last said of it
      */
-    Plan plan(WorkloadKey key, DesiredState desired, String ownerUid, WorkloadStatus previous, long epoch, Instant now) {
+    Plan plan(WorkloadKey key, DesiredState desired, String ownerUid, WorkloadStatus previous, long epoch,
+            Instant now) {
         List<String> names = Standbys.podNames(key);
         List<Pod> pods = pending.newest(key, Pod.class, () -> Stream.concat(view.pod(key).stream(),
                 view.podsOf(key).stream().filter(pod -> names.indexOf(pod.getMetadata().getName()) > 0)).toList());
-        Optional<Workload> workload = desired instanceof DesiredState.Run(Workload run) ? Optional.of(run) : Optional.empty();
+        Optional<Workload> workload = desired instanceof DesiredState.Run(Workload run)
+                ? Optional.of(run)
+                : Optional.empty();
         Optional<Guard> guard = workload.flatMap(run -> run.spec().orElseThrow().template().guard());
         RunHistory.Completion completion = records.completion(key, workload.map(renderings::fingerprint),
-                pods.stream().filter(pod -> new PodFacts(pod).completed()).findFirst().or(() -> pods.stream().findFirst()), guards.completed(key), now);
+                pods.stream().filter(pod -> new PodFacts(pod).completed()).findFirst()
+                        .or(() -> pods.stream().findFirst()),
+                guards.completed(key), now);
         int wantedPods = completion.fingerprint().isEmpty() ? 1 + guard.map(Guard::standbys).orElse(0) : 1;
         List<Plan.OfProcess> plans = new ArrayList<>();
         for (String name : names) {
             Optional<Pod> pod = pods.stream().filter(one -> one.getMetadata().getName().equals(name)).findFirst();
-            boolean wanted = names.indexOf(name) < wantedPods || pod.filter(one -> new PodFacts(one).completed() && !completion.fingerprint().isEmpty()).isPresent();
+            boolean wanted = names.indexOf(name) < wantedPods || pod
+                    .filter(one -> new PodFacts(one).completed() && !completion.fingerprint().isEmpty()).isPresent();
             if (!wanted && pod.isEmpty()) {
                 continue;
             }
             ledger.observe(key.namespace(), name, pod);
             if (desired instanceof DesiredState.Flawed flawed) {
-                plans.add(new Plan.OfProcess(new Verdict(flawedStep(key, pod, epoch), Phase.Refused, flawed.reason(), flawed.message()), Optional.empty(), pod, completion, List.of()));
+                plans.add(new Plan.OfProcess(
+                        new Verdict(flawedStep(key, pod, epoch), Phase.Refused, flawed.reason(), flawed.message()),
+                        Optional.empty(), pod, completion, List.of()));
                 continue;
             }
-            Situation situation = new Situation(workload.filter(_ -> wanted).map(run -> wanted(run, name, pod.isPresent(), ownerUid)), pod,
-                    workload.filter(_ -> pod.isEmpty()).map(run -> waitsFor(run, guard.isPresent(), pods)).orElse(""), identity.tenant(), identity.controllerId(), epoch,
-                    ledger.next(key.namespace(), name, previous), ledger.sinceFailure(key.namespace(), name), ledger.sinceEnding(key.namespace(), name));
-            Verdict verdict = completion.fingerprint().isEmpty() ? ProcessRules.decide(key.name(), situation) : ProcessRules.afterCompletion(key.name(), situation);
+            Situation situation = new Situation(
+                    workload.filter(_ -> wanted).map(run -> wanted(run, name, pod.isPresent(), ownerUid)), pod,
+                    workload.filter(_ -> pod.isEmpty()).map(run -> waitsFor(run, guard.isPresent(), pods)).orElse(""),
+                    identity.tenant(), identity.controllerId(), epoch,
+                    ledger.next(key.namespace(), name, previous), ledger.sinceFailure(key.namespace(), name),
+                    ledger.sinceEnding(key.namespace(), name));
+            Verdict verdict = completion.fingerprint().isEmpty()
+                    ? ProcessRules.decide(key.name(), situation)
+                    : ProcessRules.afterCompletion(key.name(), situation);
             plans.add(new Plan.OfProcess(withCause(verdict, pod), Optional.of(situation), pod, completion, List.of()));
         }
         return Standbys.combine(plans, guards.holder(key), now);
@@ -91,19 +105,26 @@ final class ProcessPlanner {
         Pod pod = (Pod) rendered.object();
         pod.getMetadata().setName(name);
         guards.lostNodes(workload.key()).forEach(node -> GuardedPod.avoid(pod.getSpec(), node));
-        return new Situation.Wanted((ProcessSpec) workload.spec().orElseThrow(), rendered, ownerUid.isEmpty() ? Marks.FILE_OWNER : ownerUid);
+        return new Situation.Wanted((ProcessSpec) workload.spec().orElseThrow(), rendered,
+                ownerUid.isEmpty() ? Marks.FILE_OWNER : ownerUid);
     }
 
     /** Two pods may exist at once only if both are guarded. */
     private String waitsFor(Workload workload, boolean guarded, List<Pod> pods) {
-        return pods.stream().filter(pod -> !new PodFacts(pod).ended() && !(guarded && GuardedPod.isGuarded(pod.getSpec()))).findFirst()
+        return pods.stream()
+                .filter(pod -> !new PodFacts(pod).ended() && !(guarded && GuardedPod.isGuarded(pod.getSpec())))
+                .findFirst()
                 .map(pod -> "pod " + pod.getMetadata().getName()).orElseGet(() -> predecessors.of(workload, false));
     }
 
     /** Only an event says why a pod stays in ContainerCreating. */
     private Verdict withCause(Verdict verdict, Optional<Pod> pod) {
-        return pod.filter(there -> verdict.phase() == Phase.Pending && verdict.message().isEmpty() && new PodFacts(there).lastError().isEmpty()).flatMap(view::startFailure)
-                .map(fault -> new Verdict(verdict.step(), verdict.phase(), fault.reason(), fault.message())).orElse(verdict);
+        return pod
+                .filter(there -> verdict.phase() == Phase.Pending && verdict.message().isEmpty()
+                        && new PodFacts(there).lastError().isEmpty())
+                .flatMap(view::startFailure)
+                .map(fault -> new Verdict(verdict.step(), verdict.phase(), fault.reason(), fault.message()))
+                .orElse(verdict);
     }
 
     /** What runs, runs on, but shows a new owner's epoch, so that nothing of the old one's reaches it. */

@@ -81,10 +81,12 @@ final class Records {
      * @param fingerprint of the spec that is wanted; empty if none is known
      * @param byLease the fingerprint that its guard's Lease says has completed
      */
-    Completion completion(WorkloadKey key, Optional<String> fingerprint, Optional<Pod> pod, Optional<String> byLease, Instant now) {
+    Completion completion(WorkloadKey key, Optional<String> fingerprint, Optional<Pod> pod, Optional<String> byLease,
+            Instant now) {
         Optional<String> seen = pod.map(PodFacts::new)
                 .filter(facts -> facts.completed() && facts.belongsTo(tenant, key.name()))
-                .map(facts -> facts.annotation(Marks.FINGERPRINT)).or(() -> view.exits().completedFingerprint(key)).or(() -> byLease);
+                .map(facts -> facts.annotation(Marks.FINGERPRINT)).or(() -> view.exits().completedFingerprint(key))
+                .or(() -> byLease);
         Completion recorded = history(key).completion();
         // Specs differ between clusters, so a completion elsewhere counts for the spec that is wanted here on arrival.
         Optional<String> elsewhere = newerImport(key, recorded.time())
@@ -146,11 +148,12 @@ final class Records {
     }
 
     /** The record that owns the rights of a workload's guard, as it is to be created. */
-WorkloadRecord guardOwner(WorkloadKey key) {
-return blank(key.namespace(), GuardSettings.name(key.kind().type(), key.name()) + tenantSuffix, Map.of(Marks.APP, key.name(), Marks.KIND, key.kind().type()));
-}
+    WorkloadRecord guardOwner(WorkloadKey key) {
+        return blank(key.namespace(), GuardSettings.name(key.kind().type(), key.name()) + tenantSuffix,
+                Map.of(Marks.APP, key.name(), Marks.KIND, key.kind().type()));
+    }
 
-/** By workload, a word and a time: whether a process has completed, or a digest of a cron job's schedule and its cursor. */
+    /** By workload, a word and a time: whether a process has completed, or a digest of a cron job's schedule and its cursor. */
     Map<String, String> export() {
         Map<String, String> all = new TreeMap<>(imported);
         Stream.concat(view.recorded(), pending.keys().stream()).forEach(key -> {

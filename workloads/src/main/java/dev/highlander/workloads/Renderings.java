@@ -26,7 +26,7 @@ final class Renderings {
     private static final Pattern BEFORE_1_29 = Pattern.compile("v1\\.(1[0-9]|2[0-8])\\..*");
 
     private final RenderIdentity identity;
-private final String guardImage;
+    private final String guardImage;
     private final ConcurrentHashMap<WorkloadKey, Digests> cache = new ConcurrentHashMap<>();
     private volatile boolean versionKnown;
     private volatile boolean modernCluster = true;
@@ -34,7 +34,7 @@ private final String guardImage;
     private record Digests(Workload workload, List<String> fingerprints, String program, String template) {}
 
     Renderings(RenderIdentity identity, String guardImage) {
-this.guardImage = guardImage;
+        this.guardImage = guardImage;
         this.identity = identity;
     }
 
@@ -64,19 +64,19 @@ this.guardImage = guardImage;
         List<Rendered> objects = plain(workload);
         new Safeguards(digests.program, digests.template, modernCluster).applyTo(objects.getFirst().object(),
                 workload.spec().orElseThrow());
-guard(workload).ifPresent(settings -> WorkloadGuard.applyTo(objects.getFirst().object(), workload, settings));
-return objects;
-}
+        guard(workload).ifPresent(settings -> WorkloadGuard.applyTo(objects.getFirst().object(), workload, settings));
+        return objects;
+    }
 
-/** How a workload's pods are guarded, if they are. */
-Optional<GuardSettings> guard(Workload workload) {
-return WorkloadGuard.settings(workload, fingerprint(workload), guardImage);
-}
+    /** How a workload's pods are guarded, if they are. */
+    Optional<GuardSettings> guard(Workload workload) {
+        return WorkloadGuard.settings(workload, fingerprint(workload), guardImage);
+    }
 
-/** The fingerprint of a workload's main object. */
-String fingerprint(Workload workload) {
-return digests(workload).fingerprints.getFirst();
-}
+    /** The fingerprint of a workload's main object. */
+    String fingerprint(Workload workload) {
+        return digests(workload).fingerprints.getFirst();
+    }
 
     /** The same without {@link Safeguards}, to compare with what an earlier version wrote. */
     List<Rendered> plain(Workload workload) {

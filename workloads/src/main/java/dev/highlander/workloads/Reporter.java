@@ -21,17 +21,19 @@ final class Reporter {
     private static final Logger log = LoggerFactory.getLogger(Reporter.class);
     /** What somebody should look at. */
     private static final Set<Phase> ALARMING = Set.of(Phase.Failed, Phase.Refused, Phase.Stalled);
-    private static final Set<String> TRANSIENT = Set.of("Adopting", "Creating", "Restarting", "NotReady", "WaitingForLease");
+    private static final Set<String> TRANSIENT = Set.of("Adopting", "Creating", "Restarting", "NotReady",
+            "WaitingForLease");
 
     private final WorkloadObserver observer;
     private final Applier applier;
     private final Events events;
     private final Stopwatch stopwatch;
-private final GuardStates guards;
+    private final GuardStates guards;
     private final InstantSource clock;
 
-    Reporter(WorkloadObserver observer, Applier applier, Events events, Stopwatch stopwatch, GuardStates guards, InstantSource clock) {
-this.guards = guards;
+    Reporter(WorkloadObserver observer, Applier applier, Events events, Stopwatch stopwatch, GuardStates guards,
+            InstantSource clock) {
+        this.guards = guards;
         this.observer = observer;
         this.applier = applier;
         this.events = events;
@@ -55,8 +57,8 @@ this.guards = guards;
     }
 
     private void report(Snapshot snapshot, WorkloadStatus found) {
-WorkloadStatus before = snapshot.previous();
-WorkloadStatus status = guards.addTo(snapshot.key(), found, before, clock.instant());
+        WorkloadStatus before = snapshot.previous();
+        WorkloadStatus status = guards.addTo(snapshot.key(), found, before, clock.instant());
         observer.remember(snapshot.key(), status);
         if (status.phase() != before.phase() && ALARMING.contains(status.phase())) {
             String condition = status.phase() == Phase.Refused ? Condition.ACCEPTED : Condition.HEALTHY;
@@ -88,12 +90,13 @@ WorkloadStatus status = guards.addTo(snapshot.key(), found, before, clock.instan
     }
 
     /** Says that a workload cannot be run because its guard cannot be set up. */
-void reportGuardFailure(Snapshot snapshot, String message) {
-WorkloadStatus before = snapshot.previous();
-report(snapshot, Finding.refused("GuardUnavailable", message).status(Figures.ofProcess("", before.restarts(), 0), snapshot.generation(), before, clock.instant()));
-}
+    void reportGuardFailure(Snapshot snapshot, String message) {
+        WorkloadStatus before = snapshot.previous();
+        report(snapshot, Finding.refused("GuardUnavailable", message)
+                .status(Figures.ofProcess("", before.restarts(), 0), snapshot.generation(), before, clock.instant()));
+    }
 
-/** Says of a workload that it has ended here because it runs in another cluster. */
+    /** Says of a workload that it has ended here because it runs in another cluster. */
     void reportInactive(Snapshot snapshot) {
         WorkloadStatus before = snapshot.previous();
         report(snapshot,

@@ -26,32 +26,40 @@ final class Standbys {
     /** Every name that a pod of a process can have; without standbys it is the first. */
     static List<String> podNames(WorkloadKey process) {
         String first = Renderer.podName(process.name());
-        return IntStream.rangeClosed(1, Guard.MOST_STANDBYS + 1).mapToObj(number -> number == 1 ? first : first + "-" + number).toList();
+        return IntStream.rangeClosed(1, Guard.MOST_STANDBYS + 1)
+                .mapToObj(number -> number == 1 ? first : first + "-" + number).toList();
     }
 
     static Plan.OfProcess combine(List<Plan.OfProcess> plans, String holder, Instant now) {
         if (plans.size() == 1) {
             return plans.getFirst();
         }
-        List<Plan.OfProcess> ranked = plans.stream().sorted(Comparator.comparingInt(plan -> rank(plan, holder))).toList();
+        List<Plan.OfProcess> ranked = plans.stream().sorted(Comparator.comparingInt(plan -> rank(plan, holder)))
+                .toList();
         Plan.OfProcess first = ranked.getFirst();
         List<Plan.OfProcess> others = ranked.subList(1, ranked.size());
         Verdict verdict = first.verdict();
-        if (verdict.step() instanceof Step.Retire retire && retire.cause() == Step.Cause.CHANGED && new PodFacts(retire.pod()).running()
-                && others.stream().noneMatch(Standbys::canTakeOver) && others.stream().anyMatch(other -> isComing(other, now))) {
-            verdict = new Verdict(new Step.Wait(POLL), Phase.Replacing, "SpecChanged", "the holder hands over when a new standby waits");
+        if (verdict.step() instanceof Step.Retire retire && retire.cause() == Step.Cause.CHANGED
+                && new PodFacts(retire.pod()).running()
+                && others.stream().noneMatch(Standbys::canTakeOver)
+                && others.stream().anyMatch(other -> isComing(other, now))) {
+            verdict = new Verdict(new Step.Wait(POLL), Phase.Replacing, "SpecChanged",
+                    "the holder hands over when a new standby waits");
         }
         return new Plan.OfProcess(verdict, first.situation(), first.pod(), first.completion(), others);
     }
 
     private static int rank(Plan.OfProcess plan, String holder) {
-        if (plan.verdict().phase() == Phase.Completed || plan.pod().filter(pod -> pod.getMetadata().getName().equals(holder)).isPresent()) {
+        if (plan.verdict().phase() == Phase.Completed
+                || plan.pod().filter(pod -> pod.getMetadata().getName().equals(holder)).isPresent()) {
             return plan.verdict().phase() == Phase.Completed ? 0 : 1;
         }
         if (plan.pod().map(PodFacts::new).filter(PodFacts::ready).isPresent()) {
             return 2;
         }
-        return plan.gone() ? 6 : plan.verdict().phase() == Phase.Failed ? 5 : plan.verdict().phase() == Phase.Running ? 3 : 4;
+        return plan.gone()
+                ? 6
+                : plan.verdict().phase() == Phase.Failed ? 5 : plan.verdict().phase() == Phase.Running ? 3 : 4;
     }
 
     private static boolean canTakeOver(Plan.OfProcess plan) {
@@ -60,6 +68,9 @@ final class Standbys {
 
     private static boolean isComing(Plan.OfProcess plan, Instant now) {
         return plan.verdict().step() instanceof Step.Retire || plan.pod().map(pod -> now.isBefore(Timestamps.orEpoch(
-                pod.isMarkedForDeletion() ? pod.getMetadata().getDeletionTimestamp() : pod.getMetadata().getCreationTimestamp()).plus(STANDBY_START))).orElse(true);
+                pod.isMarkedForDeletion()
+                        ? pod.getMetadata().getDeletionTimestamp()
+                        : pod.getMetadata().getCreationTimestamp())
+                .plus(STANDBY_START))).orElse(true);
     }
 }

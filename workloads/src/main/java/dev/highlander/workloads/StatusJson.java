@@ -23,8 +23,8 @@ final class StatusJson {
             }
         }
         if (status.guard().equals(GuardStatus.NONE)) {
-written.putNull("guard");
-}
-return written;
+            written.putNull("guard");
+        }
+        return written;
     }
 }

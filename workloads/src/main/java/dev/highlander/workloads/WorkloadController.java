@@ -59,7 +59,7 @@ public final class WorkloadController implements AutoCloseable {
     private final WorkloadOrders orders;
     private final Renderings renderings;
     private final Records records;
-private final GuardStates guards = new GuardStates();
+    private final GuardStates guards = new GuardStates();
     private final ObjectPlanner objectPlanner;
     private final Thread onlooker = Thread.ofVirtual().name("workloads-onlooker").unstarted(this::lookOn);
     /** Set while this controller acts. */
@@ -84,7 +84,9 @@ private final GuardStates guards = new GuardStates();
         this.objectPlanner = new ObjectPlanner(view, objectLedger, pending, predecessors, renderings,
                 settings.identity(), records);
         this.observer = new WorkloadObserver(desiredStates,
-                new ProcessPlanner(view, ledger, pending, predecessors, renderings, settings.identity(), records, guards), objectPlanner, predecessors, renderings, clock);
+                new ProcessPlanner(view, ledger, pending, predecessors, renderings, settings.identity(), records,
+                        guards),
+                objectPlanner, predecessors, renderings, clock);
         this.orders = new WorkloadOrders(client, desiredStates, view, clock);
     }
 
@@ -244,7 +246,7 @@ private final GuardStates guards = new GuardStates();
         Acting ending = acting.getAndSet(null);
         if (ending != null) {
             ending.close();
-guards.clear();
+            guards.clear();
             observer.leading(false);
 
             desiredStates.evacuate(false);
@@ -340,8 +342,9 @@ guards.clear();
                     new ProcessExecutor(applier, ledger, pending, reporter, stopwatch, records),
                     new ObjectExecutor(applier, objectLedger, pending, reporter, stopwatch, supervisor),
                     new HistoryKeeper(applier, records, new ExitRecorder(client, view), desiredStates),
-new GuardProvisioner(view, desiredStates, renderings, records, applier, guards, time),
-new GuardSupervisor(view, applier, reporter, guards, listener, time, clock), predecessors, stopwatch, this::superseded);
+                    new GuardProvisioner(view, desiredStates, renderings, records, applier, guards, time),
+                    new GuardSupervisor(view, applier, reporter, guards, listener, time, clock), predecessors,
+                    stopwatch, this::superseded);
             controller = Controller.named("workloads").<WorkloadKey>reconciler(key -> {
                 try {
                     Outcome outcome = authority.turn(key, () -> reconciler.reconcile(key));

@@ -44,14 +44,14 @@ public interface WorkloadListener {
     default void recorded() {}
 
     /**
- * The lease of a guarded workload has a new holder.
- *
- * @param cause {@code released}, {@code switchover}, {@code expired} or {@code vanished}
- * @param gap since the old holder's release or last renewal
- */
-default void failedOver(WorkloadKey key, String cause, Duration gap) {}
+    * The lease of a guarded workload has a new holder.
+    *
+    * @param cause {@code released}, {@code switchover}, {@code expired} or {@code vanished}
+    * @param gap since the old holder's release or last renewal
+    */
+    default void failedOver(WorkloadKey key, String cause, Duration gap) {}
 
-/** A turn succeeded after one or more that failed. */
+    /** A turn succeeded after one or more that failed. */
     default void recovered(WorkloadKey key) {}
 
     /** A workload has become active, so long after its pod was made by this controller. */

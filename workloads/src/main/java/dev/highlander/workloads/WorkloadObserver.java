@@ -103,13 +103,13 @@ final class WorkloadObserver {
         shown.condition(Condition.HEALTHY).filter(_ -> !shown.healthy())
                 .ifPresent(condition -> details.put("reason", condition.reason()));
         if (!shown.guard().equals(GuardStatus.NONE)) {
-details.put("holder", shown.guard().holder());
-details.put("epoch", shown.guard().epoch());
-details.put("standbys", shown.guard().standbys());
-details.put("lastFailoverCause", shown.guard().lastFailoverCause());
-details.put("lastFailoverGapMillis", shown.guard().lastFailoverGapMillis());
-}
-return new WorkloadReport(key, snapshot.origin(), shown, details);
+            details.put("holder", shown.guard().holder());
+            details.put("epoch", shown.guard().epoch());
+            details.put("standbys", shown.guard().standbys());
+            details.put("lastFailoverCause", shown.guard().lastFailoverCause());
+            details.put("lastFailoverGapMillis", shown.guard().lastFailoverGapMillis());
+        }
+        return new WorkloadReport(key, snapshot.origin(), shown, details);
     }
 
     /** While no controller leads, every status is reported as unknown. */

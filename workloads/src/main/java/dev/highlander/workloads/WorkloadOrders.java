@@ -38,7 +38,7 @@ public final class WorkloadOrders {
     private final KubernetesClient client;
     private final DesiredStates desiredStates;
     private final WorkloadView view;
-private final Interventions interventions;
+    private final Interventions interventions;
     private final InstantSource clock;
 
     WorkloadOrders(KubernetesClient client, DesiredStates desiredStates, WorkloadView view,
@@ -46,7 +46,7 @@ private final Interventions interventions;
         this.client = client;
         this.desiredStates = desiredStates;
         this.view = view;
-this.interventions = view.interventions();
+        this.interventions = view.interventions();
         this.clock = clock;
     }
 
@@ -132,19 +132,19 @@ this.interventions = view.interventions();
     }
 
     /**
- * Has the holder of a guarded workload's lease hand over to a standby. Returns what that means, in a sentence.
- *
- * @param successor the standby's pod; any if empty
- */
-public String switchover(WorkloadKey key, Optional<String> successor) {
-try {
-return key + ": " + Switchover.request(client, view.podsOf(key), successor);
-} catch (Switchover.ImpossibleException | IOException e) {
-throw new OrderRefusedException(key + " cannot switch over: " + e.getMessage());
-}
-}
+    * Has the holder of a guarded workload's lease hand over to a standby. Returns what that means, in a sentence.
+    *
+    * @param successor the standby's pod; any if empty
+    */
+    public String switchover(WorkloadKey key, Optional<String> successor) {
+        try {
+            return key + ": " + Switchover.request(client, view.podsOf(key), successor);
+        } catch (Switchover.ImpossibleException | IOException e) {
+            throw new OrderRefusedException(key + " cannot switch over: " + e.getMessage());
+        }
+    }
 
-private Optional<Job> goingOn(WorkloadKey key) {
+    private Optional<Job> goingOn(WorkloadKey key) {
         return client.batch().v1().jobs().inNamespace(key.namespace()).withLabel(Marks.APP, key.name())
                 .withLabel(Marks.KIND, key.kind().type()).list().getItems().stream()
                 .filter(job -> !new Run(job).finished()).findFirst();

@@ -35,8 +35,8 @@ final class WorkloadReconciler implements Reconciler<WorkloadKey> {
     private final ObjectExecutor objects;
     private final Stopwatch stopwatch;
     private final HistoryKeeper history;
-private final GuardProvisioner provisioner;
-private final GuardSupervisor guards;
+    private final GuardProvisioner provisioner;
+    private final GuardSupervisor guards;
     private final Predecessors predecessors;
     private final Consumer<StaleEpochException> superseded;
     private final AtomicBoolean overtaken = new AtomicBoolean();
@@ -48,11 +48,12 @@ private final GuardSupervisor guards;
      */
     WorkloadReconciler(WorkloadObserver observer, Applier applier, Reporter reporter, ProcessExecutor processes,
             ObjectExecutor objects,
-            HistoryKeeper history, GuardProvisioner provisioner, GuardSupervisor guards, Predecessors predecessors, Stopwatch stopwatch,
+            HistoryKeeper history, GuardProvisioner provisioner, GuardSupervisor guards, Predecessors predecessors,
+            Stopwatch stopwatch,
             Consumer<StaleEpochException> superseded) {
         this.history = history;
-this.provisioner = provisioner;
-this.guards = guards;
+        this.provisioner = provisioner;
+        this.guards = guards;
         this.predecessors = predecessors;
         this.observer = observer;
         this.applier = applier;
@@ -145,29 +146,30 @@ this.guards = guards;
         reporter.reportClash(snapshot);
         history.update(snapshot);
         Optional<Duration> poll;
-try {
-provisioner.provide(key);
-poll = guards.supervise(snapshot);
-} catch (KubernetesClientException e) {
-if (isFinal(e) || (e.getCode() == 404 && !isOvertaken(e))) {
-reporter.reportGuardFailure(snapshot, "its guard cannot be set up or followed: " + words(e));
-}
-throw e;
-}
-if (snapshot.plan().gone()) {
-return gone(snapshot);
-}
-Outcome outcome = switch (snapshot.plan()) {
-case Plan.OfProcess plan -> processes.carryOut(snapshot, plan);
-case Plan.OfObjects plan -> objects.carryOut(snapshot, plan);
-};
-return poll.map(span -> sooner(outcome, Outcome.again(span))).orElse(outcome);
-}
+        try {
+            provisioner.provide(key);
+            poll = guards.supervise(snapshot);
+        } catch (KubernetesClientException e) {
+            if (isFinal(e) || (e.getCode() == 404 && !isOvertaken(e))) {
+                reporter.reportGuardFailure(snapshot, "its guard cannot be set up or followed: " + words(e));
+            }
+            throw e;
+        }
+        if (snapshot.plan().gone()) {
+            return gone(snapshot);
+        }
+        Outcome outcome = switch (snapshot.plan()) {
+            case Plan.OfProcess plan -> processes.carryOut(snapshot, plan);
+            case Plan.OfObjects plan -> objects.carryOut(snapshot, plan);
+        };
+        return poll.map(span -> sooner(outcome, Outcome.again(span))).orElse(outcome);
+    }
 
-/** The one of two outcomes that looks again first. */
-static Outcome sooner(Outcome one, Outcome other) {
-return one instanceof Outcome.Again(Duration first) && !(other instanceof Outcome.Again(Duration second) && second.compareTo(first) < 0) ? one : other;
-}
+    /** The one of two outcomes that looks again first. */
+    static Outcome sooner(Outcome one, Outcome other) {
+        return one instanceof Outcome.Again(Duration first)
+                && !(other instanceof Outcome.Again(Duration second) && second.compareTo(first) < 0) ? one : other;
+    }
 
     private Outcome gone(Snapshot snapshot) {
         Optional<WorkloadResource> waiting = snapshot.resource()
@@ -182,7 +184,7 @@ return one instanceof Outcome.Again(Duration first) && !(other instanceof Outcom
         }
         processes.forget(snapshot);
         objects.forget(snapshot);
-guards.forget(snapshot.key());
+        guards.forget(snapshot.key());
         observer.forget(snapshot.key());
         return Outcome.done();
     }

@@ -15,21 +15,23 @@ import java.time.Duration;
  * @param writeBound the longest that a write to the API server may take to happen; the ownership must last for it
  * @param guardImage the image that supplies guarded pods with their agent and gate
  */
-public record WorkloadSettings(RenderIdentity identity, String namespace, boolean everyNamespace, int workers, Duration writeBound, String guardImage) {
+public record WorkloadSettings(RenderIdentity identity, String namespace, boolean everyNamespace, int workers,
+        Duration writeBound, String guardImage) {
     private static final int WORKERS = 16;
     private static final Duration LONGEST_WRITE = Duration.ofSeconds(2);
 
     /** With the default image for guards. */
-public WorkloadSettings(RenderIdentity identity, String namespace, boolean everyNamespace, int workers, Duration writeBound) {
-this(identity, namespace, everyNamespace, workers, writeBound, GuardSettings.DEFAULT_IMAGE);
-}
+    public WorkloadSettings(RenderIdentity identity, String namespace, boolean everyNamespace, int workers,
+            Duration writeBound) {
+        this(identity, namespace, everyNamespace, workers, writeBound, GuardSettings.DEFAULT_IMAGE);
+    }
 
-/** The same with another image for guards. */
-public WorkloadSettings withGuardImage(String image) {
-return new WorkloadSettings(identity, namespace, everyNamespace, workers, writeBound, image);
-}
+    /** The same with another image for guards. */
+    public WorkloadSettings withGuardImage(String image) {
+        return new WorkloadSettings(identity, namespace, everyNamespace, workers, writeBound, image);
+    }
 
-/** Settings with sixteen workers and a bound of two seconds. */
+    /** Settings with sixteen workers and a bound of two seconds. */
     public static WorkloadSettings of(RenderIdentity identity, String namespace, boolean everyNamespace) {
         return new WorkloadSettings(identity, namespace, everyNamespace, WORKERS, LONGEST_WRITE);
     }

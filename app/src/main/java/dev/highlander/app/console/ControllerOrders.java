@@ -33,12 +33,12 @@ public final class ControllerOrders implements WorkloadControl {
     }
 
     @Override
-public String switchover(Name workload, Optional<String> successor) {
-return refusing(() -> workloads.orders().switchover(key(workload), successor));
-}
+    public String switchover(Name workload, Optional<String> successor) {
+        return refusing(() -> workloads.orders().switchover(key(workload), successor));
+    }
 
-@Override
-public Log log(Name workload, LogPart part) {
+    @Override
+    public Log log(Name workload, LogPart part) {
         return refusing(() -> {
             WorkloadLogs.Log log = workloads.logs().open(key(workload), new WorkloadLogs.Part(part.pod(),
                     part.container(), part.previous(), part.tail(), part.last(), part.since(), part.timestamps()));

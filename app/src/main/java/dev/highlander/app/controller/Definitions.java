@@ -28,7 +28,7 @@ public final class Definitions {
     private static final Logger LOG = LoggerFactory.getLogger(Definitions.class);
     private static final long ESTABLISHED_SECONDS = 60;
     private static final int RETRIES = 5;
-private static final String BY_HAND = "kubectl apply --server-side -f deploy/crds";
+    private static final String BY_HAND = "kubectl apply --server-side -f deploy/crds";
 
     /** Told to the client, which would otherwise look through all kinds that it knows. */
     private static final ResourceDefinitionContext KIND = new ResourceDefinitionContext.Builder()
@@ -75,8 +75,9 @@ private static final String BY_HAND = "kubectl apply --server-side -f deploy/crd
     }
 
     /** Returns why the API server forbade it, if it did. */
-    private static Optional<String> install(KubernetesClient client, GenericKubernetesResource definition, int retries) {
-Resource<GenericKubernetesResource> resource = client.genericKubernetesResources(KIND).resource(definition);
+    private static Optional<String> install(KubernetesClient client, GenericKubernetesResource definition,
+            int retries) {
+        Resource<GenericKubernetesResource> resource = client.genericKubernetesResources(KIND).resource(definition);
         try {
             GenericKubernetesResource present = resource.get();
             if (present == null) {
@@ -92,10 +93,10 @@ Resource<GenericKubernetesResource> resource = client.genericKubernetesResources
             return Optional.empty();
         } catch (KubernetesClientException e) {
             if (retries > 0 && (e.getCode() == 409 || Clusters.isSlow(e))) {
-// Another controller, started at the same time, was first, or the request timed out: read it again.
+                // Another controller, started at the same time, was first, or the request timed out: read it again.
                 definition.getMetadata().setResourceVersion(null);
                 return install(client, definition, retries - 1);
-}
+            }
             Optional<String> denial = MissingPermission.in(e).map(MissingPermission::toString);
             if (denial.isEmpty() && e.getCode() != 403) {
                 throw e;

@@ -28,8 +28,11 @@ final class GuardImage {
         }
         try {
             // A list, because that is what a controller may do in every namespace.
-            return client.pods().inNamespace(client.getNamespace()).withField("metadata.name", Configuration.hostName()).list().getItems().stream()
-                    .flatMap(pod -> pod.getSpec().getContainers().stream()).filter(container -> container.getName().contains("highlander") || container.getName().equals("controller"))
+            return client.pods().inNamespace(client.getNamespace()).withField("metadata.name", Configuration.hostName())
+                    .list().getItems().stream()
+                    .flatMap(pod -> pod.getSpec().getContainers().stream())
+                    .filter(container -> container.getName().contains("highlander")
+                            || container.getName().equals("controller"))
                     .map(container -> container.getImage()).findFirst();
         } catch (KubernetesClientException e) {
             LOG.warn("cannot find this pod's image for guards; set cluster.guardImage error=\"{}\"", e.getMessage());

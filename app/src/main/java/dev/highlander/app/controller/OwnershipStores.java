@@ -81,19 +81,22 @@ public final class OwnershipStores {
     }
 
     /**
- * The store that a configuration names, for a guard: only time ends its leases, as the program may outlive the process that holds them.
- *
- * @throws UserError as {@link #lookInto}
- */
-public static LeaseStore forGuard(HighlanderConfig config, Supplier<KubernetesClient> client, TimeSource time, InstantSource clock) {
-try {
-return config.storageType() == StorageType.DATABASE ? postgres(config, Fence.none(), time, false).leases() : lookInto(config, client, time, clock);
-} catch (IllegalArgumentException e) {
-throw new UserError(String.valueOf(e.getMessage()));
-}
-}
+    * The store that a configuration names, for a guard: only time ends its leases, as the program may outlive the process that holds them.
+    *
+    * @throws UserError as {@link #lookInto}
+    */
+    public static LeaseStore forGuard(HighlanderConfig config, Supplier<KubernetesClient> client, TimeSource time,
+            InstantSource clock) {
+        try {
+            return config.storageType() == StorageType.DATABASE
+                    ? postgres(config, Fence.none(), time, false).leases()
+                    : lookInto(config, client, time, clock);
+        } catch (IllegalArgumentException e) {
+            throw new UserError(String.valueOf(e.getMessage()));
+        }
+    }
 
-private static OwnershipStore open(HighlanderConfig config, Fence fence, Supplier<KubernetesClient> client,
+    private static OwnershipStore open(HighlanderConfig config, Fence fence, Supplier<KubernetesClient> client,
             TimeSource time, InstantSource clock) {
         try {
             return switch (config.storageType()) {
@@ -101,7 +104,8 @@ private static OwnershipStore open(HighlanderConfig config, Fence fence, Supplie
                         "storageType: `memory` is kept inside one process, and cannot be asked from another");
                 case REDIS -> redis(config, fence, time);
                 // The right to run workloads must outlast the controller that renewed it last.
-case DATABASE -> postgres(config, fence, time, config.cluster().lossPolicy() != NodeLossPolicy.REPLACE || config.cluster().lossTimeout().compareTo(Duration.ofMinutes(1)) > 0);
+                case DATABASE -> postgres(config, fence, time, config.cluster().lossPolicy() != NodeLossPolicy.REPLACE
+                        || config.cluster().lossTimeout().compareTo(Duration.ofMinutes(1)) > 0);
                 case LEASE -> kubernetes(config, fence, client.get(), time, clock);
                 case RAFT -> raft(config, fence, time, clock);
             };
@@ -124,7 +128,8 @@ case DATABASE -> postgres(config, fence, time, config.cluster().lossPolicy() != 
         return new OwnershipStore(store, fence, StorageType.REDIS, settings.uri(), store::isConnected);
     }
 
-    private static OwnershipStore postgres(HighlanderConfig config, Fence fence, TimeSource time, boolean sessionWatch) {
+    private static OwnershipStore postgres(HighlanderConfig config, Fence fence, TimeSource time,
+            boolean sessionWatch) {
         DatabaseUrl url = config.databaseUrl().orElseThrow();
         PostgresLeaseStoreConfig settings = PostgresLeaseStoreConfig.builder(url.withoutPassword())
                 .password(url.password().reveal())

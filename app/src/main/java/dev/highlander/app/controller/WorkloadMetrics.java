@@ -59,12 +59,12 @@ final class WorkloadMetrics implements WorkloadListener {
     }
 
     @Override
-public void failedOver(WorkloadKey key, String cause, Duration gap) {
-metrics.guardFailedOver(key.kind().type(), key.name(), key.namespace(), cause);
-}
+    public void failedOver(WorkloadKey key, String cause, Duration gap) {
+        metrics.guardFailedOver(key.kind().type(), key.name(), key.namespace(), cause);
+    }
 
-@Override
-public void recovered(WorkloadKey key) {
+    @Override
+    public void recovered(WorkloadKey key) {
         metrics.recovered();
     }
 

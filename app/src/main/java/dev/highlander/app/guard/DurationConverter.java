@@ -12,13 +12,15 @@ final class DurationConverter implements ITypeConverter<Duration> {
     @Override
     public Duration convert(String text) {
         return Spans.parse(text.matches("[0-9]+") ? text + "s" : text)
-                .orElseThrow(() -> new TypeConversionException("found `" + text + "`, expected a duration such as `15s` or `1m30s`"));
+                .orElseThrow(() -> new TypeConversionException(
+                        "found `" + text + "`, expected a duration such as `15s` or `1m30s`"));
     }
 
     /** Rejects a value of {@code --lease-duration} that is out of bounds. */
     static void checkLease(Duration duration) {
         if (!Guard.isValidLease(duration)) {
-            throw new UserError("--lease-duration: found `" + Spans.format(duration) + "`, expected " + Spans.format(Guard.SHORTEST_LEASE) + " to " + Spans.format(Guard.LONGEST_LEASE));
+            throw new UserError("--lease-duration: found `" + Spans.format(duration) + "`, expected "
+                    + Spans.format(Guard.SHORTEST_LEASE) + " to " + Spans.format(Guard.LONGEST_LEASE));
         }
     }
 }

@@ -23,15 +23,17 @@ import picocli.CommandLine.Spec;
 
 /** Adds the guard to existing manifests. */
 @Command(name = "inject", mixinStandardHelpOptions = true, description = {
-        "Adds the guard and its rights to the Deployments, StatefulSets and CronJobs of a manifest, and prints the result.",
-        "Of each, one pod runs its program and the other replicas wait as standbys. No controller is needed."}, footer = {"", "Examples:",
+    "Adds the guard and its rights to the Deployments, StatefulSets and CronJobs of a manifest, and prints the result.",
+    "Of each, one pod runs its program and the other replicas wait as standbys. No controller is needed."}, footer = {
+        "", "Examples:",
         "  helm template my-release my-chart | highlander inject -f - --image IMAGE | kubectl apply -f -",
         "  highlander inject -f app.yaml --only worker --entrypoint /entrypoint.sh", "",
         "Exit code 0, or 2 if something cannot be guarded; nothing is printed then."})
 public final class InjectCommand implements Callable<Integer> {
     private static final int MOST_BYTES = 64 << 20;
 
-    @Option(names = {"-f", "--filename"}, required = true, paramLabel = "FILE", description = "The manifest; - for standard input.")
+    @Option(names = {"-f",
+        "--filename"}, required = true, paramLabel = "FILE", description = "The manifest; - for standard input.")
     String file;
 
     @Option(names = "--image", paramLabel = "IMAGE", description = "Highlander's image, which supplies agent and gate. Default: ${DEFAULT-VALUE}.")
@@ -56,10 +58,13 @@ public final class InjectCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         DurationConverter.checkLease(leaseDuration);
-        Injector injector = new Injector(new Injector.Options(leaseDuration, image, Set.copyOf(only), Optional.ofNullable(container), entrypoint),
+        Injector injector = new Injector(
+                new Injector.Options(leaseDuration, image, Set.copyOf(only), Optional.ofNullable(container),
+                        entrypoint),
                 warning -> spec.commandLine().getErr().println("highlander: warning: " + warning));
         // UTF-8 whatever the locale is.
-        System.out.write(Manifest.read(file.equals("-") ? "standard input" : file, read()).injected(injector).getBytes(StandardCharsets.UTF_8));
+        System.out.write(Manifest.read(file.equals("-") ? "standard input" : file, read()).injected(injector)
+                .getBytes(StandardCharsets.UTF_8));
         System.out.flush();
         return ExitCode.OK;
     }
@@ -72,7 +77,8 @@ public final class InjectCommand implements Callable<Integer> {
             }
             return YamlDocument.text(bytes);
         } catch (IOException e) {
-            throw new UserError("-f: `" + file + "` cannot be read (" + e.getClass().getSimpleName() + "); expected a manifest, or - for standard input");
+            throw new UserError("-f: `" + file + "` cannot be read (" + e.getClass().getSimpleName()
+                    + "); expected a manifest, or - for standard input");
         }
     }
 }

@@ -40,9 +40,10 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** Runs a program while it holds a lease. */
-@Command(name = "lock", mixinStandardHelpOptions = true, description = {"Waits for a lease, and runs a command for as long as it holds it. For Linux.",
-        "The command sees HIGHLANDER_EPOCH, gets the signals, and is ended with all that it has started before another can get the lease, even if this process is killed or frozen."},
-        footer = {"", "Examples:", "  highlander lock reports --redis-addr redis:6379 -- ./report.sh",
+@Command(name = "lock", mixinStandardHelpOptions = true, description = {
+    "Waits for a lease, and runs a command for as long as it holds it. For Linux.",
+    "The command sees HIGHLANDER_EPOCH, gets the signals, and is ended with all that it has started before another can get the lease, even if this process is killed or frozen."}, footer = {
+        "", "Examples:", "  highlander lock reports --redis-addr redis:6379 -- ./report.sh",
         "  highlander lock backup --storage-type lease --no-wait --hold-at-least 1m -- ./backup.sh", "",
         "Exit code: the command's; 75 if it gave up waiting, 213 if the lease was lost, 2 for a mistake in the options."})
 public final class LockCommand implements Callable<Integer> {
@@ -85,7 +86,9 @@ public final class LockCommand implements Callable<Integer> {
         try (Closing closing = new Closing()) {
             SystemTime time = closing.add("time", new SystemTime("lock-timer"));
             LockedCommand locked = closing.add("gate", new LockedCommand(lease(config, time, closing), exactCommand(),
-                    new LockedCommand.Settings(leaseDuration, noWait ? Optional.of(Duration.ZERO) : Optional.ofNullable(timeout), holdAtLeast), time,
+                    new LockedCommand.Settings(leaseDuration,
+                            noWait ? Optional.of(Duration.ZERO) : Optional.ofNullable(timeout), holdAtLeast),
+                    time,
                     line -> spec.commandLine().getErr().println("highlander: lock " + name + ": " + line)));
             // The JVM keeps SIGQUIT and SIGUSR2 for itself.
             List.of("TERM", "INT", "HUP", "USR1").forEach(signal -> Signals.on(signal, () -> locked.signal(signal)));
@@ -95,7 +98,8 @@ public final class LockCommand implements Callable<Integer> {
 
     private void check() {
         if (name.length() > 200 || !name.matches("[a-z0-9]+([-.][a-z0-9]+)*")) {
-            throw new UserError("NAME: found `" + name + "`, expected up to 200 small letters and digits, with single dots or dashes between them");
+            throw new UserError("NAME: found `" + name
+                    + "`, expected up to 200 small letters and digits, with single dots or dashes between them");
         }
         if (noWait && timeout != null) {
             throw new UserError("--no-wait and --timeout exclude each other; leave one out");
@@ -107,19 +111,27 @@ public final class LockCommand implements Callable<Integer> {
     }
 
     /** Under a locale without UTF-8, as in a crontab, the JVM cannot pass other than ASCII on. Bash then takes the words from this process's command line. */
-private List<String> exactCommand() {
-return command.stream().allMatch(StandardCharsets.US_ASCII.newEncoder()::canEncode) ? command
-: List.of(GateTools.BASH.toString(), "-pc", "mapfile -t -d '' words </proc/" + ProcessHandle.current().pid() + "/cmdline; exec \"${words[@]: -" + command.size() + "}\"");
-}
+    private List<String> exactCommand() {
+        return command.stream().allMatch(StandardCharsets.US_ASCII.newEncoder()::canEncode)
+                ? command
+                : List.of(GateTools.BASH.toString(), "-pc", "mapfile -t -d '' words </proc/"
+                        + ProcessHandle.current().pid() + "/cmdline; exec \"${words[@]: -" + command.size() + "}\"");
+    }
 
-private GuardLease lease(HighlanderConfig config, TimeSource time, Closing closing) {
+    private GuardLease lease(HighlanderConfig config, TimeSource time, Closing closing) {
         InstantSource clock = InstantSource.system();
         if (config.storageType() == StorageType.LEASE) {
-            ClientApi api = new ClientApi(closing.add("client", Clusters.connect(config.cluster())), leaseDuration.dividedBy(5));
-            return new KubernetesGuardLease(new RemoteLeaseObject(api, config.namespace(), GuardSettings.name("lock", name)),
+            ClientApi api = new ClientApi(closing.add("client", Clusters.connect(config.cluster())),
+                    leaseDuration.dividedBy(5));
+            return new KubernetesGuardLease(
+                    new RemoteLeaseObject(api, config.namespace(), GuardSettings.name("lock", name)),
                     new LeaseRecord.Candidate(config.id(), "", "", leaseDuration), "", time, clock);
         }
-        return new StoreGuardLease(closing.add("store", OwnershipStores.forGuard(config, () -> closing.add("client", Clusters.connect(config.cluster())), time, clock)),
-                LeaseName.of("highlander-lock:" + config.tenant() + ":" + name), config.id(), leaseDuration, time, clock);
+        return new StoreGuardLease(
+                closing.add("store",
+                        OwnershipStores.forGuard(config,
+                                () -> closing.add("client", Clusters.connect(config.cluster())), time, clock)),
+                LeaseName.of("highlander-lock:" + config.tenant() + ":" + name), config.id(), leaseDuration, time,
+                clock);
     }
 }

@@ -52,22 +52,29 @@ record Manifest(String source, List<Document> documents) {
      * @throws UserError if there is nothing to guard, or something cannot be guarded
      */
     String injected(Injector injector) {
-        List<Optional<JsonNode>> changed = documents.stream().map(document -> document.content.<JsonNode>map(JsonNode::deepCopy)).toList();
+        List<Optional<JsonNode>> changed = documents.stream()
+                .map(document -> document.content.<JsonNode>map(JsonNode::deepCopy)).toList();
         List<ObjectNode> all = changed.stream().flatMap(Manifest::objects).toList();
         if (all.stream().noneMatch(injector::concerns)) {
-            throw new UserError(source + " has no Deployment, StatefulSet or CronJob to guard; check the file, and --only");
+            throw new UserError(
+                    source + " has no Deployment, StatefulSet or CronJob to guard; check the file, and --only");
         }
-        List<List<JsonNode>> rights = changed.stream().map(content -> objects(content).flatMap(object -> injector.inject(object, all).stream()).toList()).toList();
+        List<List<JsonNode>> rights = changed.stream()
+                .map(content -> objects(content).flatMap(object -> injector.inject(object, all).stream()).toList())
+                .toList();
         StringBuilder text = new StringBuilder();
         for (int i = 0; i < documents.size(); i++) {
             rights.get(i).forEach(object -> text.append(yaml(object)));
-            text.append(changed.get(i).equals(documents.get(i).content) ? documents.get(i).text : yaml(changed.get(i).orElseThrow()));
+            text.append(changed.get(i).equals(documents.get(i).content)
+                    ? documents.get(i).text
+                    : yaml(changed.get(i).orElseThrow()));
         }
         return text.toString();
     }
 
     private static Stream<ObjectNode> objects(Optional<JsonNode> content) {
-        return content.stream().flatMap(node -> node.path("kind").asText().equals("List") ? node.path("items").valueStream() : Stream.of(node))
+        return content.stream().flatMap(
+                node -> node.path("kind").asText().equals("List") ? node.path("items").valueStream() : Stream.of(node))
                 .filter(JsonNode::isObject).map(ObjectNode.class::cast);
     }
 
@@ -86,7 +93,8 @@ record Manifest(String source, List<Document> documents) {
                 mapping.members().forEach((name, member) -> object.set(name, json(member.value())));
                 yield object;
             }
-            case Value.Sequence sequence -> JSON.arrayNode().addAll(sequence.items().stream().map(Manifest::json).toList());
+            case Value.Sequence sequence ->
+                JSON.arrayNode().addAll(sequence.items().stream().map(Manifest::json).toList());
             case Value.Scalar scalar -> switch (scalar.look()) {
                 case TEXT -> JSON.textNode(scalar.text());
                 case NOTHING -> JSON.nullNode();

@@ -18,7 +18,8 @@ final class GuardProgram {
     /** As in the image, whose file {@code guard-options} says why. */
     private static final String JVM_OPTIONS = "-Xms4m -Xmx24m -Xmn2m -Xss256k -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=16m -XX:-UsePerfData"
             + " -XX:TrimNativeHeapInterval=10000 -XX:+ExitOnOutOfMemoryError -Xlog:disable -Xlog:all=error:stderr -Dslf4j.internal.verbosity=ERROR";
-    private static final Pattern NEEDED = Pattern.compile("highlander-guard|highlander-ownership-core|jackson-core|slf4j-api");
+    private static final Pattern NEEDED = Pattern
+            .compile("highlander-guard|highlander-ownership-core|jackson-core|slf4j-api");
 
     private GuardProgram() {}
 
@@ -28,8 +29,10 @@ final class GuardProgram {
                 .map(entry -> entry.toAbsolutePath().toString()).collect(Collectors.joining(File.pathSeparator));
         Path folder = Files.createDirectories(ProcessRuntime.programs(nodeDirectory));
         Path next = Files.writeString(folder.resolve("next"), "#!/bin/sh\nexport MALLOC_ARENA_MAX=1\nexec "
-                + GateTools.quote(Path.of(System.getProperty("java.home"), "bin", "java").toString()) + " " + JVM_OPTIONS + " -cp " + GateTools.quote(classPath)
+                + GateTools.quote(Path.of(System.getProperty("java.home"), "bin", "java").toString()) + " "
+                + JVM_OPTIONS + " -cp " + GateTools.quote(classPath)
                 + " " + PodAgent.class.getName() + " --local \"$@\"\n");
-        Files.move(Files.setPosixFilePermissions(next, PosixFilePermissions.fromString("rwxr-xr-x")), folder.resolve("highlander-guard"), StandardCopyOption.ATOMIC_MOVE);
+        Files.move(Files.setPosixFilePermissions(next, PosixFilePermissions.fromString("rwxr-xr-x")),
+                folder.resolve("highlander-guard"), StandardCopyOption.ATOMIC_MOVE);
     }
 }

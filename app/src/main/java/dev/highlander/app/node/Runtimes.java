@@ -140,7 +140,8 @@ public final class Runtimes {
     private ContainerRuntime processes(Optional<AddressRange> podRange) throws IOException, InterruptedException {
         OperatingSystem.current().requireProcessRuntime();
         GuardProgram.install(directory);
-return podRange.isPresent() ? ProcessRuntime.open(directory, clock, podRange.get())
+        return podRange.isPresent()
+                ? ProcessRuntime.open(directory, clock, podRange.get())
                 : ProcessRuntime.open(directory, clock);
     }
 }

@@ -11,8 +11,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Has a guarded workload hand over to a standby. */
-@Command(name = "switchover", mixinStandardHelpOptions = true, description = {"Has the holder of a guarded workload's lease stop its program and hand over to a standby."},
-        footer = {"", "Examples:", "  highlander switchover queue", "  highlander switchover queue --to queue-pod-2", "",
+@Command(name = "switchover", mixinStandardHelpOptions = true, description = {
+    "Has the holder of a guarded workload's lease stop its program and hand over to a standby."}, footer = {"",
+        "Examples:", "  highlander switchover queue", "  highlander switchover queue --to queue-pod-2", "",
         "Exit code 0 once the holder is asked, 1 if that was refused, 2 for a mistake in the options."})
 public final class SwitchoverCommand extends ConsoleCommand {
     @Parameters(paramLabel = "NAME", description = "The workload, as queue or default/queue.")
@@ -33,7 +34,8 @@ public final class SwitchoverCommand extends ConsoleCommand {
             query.put("to", successor);
         }
         try {
-            out().println(console.order("api/workloads/" + name + "/switchover", "switchover", query).path("message").asText());
+            out().println(console.order("api/workloads/" + name + "/switchover", "switchover", query).path("message")
+                    .asText());
         } catch (ConsoleClient.RefusedException e) {
             if (e.code() == 404) {
                 throw WorkloadChoice.unknown(console, name, String.valueOf(e.getMessage()));

@@ -81,11 +81,12 @@ class UpgradeTest {
                 assertUndisturbed(before, console, client);
 
                 List<String> replaced = names("daemon", "always", "service", "set");
-                names("daemon", "always").forEach(name -> pods(client, name).forEach(pod -> client.resource(pod).delete()));
-// Kubernetes would make the successor of a deleted pod from the old template, before any controller can change that.
-for (String name : names("service", "set")) {
-console.post(name, "restart");
-}
+                names("daemon", "always")
+                        .forEach(name -> pods(client, name).forEach(pod -> client.resource(pod).delete()));
+                // Kubernetes would make the successor of a deleted pod from the old template, before any controller can change that.
+                for (String name : names("service", "set")) {
+                    console.post(name, "restart");
+                }
                 assertReplacedOnce(replaced, before, console, client);
             }
         }

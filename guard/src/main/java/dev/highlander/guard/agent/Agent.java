@@ -65,7 +65,8 @@ public final class Agent {
      * @param duration that of the lease
      * @param holdAtLeast for how long after the grant nobody else is to get the lease, even if the program ends sooner
      */
-    public Agent(Gate gate, GuardLease lease, Duration duration, Duration holdAtLeast, TimeSource time, Listener listener) {
+    public Agent(Gate gate, GuardLease lease, Duration duration, Duration holdAtLeast, TimeSource time,
+            Listener listener) {
         this.gate = gate;
         this.lease = lease;
         this.duration = duration;
@@ -93,7 +94,8 @@ public final class Agent {
             failing = true;
             dueAt = time.nanos() + duration.toNanos() / 60;
         }
-        boolean inTransition = heldEpoch > 0 && last.filter(status -> status.state() != GateStatus.State.RUNNING).isPresent() && isFresh();
+        boolean inTransition = heldEpoch > 0
+                && last.filter(status -> status.state() != GateStatus.State.RUNNING).isPresent() && isFresh();
         return inTransition ? GATE_POLL_IN_TRANSITION : GATE_POLL;
     }
 
@@ -122,7 +124,9 @@ public final class Agent {
 
     private void act(GateStatus status) throws IOException {
         if (status.ended()) {
-            Duration reserved = heldEpoch > 0 && status.epoch() > 0 ? holdAtLeast.minus(time.since(heldSince)) : Duration.ZERO;
+            Duration reserved = heldEpoch > 0 && status.epoch() > 0
+                    ? holdAtLeast.minus(time.since(heldSince))
+                    : Duration.ZERO;
             lease.release(status.id(), status.state() == GateStatus.State.COMPLETED, reserved);
             released = true;
             end("released");
@@ -135,7 +139,8 @@ public final class Agent {
         long sent = time.nanos();
         switch (lease.hold(status.id(), status.state() == GateStatus.State.WAITING && !retired)) {
             case Result.Held(long epoch, boolean stop) -> {
-                gate.grant(new Grant(status.id(), epoch, status.clock() + (long) (duration.toMillis() * USABLE / 10), stop || retired));
+                gate.grant(new Grant(status.id(), epoch, status.clock() + (long) (duration.toMillis() * USABLE / 10),
+                        stop || retired));
                 dueAt = sent + renewal().toNanos();
                 if (epoch != heldEpoch) {
                     heldEpoch = epoch;
@@ -149,7 +154,8 @@ public final class Agent {
                 }
                 end("lost");
                 boolean soon = status.epoch() == 0 && !retired && denial.retry().compareTo(renewal()) < 0;
-                dueAt = time.nanos() + (soon ? Math.max(denial.retry().toNanos(), SHORTEST_RETRY.toNanos()) : renewal().toNanos());
+                dueAt = time.nanos()
+                        + (soon ? Math.max(denial.retry().toNanos(), SHORTEST_RETRY.toNanos()) : renewal().toNanos());
                 listener.denied(denial);
             }
         }

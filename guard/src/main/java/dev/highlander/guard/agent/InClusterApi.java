@@ -45,7 +45,8 @@ final class InClusterApi implements KubernetesApi {
      * @param credentials the folder with {@code token} and {@code ca.crt}
      */
     InClusterApi(String host, String port, Path credentials, Duration timeout) throws IOException {
-        this.http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).proxy(HttpClient.Builder.NO_PROXY).executor(Runnable::run)
+        this.http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).proxy(HttpClient.Builder.NO_PROXY)
+                .executor(Runnable::run)
                 .sslContext(trusting(credentials.resolve("ca.crt"))).connectTimeout(timeout).build();
         this.server = "https://" + (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
         this.token = credentials.resolve("token");
@@ -55,7 +56,11 @@ final class InClusterApi implements KubernetesApi {
     @Override
     public Response send(String method, String path, String body) throws IOException {
         HttpRequest request = request(path).header("Content-Type", KubernetesApi.contentType(method))
-                .method(method, body.isEmpty() ? HttpRequest.BodyPublishers.noBody() : HttpRequest.BodyPublishers.ofString(body)).build();
+                .method(method,
+                        body.isEmpty()
+                                ? HttpRequest.BodyPublishers.noBody()
+                                : HttpRequest.BodyPublishers.ofString(body))
+                .build();
         HttpResponse<String> response = await(http.sendAsync(request, HttpResponse.BodyHandlers.ofString()));
         return new Response(response.statusCode(), response.body());
     }
@@ -63,15 +68,18 @@ final class InClusterApi implements KubernetesApi {
     /** Follows a watch for a minute, or until it breaks. */
     void watch(String path, Lines lines) throws IOException {
         HttpResponse<InputStream> response = await(
-                http.sendAsync(request(path + "&timeoutSeconds=" + WATCH.toSeconds()).build(), HttpResponse.BodyHandlers.ofInputStream()));
+                http.sendAsync(request(path + "&timeoutSeconds=" + WATCH.toSeconds()).build(),
+                        HttpResponse.BodyHandlers.ofInputStream()));
         Thread reader = Thread.currentThread();
         // A connection that is dead never ends by itself.
-        CompletableFuture<Void> done = new CompletableFuture<Void>().orTimeout(WATCH.plus(timeout).toMillis(), TimeUnit.MILLISECONDS);
+        CompletableFuture<Void> done = new CompletableFuture<Void>().orTimeout(WATCH.plus(timeout).toMillis(),
+                TimeUnit.MILLISECONDS);
         CompletableFuture<Void> _ = done.exceptionally(_ -> {
             reader.interrupt();
             return null;
         });
-        try (BufferedReader events = new BufferedReader(new InputStreamReader(response.body(), StandardCharsets.UTF_8))) {
+        try (BufferedReader events = new BufferedReader(
+                new InputStreamReader(response.body(), StandardCharsets.UTF_8))) {
             if (response.statusCode() != 200) {
                 throw new IOException("the API server responded to a watch with " + response.statusCode());
             }
@@ -85,7 +93,8 @@ final class InClusterApi implements KubernetesApi {
     }
 
     private HttpRequest.Builder request(String path) throws IOException {
-        return HttpRequest.newBuilder(URI.create(server + path)).header("Authorization", "Bearer " + Files.readString(token).strip())
+        return HttpRequest.newBuilder(URI.create(server + path))
+                .header("Authorization", "Bearer " + Files.readString(token).strip())
                 .header("Accept", "application/json").header("User-Agent", "highlander-guard");
     }
 

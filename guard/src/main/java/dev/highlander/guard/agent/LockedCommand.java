@@ -47,13 +47,16 @@ public final class LockedCommand implements Agent.Listener, AutoCloseable {
      *
      * @param messages told what happens, a line each
      */
-    public LockedCommand(GuardLease lease, List<String> command, Settings settings, TimeSource time, Consumer<String> messages) throws IOException {
+    public LockedCommand(GuardLease lease, List<String> command, Settings settings, TimeSource time,
+            Consumer<String> messages) throws IOException {
         this.settings = settings;
         this.time = time;
         this.messages = messages;
         // In memory if possible: a disk that hangs must not hold up the gate.
         Path memory = Path.of("/dev/shm");
-        this.folder = Files.isWritable(memory) ? Files.createTempDirectory(memory, "highlander-lock") : Files.createTempDirectory("highlander-lock");
+        this.folder = Files.isWritable(memory)
+                ? Files.createTempDirectory(memory, "highlander-lock")
+                : Files.createTempDirectory("highlander-lock");
         this.files = new GateFiles(folder.resolve("grant"), folder.resolve("status"));
         GateTools tools = new GateTools(folder);
         tools.installScripts();
@@ -73,7 +76,10 @@ public final class LockedCommand implements Agent.Listener, AutoCloseable {
         long began = time.nanos();
         boolean givenUp = false;
         while (!gate.waitFor(agent.step().toNanos(), TimeUnit.NANOSECONDS)) {
-            if (!acquired && !givenUp && settings.timeout.filter(limit -> limit.isZero() ? unavailable : time.since(began).compareTo(limit) >= 0).isPresent()) {
+            if (!acquired && !givenUp
+                    && settings.timeout
+                            .filter(limit -> limit.isZero() ? unavailable : time.since(began).compareTo(limit) >= 0)
+                            .isPresent()) {
                 givenUp = true;
                 agent.retire();
                 gate.toHandle().destroy();
@@ -90,7 +96,8 @@ public final class LockedCommand implements Agent.Listener, AutoCloseable {
     /** Passes a signal on to the command, or ends the wait. Thread-safe. */
     public void signal(String name) {
         try {
-            Process _ = new ProcessBuilder(GateTools.BASH.toString(), "-c", "kill -" + name + " " + gate.pid()).redirectError(ProcessBuilder.Redirect.DISCARD).start();
+            Process _ = new ProcessBuilder(GateTools.BASH.toString(), "-c", "kill -" + name + " " + gate.pid())
+                    .redirectError(ProcessBuilder.Redirect.DISCARD).start();
         } catch (IOException e) {
             messages.accept("cannot pass on SIG" + name + ": " + e.getMessage());
         }
@@ -107,10 +114,13 @@ public final class LockedCommand implements Agent.Listener, AutoCloseable {
     @Override
     public void denied(GuardLease.Result.Denied denial) {
         unavailable |= !denial.holder().isEmpty();
-        if (!acquired && !denial.holder().equals(waitsFor) && (!denial.holder().isEmpty() || denial.retry().isPositive())) {
+        if (!acquired && !denial.holder().equals(waitsFor)
+                && (!denial.holder().isEmpty() || denial.retry().isPositive())) {
             waitsFor = denial.holder();
             messages.accept(waitsFor.isEmpty()
-                    ? "the lease is new or was not released; waiting up to " + Math.ceilDiv(denial.retry().toMillis(), 1000) + " s until no earlier holder can be running"
+                    ? "the lease is new or was not released; waiting up to "
+                            + Math.ceilDiv(denial.retry().toMillis(), 1000)
+                            + " s until no earlier holder can be running"
                     : "held by " + waitsFor);
         }
     }

@@ -43,7 +43,8 @@ final class OwnPod {
             terminatingSince = OptionalLong.of(time.nanos());
         }
         return !uid.equals(pod.get("/metadata/uid"))
-                || (grace != null && time.since(terminatingSince.getAsLong()).compareTo(Duration.ofSeconds(Long.parseLong(grace))) > 0);
+                || (grace != null && time.since(terminatingSince.getAsLong())
+                        .compareTo(Duration.ofSeconds(Long.parseLong(grace))) > 0);
     }
 
     /**
@@ -64,7 +65,8 @@ final class OwnPod {
 
     private void patch(String pod, boolean holder) throws IOException {
         KubernetesApi.Response response = api.send("PATCH", pods + pod, Json.write(Map.of("metadata",
-                Map.of("labels", Map.of(PodLayout.ROLE_LABEL, holder ? PodLayout.HOLDER : ""), "annotations", Map.of(DELETION_COST, holder ? "1000" : "")))));
+                Map.of("labels", Map.of(PodLayout.ROLE_LABEL, holder ? PodLayout.HOLDER : ""), "annotations",
+                        Map.of(DELETION_COST, holder ? "1000" : "")))));
         if (response.status() != 404) {
             String _ = response.succeeded();
         }

@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
  * pod's containers are processes of this machine.
  */
 public final class PodAgent implements Agent.Listener {
-    
+
     private static final Duration WATCH_RETRY = Duration.ofSeconds(1);
 
     private final InstantSource clock;
@@ -47,9 +47,11 @@ public final class PodAgent implements Agent.Listener {
         String namespace = required(environment, Variable.POD_NAMESPACE.name());
         String uid = required(environment, Variable.POD_UID.name());
         String leaseName = required(environment, Variable.GUARD_LEASE.name());
-        this.api = new InClusterApi(required(environment, "KUBERNETES_SERVICE_HOST"), required(environment, "KUBERNETES_SERVICE_PORT"), PodLayout.CREDENTIALS, duration.dividedBy(5));
+        this.api = new InClusterApi(required(environment, "KUBERNETES_SERVICE_HOST"),
+                required(environment, "KUBERNETES_SERVICE_PORT"), PodLayout.CREDENTIALS, duration.dividedBy(5));
         this.object = new RemoteLeaseObject(api, namespace, PodLayout.leaseName(leaseName, name));
-        this.lease = new KubernetesGuardLease(object, new LeaseRecord.Candidate(name, uid, required(environment, Variable.NODE_NAME.name()), duration),
+        this.lease = new KubernetesGuardLease(object,
+                new LeaseRecord.Candidate(name, uid, required(environment, Variable.NODE_NAME.name()), duration),
                 environment.getOrDefault(Variable.GUARD_WORK.name(), ""), time, clock);
         this.pod = new OwnPod(api, namespace, name, uid, time);
         this.agent = new Agent(PodLayout.FILES, lease, duration, Duration.ZERO, time, this);
@@ -84,7 +86,9 @@ public final class PodAgent implements Agent.Listener {
     public void denied(GuardLease.Result.Denied denial) {
         if (!denial.holder().equals(waitsFor)) {
             waitsFor = denial.holder();
-            log(waitsFor.isEmpty() ? "waiting until no earlier holder can be running" : "waiting for the lease holder=" + waitsFor);
+            log(waitsFor.isEmpty()
+                    ? "waiting until no earlier holder can be running"
+                    : "waiting for the lease holder=" + waitsFor);
         }
     }
 
@@ -101,11 +105,13 @@ public final class PodAgent implements Agent.Listener {
     }
 
     private void run() throws InterruptedException {
-        Thread.ofPlatform().daemon().name("lease-watch").start(() -> repeat("watch the lease", new Semaphore(0), WATCH_RETRY, () -> api.watch(object.watchPath(), event -> {
-            object.announce(event);
-            leaseChanged.release();
-        })));
-        Thread.ofPlatform().daemon().name("own-pod").start(() -> repeat("read or label the pod", roleChanged, duration.dividedBy(3), this::keepPod));
+        Thread.ofPlatform().daemon().name("lease-watch").start(() -> repeat("watch the lease", new Semaphore(0),
+                WATCH_RETRY, () -> api.watch(object.watchPath(), event -> {
+                    object.announce(event);
+                    leaseChanged.release();
+                })));
+        Thread.ofPlatform().daemon().name("own-pod")
+                .start(() -> repeat("read or label the pod", roleChanged, duration.dividedBy(3), this::keepPod));
         // After SIGTERM it goes on until the program has stopped, however long that takes.
         Runtime.getRuntime().addShutdownHook(new Thread(this::awaitEnd, "shutdown"));
         try {
@@ -176,7 +182,8 @@ public final class PodAgent implements Agent.Listener {
     private static String required(Map<String, String> environment, String name) throws IOException {
         String value = environment.get(name);
         if (value == null || value.isEmpty()) {
-            throw new IOException("the variable " + name + " is not set; the agent runs only in a pod that Highlander has guarded");
+            throw new IOException(
+                    "the variable " + name + " is not set; the agent runs only in a pod that Highlander has guarded");
         }
         return value;
     }

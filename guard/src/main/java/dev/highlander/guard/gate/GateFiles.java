@@ -39,6 +39,7 @@ public record GateFiles(Path grantFile, Path statusFile) implements Gate {
      * @param grace how long the program has after SIGTERM while the lease holds; zero for no limit
      */
     public List<String> arguments(Duration leaseDuration, Duration grace) {
-        return List.of(grantFile.toString(), statusFile.toString(), Long.toString(leaseDuration.toMillis() / 100), Long.toString(grace.toMillis() / 10));
+        return List.of(grantFile.toString(), statusFile.toString(), Long.toString(leaseDuration.toMillis() / 100),
+                Long.toString(grace.toMillis() / 10));
     }
 }

@@ -14,7 +14,8 @@ import java.util.regex.Pattern;
  */
 public record GateStatus(String id, State state, long epoch, long clock) {
     private static final Pattern LINE = Pattern
-            .compile("(([0-9a-f-]{36}) (waiting|running|stopping|done|completed) ([0-9]{1,18}) ([0-9]{1,18}) [0-9]+ [0-9]+) \\1\\s*");
+            .compile(
+                    "(([0-9a-f-]{36}) (waiting|running|stopping|done|completed) ([0-9]{1,18}) ([0-9]{1,18}) [0-9]+ [0-9]+) \\1\\s*");
 
     /** Where a gate stands. */
     public enum State {
@@ -34,7 +35,8 @@ public record GateStatus(String id, State state, long epoch, long clock) {
     static Optional<GateStatus> parse(String text) {
         Matcher line = LINE.matcher(text);
         return line.matches()
-                ? Optional.of(new GateStatus(line.group(2), State.valueOf(line.group(3).toUpperCase(Locale.ROOT)), Long.parseLong(line.group(4)), Long.parseLong(line.group(5))))
+                ? Optional.of(new GateStatus(line.group(2), State.valueOf(line.group(3).toUpperCase(Locale.ROOT)),
+                        Long.parseLong(line.group(4)), Long.parseLong(line.group(5))))
                 : Optional.empty();
     }
 

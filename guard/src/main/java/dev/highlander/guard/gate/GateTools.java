@@ -54,10 +54,12 @@ public record GateTools(Path folder) {
         process.getOutputStream().close();
         Matcher library = LIBRARY.matcher(new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8));
         while (library.find()) {
-            copy(Path.of(library.group(2)), library.group(1) == null || library.group(1).startsWith("/") ? "ld.so" : library.group(1));
+            copy(Path.of(library.group(2)),
+                    library.group(1) == null || library.group(1).startsWith("/") ? "ld.so" : library.group(1));
         }
         if (!Files.exists(folder.resolve("ld.so"))) {
-            throw new IOException(BASH + " does not list its libraries; the gate needs a Bash that is linked against glibc");
+            throw new IOException(
+                    BASH + " does not list its libraries; the gate needs a Bash that is linked against glibc");
         }
         copy(BASH, "bash");
     }
@@ -65,8 +67,11 @@ public record GateTools(Path folder) {
     /** Lets the gate run where it is not PID 1. For a gate on this very machine, as it names this JVM. */
     public void installSubreaper() throws IOException {
         Path script = folder.resolve("subreaper");
-        Files.writeString(script, "#!" + BASH + " -p\nexec " + Stream.concat(Subreaper.command().stream(), Stream.of(BASH.toString(), "-p"))
-                .map(GateTools::quote).collect(Collectors.joining(" ")) + " \"$@\"\n");
+        Files.writeString(script,
+                "#!" + BASH + " -p\nexec "
+                        + Stream.concat(Subreaper.command().stream(), Stream.of(BASH.toString(), "-p"))
+                                .map(GateTools::quote).collect(Collectors.joining(" "))
+                        + " \"$@\"\n");
         Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwxr-xr-x"));
     }
 
@@ -77,7 +82,8 @@ public record GateTools(Path folder) {
 
     /** With {@code -p} Bash ignores {@code BASH_ENV} and the like, which are meant for the program. */
     private List<String> run(String script) {
-        return List.of(folder + "/ld.so", "--library-path", folder.toString(), folder + "/bash", "-p", folder + "/" + script);
+        return List.of(folder + "/ld.so", "--library-path", folder.toString(), folder + "/bash", "-p",
+                folder + "/" + script);
     }
 
     private void copy(Path file, String name) throws IOException {

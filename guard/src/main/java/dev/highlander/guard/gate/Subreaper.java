@@ -56,9 +56,11 @@ public final class Subreaper {
     /** The command that runs this class on the present JDK. */
     static List<String> command() throws IOException {
         try {
-            return List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx16m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1",
+            return List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx16m",
+                    "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1",
                     "-XX:-UsePerfData", "--enable-native-access=ALL-UNNAMED", "-cp",
-                    Path.of(Subreaper.class.getProtectionDomain().getCodeSource().getLocation().toURI()).toString(), Subreaper.class.getName());
+                    Path.of(Subreaper.class.getProtectionDomain().getCodeSource().getLocation().toURI()).toString(),
+                    Subreaper.class.getName());
         } catch (URISyntaxException e) {
             throw new IOException("cannot find the jar of " + Subreaper.class, e);
         }
@@ -68,7 +70,8 @@ public final class Subreaper {
     @SuppressWarnings("restricted")
     private static void call(String function, long first, long second, long third) throws IOException {
         Linker linker = Linker.nativeLinker();
-        MethodHandle handle = linker.downcallHandle(linker.defaultLookup().findOrThrow(function), FunctionDescriptor.of(JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_LONG));
+        MethodHandle handle = linker.downcallHandle(linker.defaultLookup().findOrThrow(function),
+                FunctionDescriptor.of(JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_LONG));
         int result;
         try {
             result = (int) handle.invokeExact(first, second, third);

@@ -20,21 +20,21 @@ public interface KubernetesApi {
     }
 
     /** The API server has responded with an error. */
-final class RejectedException extends IOException {
-private final int status;
+    final class RejectedException extends IOException {
+        private final int status;
 
-RejectedException(int status, String message) {
-super(message);
-this.status = status;
-}
+        RejectedException(int status, String message) {
+            super(message);
+            this.status = status;
+        }
 
-/** The HTTP status. */
-public int status() {
-return status;
-}
-}
+        /** The HTTP status. */
+        public int status() {
+            return status;
+        }
+    }
 
-/** A response of any status. */
+    /** A response of any status. */
     record Response(int status, String body) {
         /**
          * The body of a success.
@@ -43,7 +43,8 @@ return status;
          */
         public String succeeded() throws IOException {
             if (status / 100 != 2) {
-                throw new RejectedException(status, "the API server responded with " + status + (body.startsWith("{") ? ": " + Json.flatten(body).getOrDefault("/message", "") : ""));
+                throw new RejectedException(status, "the API server responded with " + status
+                        + (body.startsWith("{") ? ": " + Json.flatten(body).getOrDefault("/message", "") : ""));
             }
             return body;
         }

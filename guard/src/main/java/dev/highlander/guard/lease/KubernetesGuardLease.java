@@ -41,7 +41,9 @@ public final class KubernetesGuardLease implements GuardLease {
     public Result hold(String claim, boolean acquire) throws IOException {
         for (int i = 0; i < TRIES; i++) {
             // A holder need not read first: its write fails if anything has changed.
-            Optional<LeaseRecord> found = i == 0 && last.filter(record -> isHeldBy(record, claim)).isPresent() ? last : readOrReplace();
+            Optional<LeaseRecord> found = i == 0 && last.filter(record -> isHeldBy(record, claim)).isPresent()
+                    ? last
+                    : readOrReplace();
             if (found.isEmpty()) {
                 continue;
             }
@@ -52,11 +54,14 @@ public final class KubernetesGuardLease implements GuardLease {
             if (isHeldBy(record, claim)) {
                 written = write(record.renewed(now));
             } else {
-                Optional<Result> denial = left.isPositive() || !acquire ? Optional.of(new Result.Denied(liveHolder(record, now), left)) : deferral(record, now);
+                Optional<Result> denial = left.isPositive() || !acquire
+                        ? Optional.of(new Result.Denied(liveHolder(record, now), left))
+                        : deferral(record, now);
                 if (denial.isPresent()) {
                     return denial.get();
                 }
-                written = write((record.isFree() ? record : record.expired(now)).acquired(me, claim, observer.highestEpoch() + 1, now));
+                written = write((record.isFree() ? record : record.expired(now)).acquired(me, claim,
+                        observer.highestEpoch() + 1, now));
             }
             if (written.isPresent()) {
                 Duration _ = observer.observe(written.get(), me.duration());
@@ -69,8 +74,11 @@ public final class KubernetesGuardLease implements GuardLease {
     @Override
     public void release(String claim, boolean completed, Duration reserved) throws IOException {
         for (int i = 0; i < TRIES; i++) {
-            Optional<LeaseRecord> held = (i == 0 && last.filter(record -> isHeldBy(record, claim)).isPresent() ? last : object.read()).filter(record -> isHeldBy(record, claim));
-            if (held.isEmpty() || write(held.get().released(completed ? work : "", reserved, clock.instant())).isPresent()) {
+            Optional<LeaseRecord> held = (i == 0 && last.filter(record -> isHeldBy(record, claim)).isPresent()
+                    ? last
+                    : object.read()).filter(record -> isHeldBy(record, claim));
+            if (held.isEmpty()
+                    || write(held.get().released(completed ? work : "", reserved, clock.instant())).isPresent()) {
                 return;
             }
         }
@@ -79,7 +87,8 @@ public final class KubernetesGuardLease implements GuardLease {
 
     @Override
     public boolean changed() {
-        return object.announcedVersion().filter(version -> !version.equals(last.map(LeaseRecord::version).orElse(""))).isPresent();
+        return object.announcedVersion().filter(version -> !version.equals(last.map(LeaseRecord::version).orElse("")))
+                .isPresent();
     }
 
     /** Who held the lease before its present holder; empty if that is not known. Thread-safe. */
@@ -93,16 +102,21 @@ public final class KubernetesGuardLease implements GuardLease {
             return Optional.of(new Result.Denied(record.get(Field.PREVIOUS_HOLDER), me.duration()));
         }
         if (now.isBefore(record.time(Field.RESERVED_UNTIL))) {
-            return Optional.of(new Result.Denied(record.get(Field.PREVIOUS_HOLDER), Duration.between(now, record.time(Field.RESERVED_UNTIL))));
+            return Optional.of(new Result.Denied(record.get(Field.PREVIOUS_HOLDER),
+                    Duration.between(now, record.time(Field.RESERVED_UNTIL))));
         }
         String successor = record.get(Field.SWITCHOVER);
-        boolean forAnother = successor.equals(LeaseRecord.ANYBODY) ? record.get(Field.PREVIOUS_HOLDER).equals(me.name()) : !successor.isEmpty() && !successor.equals(me.name());
+        boolean forAnother = successor.equals(LeaseRecord.ANYBODY)
+                ? record.get(Field.PREVIOUS_HOLDER).equals(me.name())
+                : !successor.isEmpty() && !successor.equals(me.name());
         if (offeredEpoch != record.epoch()) {
             offeredEpoch = record.epoch();
             offeredAt = time.nanos();
         }
         Duration courtesy = me.duration().dividedBy(5).minus(time.since(offeredAt));
-        return record.isFree() && forAnother && courtesy.isPositive() ? Optional.of(new Result.Denied(successor, courtesy)) : Optional.empty();
+        return record.isFree() && forAnother && courtesy.isPositive()
+                ? Optional.of(new Result.Denied(successor, courtesy))
+                : Optional.empty();
     }
 
     /** The time of day only decides whom to name, so that a caller who does not wait for a live holder still outlasts a dead one. */
@@ -122,6 +136,7 @@ public final class KubernetesGuardLease implements GuardLease {
     }
 
     private boolean isHeldBy(LeaseRecord record, String claim) {
-        return record.get(Field.CLAIM).equals(claim) && record.get(Field.HOLDER).equals(me.name()) && record.epoch() >= observer.highestEpoch();
+        return record.get(Field.CLAIM).equals(claim) && record.get(Field.HOLDER).equals(me.name())
+                && record.epoch() >= observer.highestEpoch();
     }
 }

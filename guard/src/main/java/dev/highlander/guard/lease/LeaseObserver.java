@@ -27,7 +27,8 @@ public final class LeaseObserver {
      * @return how much longer it must stay unchanged before its holder has stopped for certain
      */
     public Duration observe(LeaseRecord record, Duration usual) {
-        List<String> now = List.of(record.get(Field.EPOCH), record.get(Field.CLAIM), record.get(Field.RENEWED), record.get(Field.RELEASED));
+        List<String> now = List.of(record.get(Field.EPOCH), record.get(Field.CLAIM), record.get(Field.RENEWED),
+                record.get(Field.RELEASED));
         if (!now.equals(seen)) {
             seen = now;
             seenAt = time.nanos();

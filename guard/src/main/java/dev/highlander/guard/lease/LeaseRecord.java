@@ -23,7 +23,8 @@ public record LeaseRecord(String version, Map<Field, String> fields) {
     /** The {@link Field#SWITCHOVER} that names no successor. */
     public static final String ANYBODY = "*";
     private static final String ANNOTATION = "guard.highlander.plexobject.io/";
-    private static final DateTimeFormatter MICRO_TIME = DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSSSS'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
+    private static final DateTimeFormatter MICRO_TIME = DateTimeFormatter
+            .ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSSSS'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
 
     /** A field of the spec or an annotation. All are empty if they are missing. */
     public enum Field {
@@ -102,7 +103,8 @@ public record LeaseRecord(String version, Map<Field, String> fields) {
 
     /** The record that stands in for one that is missing: not free, and with an epoch above any that a count of hand-overs can have reached. */
     public static LeaseRecord placeholder(long highestEpoch, Duration duration, Instant now) {
-        return new LeaseRecord("", Map.of(Field.EPOCH, Long.toString(Math.max(highestEpoch, now.getEpochSecond())), Field.CAUSE, "vanished",
+        return new LeaseRecord("", Map.of(Field.EPOCH, Long.toString(Math.max(highestEpoch, now.getEpochSecond())),
+                Field.CAUSE, "vanished",
                 Field.DURATION_MILLIS, Long.toString(duration.toMillis()), Field.RENEWED, MICRO_TIME.format(now)));
     }
 
@@ -111,7 +113,10 @@ public record LeaseRecord(String version, Map<Field, String> fields) {
         Map<String, String> values = Json.flatten(json);
         Map<Field, String> fields = new EnumMap<>(Field.class);
         for (Field field : Field.values()) {
-            fields.put(field, values.getOrDefault(field.specName.isEmpty() ? "/metadata/annotations/" + field.annotation().replace("/", "~1") : "/spec/" + field.specName, ""));
+            fields.put(field,
+                    values.getOrDefault(field.specName.isEmpty()
+                            ? "/metadata/annotations/" + field.annotation().replace("/", "~1")
+                            : "/spec/" + field.specName, ""));
         }
         return new LeaseRecord(values.getOrDefault("/metadata/resourceVersion", ""), fields);
     }
@@ -127,11 +132,13 @@ public record LeaseRecord(String version, Map<Field, String> fields) {
             if (field.specName.isEmpty()) {
                 annotations.put(field.annotation(), get(field));
             } else {
-                spec.put(field.specName, field == Field.DURATION_SECONDS && number(field) > 0 ? (Object) number(field) : get(field));
+                spec.put(field.specName,
+                        field == Field.DURATION_SECONDS && number(field) > 0 ? (Object) number(field) : get(field));
             }
         }
         return Json.write(Map.of("apiVersion", "coordination.k8s.io/v1", "kind", "Lease", "spec", spec,
-                "metadata", Map.of("name", name, "resourceVersion", version, "labels", Map.of(LABEL, "true"), "annotations", annotations)));
+                "metadata", Map.of("name", name, "resourceVersion", version, "labels", Map.of(LABEL, "true"),
+                        "annotations", annotations)));
     }
 
     /** A field; empty if it is missing. */
@@ -142,7 +149,9 @@ public record LeaseRecord(String version, Map<Field, String> fields) {
     /** A field as a number; 0 if it is none. */
     public long number(Field field) {
         String text = get(field);
-        return !text.isEmpty() && text.length() < 19 && text.chars().allMatch(digit -> digit >= '0' && digit <= '9') ? Long.parseLong(text) : 0;
+        return !text.isEmpty() && text.length() < 19 && text.chars().allMatch(digit -> digit >= '0' && digit <= '9')
+                ? Long.parseLong(text)
+                : 0;
     }
 
     /** A field as a time; the epoch of 1970 if it is none. */
@@ -161,12 +170,15 @@ public record LeaseRecord(String version, Map<Field, String> fields) {
 
     /** Whether the last holder's program is known to have stopped. */
     public boolean isFree() {
-        return get(Field.HOLDER).isEmpty() && !get(Field.RELEASED).isEmpty() && get(Field.RELEASED).equals(get(Field.EPOCH));
+        return get(Field.HOLDER).isEmpty() && !get(Field.RELEASED).isEmpty()
+                && get(Field.RELEASED).equals(get(Field.EPOCH));
     }
 
     /** For how long its holder may rely on it. */
     public Duration duration() {
-        return Duration.ofMillis(Math.min(Math.max(number(Field.DURATION_MILLIS), number(Field.DURATION_SECONDS) * 1000), Duration.ofDays(1).toMillis()));
+        return Duration
+                .ofMillis(Math.min(Math.max(number(Field.DURATION_MILLIS), number(Field.DURATION_SECONDS) * 1000),
+                        Duration.ofDays(1).toMillis()));
     }
 
     /** The same with one field changed. */
@@ -180,22 +192,29 @@ public record LeaseRecord(String version, Map<Field, String> fields) {
     public LeaseRecord expired(Instant now) {
         return get(Field.HOLDER).isEmpty()
                 ? freed(get(Field.CAUSE).equals("vanished") ? "vanished" : "expired")
-                : freed("expired").with(Field.LOST_POD_UID, get(Field.POD_UID)).with(Field.LOST_NODE, get(Field.NODE)).with(Field.LOST_AT, MICRO_TIME.format(now));
+                : freed("expired").with(Field.LOST_POD_UID, get(Field.POD_UID)).with(Field.LOST_NODE, get(Field.NODE))
+                        .with(Field.LOST_AT, MICRO_TIME.format(now));
     }
 
     LeaseRecord released(String completed, Duration reserved, Instant now) {
         return freed(get(Field.SWITCHOVER).isEmpty() ? "released" : "switchover").with(Field.COMPLETED, completed)
-                .with(Field.RESERVED_UNTIL, reserved.isPositive() ? MICRO_TIME.format(now.plus(reserved)) : "").renewed(now);
+                .with(Field.RESERVED_UNTIL, reserved.isPositive() ? MICRO_TIME.format(now.plus(reserved)) : "")
+                .renewed(now);
     }
 
     /** Taken, from a free record. */
     LeaseRecord acquired(Candidate by, String claim, long epoch, Instant now) {
-        String gap = get(Field.RENEWED).isEmpty() ? "" : Long.toString(Math.max(0, Duration.between(time(Field.RENEWED), now).toMillis()));
-        return with(Field.HOLDER, by.name()).with(Field.CLAIM, claim).with(Field.POD_UID, by.podUid()).with(Field.NODE, by.node())
-                .with(Field.EPOCH, Long.toString(epoch)).with(Field.ACQUIRED, MICRO_TIME.format(now)).with(Field.GAP_MILLIS, gap)
+        String gap = get(Field.RENEWED).isEmpty()
+                ? ""
+                : Long.toString(Math.max(0, Duration.between(time(Field.RENEWED), now).toMillis()));
+        return with(Field.HOLDER, by.name()).with(Field.CLAIM, claim).with(Field.POD_UID, by.podUid())
+                .with(Field.NODE, by.node())
+                .with(Field.EPOCH, Long.toString(epoch)).with(Field.ACQUIRED, MICRO_TIME.format(now))
+                .with(Field.GAP_MILLIS, gap)
                 .with(Field.DURATION_MILLIS, Long.toString(by.duration().toMillis()))
                 .with(Field.DURATION_SECONDS, Long.toString(Math.ceilDiv(by.duration().toMillis(), 1000)))
-                .with(Field.RELEASED, "").with(Field.SWITCHOVER, "").with(Field.COMPLETED, "").with(Field.RESERVED_UNTIL, "").renewed(now);
+                .with(Field.RELEASED, "").with(Field.SWITCHOVER, "").with(Field.COMPLETED, "")
+                .with(Field.RESERVED_UNTIL, "").renewed(now);
     }
 
     /** Differs from this record even if the time of day does not move. */
@@ -205,7 +224,9 @@ public record LeaseRecord(String version, Map<Field, String> fields) {
     }
 
     private LeaseRecord freed(String cause) {
-        return with(Field.PREVIOUS_HOLDER, get(Field.HOLDER)).with(Field.CAUSE, cause).with(Field.EPOCH, Long.toString(epoch()))
-                .with(Field.RELEASED, Long.toString(epoch())).with(Field.HOLDER, "").with(Field.CLAIM, "").with(Field.POD_UID, "").with(Field.NODE, "");
+        return with(Field.PREVIOUS_HOLDER, get(Field.HOLDER)).with(Field.CAUSE, cause)
+                .with(Field.EPOCH, Long.toString(epoch()))
+                .with(Field.RELEASED, Long.toString(epoch())).with(Field.HOLDER, "").with(Field.CLAIM, "")
+                .with(Field.POD_UID, "").with(Field.NODE, "");
     }
 }

@@ -27,9 +27,12 @@ public final class RemoteLeaseObject implements LeaseObject {
     @Override
     public Optional<LeaseRecord> write(LeaseRecord record) throws IOException {
         boolean create = record.version().isEmpty();
-        KubernetesApi.Response response = api.send(create ? "PUT" : "PATCH", collection + "/" + name, record.json(name));
+        KubernetesApi.Response response = api.send(create ? "PUT" : "PATCH", collection + "/" + name,
+                record.json(name));
         // A PUT without a version is invalid if the Lease exists.
-        boolean overtaken = response.status() == 409 || (create ? response.status() == 422 && response.body().contains("resourceVersion") : response.status() == 404);
+        boolean overtaken = response.status() == 409 || (create
+                ? response.status() == 422 && response.body().contains("resourceVersion")
+                : response.status() == 404);
         return overtaken ? Optional.empty() : Optional.of(LeaseRecord.parse(response.succeeded()));
     }
 

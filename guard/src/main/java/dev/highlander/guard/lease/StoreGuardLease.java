@@ -53,7 +53,8 @@ public final class StoreGuardLease implements GuardLease {
      * @param store stays the caller's
      * @param holder the name by which people know the agent
      */
-    public StoreGuardLease(LeaseStore store, LeaseName name, String holder, Duration duration, TimeSource time, InstantSource clock) {
+    public StoreGuardLease(LeaseStore store, LeaseName name, String holder, Duration duration, TimeSource time,
+            InstantSource clock) {
         this.store = store;
         this.name = name;
         this.counter = LeaseName.of(name + ":epoch");
@@ -69,7 +70,8 @@ public final class StoreGuardLease implements GuardLease {
 
     @Override
     public Result hold(String claim, boolean acquire) throws IOException {
-        List<LeaseAnswer> read = submit(new LeaseRequest.Read(name), new LeaseRequest.Read(released), new LeaseRequest.Read(counter));
+        List<LeaseAnswer> read = submit(new LeaseRequest.Read(name), new LeaseRequest.Read(released),
+                new LeaseRequest.Read(counter));
         Lease lease = state(read.get(0));
         long count = state(read.get(2)).epoch().value();
         highestCount = Math.max(highestCount, count);
@@ -79,17 +81,22 @@ public final class StoreGuardLease implements GuardLease {
         lastSeen = lease.epoch();
         HolderId present = lease.holder();
         if (present != null && isUsable(lease, present, claim)) {
-            return submit(new LeaseRequest.Renew(name, present, lease.epoch(), duration)).getFirst() instanceof LeaseAnswer.Renewed
-                    ? held(present, count, acquire)
-                    : new Result.Denied("", Duration.ZERO);
+            return submit(new LeaseRequest.Renew(name, present, lease.epoch(), duration))
+                    .getFirst() instanceof LeaseAnswer.Renewed
+                            ? held(present, count, acquire)
+                            : new Result.Denied("", Duration.ZERO);
         }
         if (!lease.isFree()) {
             seenUntil = time.nanos() + (present == null ? 0 : lease.remaining().toNanos());
-            return new Result.Denied(present == null ? RESERVED : present.token().startsWith(claim) ? "" : present.name(), lease.remaining());
+            return new Result.Denied(
+                    present == null ? RESERVED : present.token().startsWith(claim) ? "" : present.name(),
+                    lease.remaining());
         }
         boolean givenUp = state(read.get(1)).epoch().equals(lease.epoch());
         long wait = (givenUp ? forgottenUntil : later(forgottenUntil, seenUntil)) - time.nanos();
-        return acquire && wait <= 0 ? acquire(claim, count) : new Result.Denied("", Duration.ofNanos(Math.max(0, wait)));
+        return acquire && wait <= 0
+                ? acquire(claim, count)
+                : new Result.Denied("", Duration.ofNanos(Math.max(0, wait)));
     }
 
     @Override
@@ -98,7 +105,8 @@ public final class StoreGuardLease implements GuardLease {
         HolderId present = lease.holder();
         if (present != null && isUsable(lease, present, claim)) {
             submit(new LeaseRequest.Advance(released, lease.epoch()),
-                    new LeaseRequest.Release(name, present, lease.epoch(), reserved.isPositive() ? RESERVED : null, reserved.isPositive() ? reserved : Duration.ZERO));
+                    new LeaseRequest.Release(name, present, lease.epoch(), reserved.isPositive() ? RESERVED : null,
+                            reserved.isPositive() ? reserved : Duration.ZERO));
         }
     }
 
@@ -109,7 +117,8 @@ public final class StoreGuardLease implements GuardLease {
 
     private Result acquire(String claim, long count) throws IOException {
         HolderId me = HolderId.of(holder, claim + "." + ++attempt);
-        if (!(submit(new LeaseRequest.Acquire(name, me, duration)).getFirst() instanceof LeaseAnswer.Granted(Epoch granted))) {
+        if (!(submit(new LeaseRequest.Acquire(name, me, duration))
+                .getFirst() instanceof LeaseAnswer.Granted(Epoch granted))) {
             return new Result.Denied("", Duration.ZERO);
         }
         if (granted.value() == 1 || !granted.isAfter(lastSeen)) {
@@ -138,7 +147,8 @@ public final class StoreGuardLease implements GuardLease {
     }
 
     private boolean isUsable(Lease lease, HolderId present, String claim) {
-        return present.token().startsWith(claim + ".") && lease.epoch().value() > 1 && !present.token().equals(unusedToken);
+        return present.token().startsWith(claim + ".") && lease.epoch().value() > 1
+                && !present.token().equals(unusedToken);
     }
 
     private List<LeaseAnswer> submit(LeaseRequest... steps) throws IOException {

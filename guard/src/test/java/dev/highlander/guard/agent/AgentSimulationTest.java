@@ -29,7 +29,8 @@ class AgentSimulationTest {
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
     void aPlantedMistakeIsFound(Mistake mistake) {
-        assertThat(LongStream.rangeClosed(1, 2000).anyMatch(seed -> !disturbed(Store.KUBERNETES, mistake, seed).violations.isEmpty())).isTrue();
+        assertThat(LongStream.rangeClosed(1, 2000)
+                .anyMatch(seed -> !disturbed(Store.KUBERNETES, mistake, seed).violations.isEmpty())).isTrue();
     }
 
     @ParameterizedTest

@@ -59,7 +59,8 @@ final class SimulatedWorld {
 
     /** A trap of the design, planted to show that the simulation finds it. */
     enum Mistake {
-        NONE, RELEASES_WHILE_STOPPING, TAKES_OVER_FROM_A_DEAD_AGENT, VANISHED_IS_FREE, TRUSTS_A_SHORTENED_DURATION, GATE_TAKES_ANY_GRANT, DEADLINE_COUNTS_FROM_THE_RESPONSE
+        NONE, RELEASES_WHILE_STOPPING, TAKES_OVER_FROM_A_DEAD_AGENT, VANISHED_IS_FREE, TRUSTS_A_SHORTENED_DURATION,
+        GATE_TAKES_ANY_GRANT, DEADLINE_COUNTS_FROM_THE_RESPONSE
     }
 
     SimulatedWorld(Store kind, Mistake mistake, long seed) {
@@ -86,7 +87,8 @@ final class SimulatedWorld {
     }
 
     void disturb() {
-        Node node = running().filter(_ -> random.nextBoolean()).orElseGet(() -> nodes.get(random.nextInt(nodes.size())));
+        Node node = running().filter(_ -> random.nextBoolean())
+                .orElseGet(() -> nodes.get(random.nextInt(nodes.size())));
         switch (random.nextInt(11)) {
             case 0 -> node.cutOff = !node.cutOff;
             case 1 -> node.frozen = !node.frozen;
@@ -101,7 +103,9 @@ final class SimulatedWorld {
                 node.agent = Optional.empty();
                 node.frozen = true;
                 if (mistake == Mistake.TAKES_OVER_FROM_A_DEAD_AGENT) {
-                    record = record.map(old -> old.get(Field.HOLDER).equals(node.name) ? stored(old.expired(clock.instant())) : old);
+                    record = record.map(old -> old.get(Field.HOLDER).equals(node.name)
+                            ? stored(old.expired(clock.instant()))
+                            : old);
                 }
             }
             default -> heal();
@@ -118,7 +122,9 @@ final class SimulatedWorld {
     }
 
     void vanish() {
-        record = mistake == Mistake.VANISHED_IS_FREE ? record.map(old -> stored(old.expired(clock.instant()))) : Optional.empty();
+        record = mistake == Mistake.VANISHED_IS_FREE
+                ? record.map(old -> stored(old.expired(clock.instant())))
+                : Optional.empty();
         store = new InProcessLeaseStore(time(1));
     }
 
@@ -179,13 +185,15 @@ final class SimulatedWorld {
         @Override
         public void grant(Grant given) {
             grant = Optional.of(mistake == Mistake.DEADLINE_COUNTS_FROM_THE_RESPONSE && given.deadline() > 0
-                    ? new Grant(given.gate(), given.epoch(), now() + LEASE.toMillis() / 10 * 95 / 100, given.stop()) : given);
+                    ? new Grant(given.gate(), given.epoch(), now() + LEASE.toMillis() / 10 * 95 / 100, given.stop())
+                    : given);
         }
 
         @Override
         public Optional<LeaseRecord> read() throws IOException {
             return request(() -> record.map(found -> mistake == Mistake.TRUSTS_A_SHORTENED_DURATION
-                    ? found.with(Field.DURATION_MILLIS, Long.toString(found.number(Field.DURATION_SECONDS) * 1000)) : found));
+                    ? found.with(Field.DURATION_MILLIS, Long.toString(found.number(Field.DURATION_SECONDS) * 1000))
+                    : found));
         }
 
         @Override
@@ -242,7 +250,9 @@ final class SimulatedWorld {
                 return;
             }
             if (agent.isEmpty()) {
-                GuardLease lease = kind == Store.KUBERNETES ? new KubernetesGuardLease(this, new LeaseRecord.Candidate(name, name, name, LEASE), "", time, clock)
+                GuardLease lease = kind == Store.KUBERNETES
+                        ? new KubernetesGuardLease(this, new LeaseRecord.Candidate(name, name, name, LEASE), "", time,
+                                clock)
                         : new StoreGuardLease(this, LeaseName.of("lock"), name, LEASE, time, clock);
                 agent = Optional.of(new Agent(this, lease, LEASE, Duration.ZERO, time, new Agent.Listener() {}));
             }
@@ -259,7 +269,8 @@ final class SimulatedWorld {
         }
 
         private void tickGate() {
-            Optional<Grant> mine = grant.filter(given -> given.gate().equals(id) || mistake == Mistake.GATE_TAKES_ANY_GRANT);
+            Optional<Grant> mine = grant
+                    .filter(given -> given.gate().equals(id) || mistake == Mistake.GATE_TAKES_ANY_GRANT);
             long warning = LEASE.toMillis() / 100;
             if (state == State.DONE && millis >= dueAt) {
                 restartGate();
@@ -268,8 +279,10 @@ final class SimulatedWorld {
                 state = State.DONE;
                 dueAt = millis + 1000;
             } else if (alive) {
-                mine.filter(given -> given.epoch() == epoch).ifPresent(given -> deadline = Math.max(deadline, given.deadline()));
-                if (now() >= deadline - warning || mine.filter(given -> given.stop() || given.epoch() != epoch).isPresent()) {
+                mine.filter(given -> given.epoch() == epoch)
+                        .ifPresent(given -> deadline = Math.max(deadline, given.deadline()));
+                if (now() >= deadline - warning
+                        || mine.filter(given -> given.stop() || given.epoch() != epoch).isPresent()) {
                     stop(30_000);
                 }
             } else if (state == State.WAITING) {
@@ -278,9 +291,11 @@ final class SimulatedWorld {
         }
 
         private void start(Grant given) {
-            running().ifPresent(other -> violations.add(millis + " ms: " + name + " starts while " + other.name + " runs"));
+            running().ifPresent(
+                    other -> violations.add(millis + " ms: " + name + " starts while " + other.name + " runs"));
             if (given.epoch() <= highestEpoch) {
-                violations.add(millis + " ms: " + name + " starts with epoch " + given.epoch() + " after " + highestEpoch);
+                violations.add(
+                        millis + " ms: " + name + " starts with epoch " + given.epoch() + " after " + highestEpoch);
             }
             highestEpoch = given.epoch();
             starts.add(millis);

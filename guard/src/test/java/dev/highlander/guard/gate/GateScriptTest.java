@@ -49,18 +49,21 @@ class GateScriptTest {
 
     @AfterEach
     void stop() {
-        gate.ifPresent(process -> Stream.concat(process.descendants().toList().stream(), Stream.of(process.toHandle())).forEach(ProcessHandle::destroyForcibly));
+        gate.ifPresent(process -> Stream.concat(process.descendants().toList().stream(), Stream.of(process.toHandle()))
+                .forEach(ProcessHandle::destroyForcibly));
     }
 
     @Test
     void theProgramSeesItsEpochItsInputAndDefaultSignalsAndItsExitCodeIsPassedOn() throws Exception {
-        Process process = start("read -r word; echo \"$HIGHLANDER_EPOCH $word $(grep SigIgn /proc/self/status)\" >seen; exit 7");
+        Process process = start(
+                "read -r word; echo \"$HIGHLANDER_EPOCH $word $(grep SigIgn /proc/self/status)\" >seen; exit 7");
         process.getOutputStream().write("hello\n".getBytes(StandardCharsets.UTF_8));
         process.getOutputStream().flush();
         grant(status(State.WAITING), 42, HOUR);
 
         assertThat(process.waitFor()).isEqualTo(7);
-        assertThat(folder.resolve("seen")).content().as("neither SIGINT nor SIGQUIT is ignored").matches("42 hello SigIgn:\\s+[0-9a-f]{15}[0189]\n");
+        assertThat(folder.resolve("seen")).content().as("neither SIGINT nor SIGQUIT is ignored")
+                .matches("42 hello SigIgn:\\s+[0-9a-f]{15}[0189]\n");
         assertThat(status(State.DONE).epoch()).isEqualTo(42);
     }
 
@@ -79,7 +82,8 @@ class GateScriptTest {
     void aGrantForAnotherGateOrInThePastStartsNothing() throws Exception {
         Process process = start(": >started");
         GateStatus waiting = status(State.WAITING);
-        for (Grant grant : List.of(new Grant("00000000-0000-0000-0000-000000000000", 1, waiting.clock() + HOUR, false), new Grant(waiting.id(), 1, waiting.clock(), false))) {
+        for (Grant grant : List.of(new Grant("00000000-0000-0000-0000-000000000000", 1, waiting.clock() + HOUR, false),
+                new Grant(waiting.id(), 1, waiting.clock(), false))) {
             files.grant(grant);
             long given = status(State.WAITING).clock();
             assertThat(status(later -> later.clock() > given + 30).state()).isEqualTo(State.WAITING);
@@ -95,7 +99,8 @@ class GateScriptTest {
         GateStatus waiting = status(State.WAITING);
         long deadline = holdUntil(waiting, () -> Files.exists(folder.resolve("orphan")));
         signal(process, "STOP");
-        eventually().until(() -> Double.parseDouble(Files.readString(Path.of("/proc/uptime")).split(" ", -1)[0]) * 100 > deadline + 1);
+        eventually().until(() -> Double.parseDouble(Files.readString(Path.of("/proc/uptime")).split(" ", -1)[0])
+                * 100 > deadline + 1);
         grant(waiting, 1, HOUR);
         signal(process, "CONT");
         assertThat(process.waitFor()).isEqualTo(Gate.LEASE_LOST);
@@ -114,7 +119,8 @@ class GateScriptTest {
 
     @Test
     void aGracefulShutdownTakesAsLongAsItNeeds() throws Exception {
-        Process process = start("trap 'until [ -e finish ]; do sleep 0.05; done; exit 0' TERM; : >started; while :; do sleep 0.05; done");
+        Process process = start(
+                "trap 'until [ -e finish ]; do sleep 0.05; done; exit 0' TERM; : >started; while :; do sleep 0.05; done");
         grant(status(State.WAITING), 1, HOUR);
         eventually().until(() -> Files.exists(folder.resolve("started")));
         process.toHandle().destroy();
@@ -141,11 +147,14 @@ class GateScriptTest {
         assertThat(probe("standby", "exec", "false").waitFor()).isOne();
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             for (int code : List.of(204, 503)) {
-                Process probe = probe("standby", "http", "127.0.0.1", Integer.toString(server.getLocalPort()), "/ready", "X-A: b");
+                Process probe = probe("standby", "http", "127.0.0.1", Integer.toString(server.getLocalPort()), "/ready",
+                        "X-A: b");
                 try (Socket socket = server.accept()) {
-                    socket.getOutputStream().write(("HTTP/1.1 " + code + " X\r\n\r\n").getBytes(StandardCharsets.UTF_8));
+                    socket.getOutputStream()
+                            .write(("HTTP/1.1 " + code + " X\r\n\r\n").getBytes(StandardCharsets.UTF_8));
                     socket.shutdownOutput();
-                    assertThat(socket.getInputStream()).asString(StandardCharsets.UTF_8).startsWith("GET /ready HTTP/1.1\r\n").contains("X-A: b\r\n");
+                    assertThat(socket.getInputStream()).asString(StandardCharsets.UTF_8)
+                            .startsWith("GET /ready HTTP/1.1\r\n").contains("X-A: b\r\n");
                 }
                 assertThat(probe.waitFor()).isEqualTo(code == 204 ? 0 : 1);
             }
@@ -164,7 +173,8 @@ class GateScriptTest {
     }
 
     private Process start(String script) throws IOException {
-        Process process = run(Stream.of(tools.gate(), files.arguments(Duration.ofSeconds(3), Duration.ZERO), List.of("sh", "-c", script)));
+        Process process = run(Stream.of(tools.gate(), files.arguments(Duration.ofSeconds(3), Duration.ZERO),
+                List.of("sh", "-c", script)));
         gate = Optional.of(process);
         return process;
     }
@@ -174,7 +184,8 @@ class GateScriptTest {
     }
 
     private Process run(Stream<List<String>> words) throws IOException {
-        return new ProcessBuilder(words.flatMap(List::stream).toList()).directory(folder.toFile()).redirectErrorStream(true)
+        return new ProcessBuilder(words.flatMap(List::stream).toList()).directory(folder.toFile())
+                .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(folder.resolve("log").toFile())).start();
     }
 

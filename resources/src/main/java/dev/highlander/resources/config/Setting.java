@@ -67,8 +67,8 @@ public enum Setting {
     /** How long a cluster may be silent before it is replaced. */
     CLUSTER_LOSS_TIMEOUT("cluster.lossTimeout", "HIGHLANDER_CLUSTER_LOSS_TIMEOUT", "", "2m"),
     /** The image that supplies guarded pods with agent and gate. */
-GUARD_IMAGE("cluster.guardImage", "HIGHLANDER_GUARD_IMAGE", "", ""),
-/** Path of a kubeconfig. */
+    GUARD_IMAGE("cluster.guardImage", "HIGHLANDER_GUARD_IMAGE", "", ""),
+    /** Path of a kubeconfig. */
     KUBECONFIG("cluster.kubeconfig", "HIGHLANDER_KUBECONFIG", "--kubeconfig", ""),
     /** How much is logged. */
     LOG_LEVEL("", "HIGHLANDER_LOG_LEVEL", "--log-level", "info"),

@@ -80,6 +80,7 @@ final class WorkloadDefinitions {
                 .column("Error", "string", ".status.lastError", Shown.WIDE, "What last went wrong.")
                 .column("Reason", "string", ".status.conditions[?(@.type==\"Healthy\")].reason", Shown.WIDE,
                         "Why it is healthy or not.")
-.column("Holder", "string", ".status.guard.holder", Shown.WIDE, "The pod that holds the lease of its guard.");
+                .column("Holder", "string", ".status.guard.holder", Shown.WIDE,
+                        "The pod that holds the lease of its guard.");
     }
 }

@@ -18,14 +18,16 @@ import java.util.concurrent.TimeoutException;
 /** Sends the guard's requests through a full client, with its credentials. */
 public record ClientApi(KubernetesClient client, Duration timeout) implements KubernetesApi {
     /** A failure of a request for a Lease, as the client itself would report it. */
-public static KubernetesClientException unchecked(String lease, IOException failure) {
-return new KubernetesClientException("Lease " + lease + ": " + failure.getMessage(), failure, failure instanceof RejectedException rejected ? rejected.status() : 0, null, (HttpRequest) null);
-}
+    public static KubernetesClientException unchecked(String lease, IOException failure) {
+        return new KubernetesClientException("Lease " + lease + ": " + failure.getMessage(), failure,
+                failure instanceof RejectedException rejected ? rejected.status() : 0, null, (HttpRequest) null);
+    }
 
-@Override
-public Response send(String method, String path, String body) throws IOException {
+    @Override
+    public Response send(String method, String path, String body) throws IOException {
         HttpClient http = client.getHttpClient();
-        HttpRequest.Builder request = http.newHttpRequestBuilder().uri(client.getMasterUrl().toString().replaceFirst("/$", "") + path);
+        HttpRequest.Builder request = http.newHttpRequestBuilder()
+                .uri(client.getMasterUrl().toString().replaceFirst("/$", "") + path);
         if (!body.isEmpty()) {
             request.method(method, KubernetesApi.contentType(method), body);
         }
@@ -35,7 +37,9 @@ public Response send(String method, String path, String body) throws IOException
             return new Response(response.code(), Objects.requireNonNullElse(response.body(), ""));
         } catch (ExecutionException | TimeoutException e) {
             sent.cancel(true);
-            throw new IOException("no response from " + client.getMasterUrl() + ": " + Objects.requireNonNullElse(e.getCause(), e), e);
+            throw new IOException(
+                    "no response from " + client.getMasterUrl() + ": " + Objects.requireNonNullElse(e.getCause(), e),
+                    e);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException();

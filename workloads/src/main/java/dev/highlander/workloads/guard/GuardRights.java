@@ -19,7 +19,10 @@ public final class GuardRights {
 
     /** The names of the Leases; one, or one for each of so many ordinals. */
     public static List<String> leases(GuardSettings settings, int ordinals) {
-        return settings.perOrdinal() ? IntStream.range(0, Math.max(1, ordinals)).mapToObj(ordinal -> settings.name() + "." + ordinal).toList() : List.of(settings.name());
+        return settings.perOrdinal()
+                ? IntStream.range(0, Math.max(1, ordinals)).mapToObj(ordinal -> settings.name() + "." + ordinal)
+                        .toList()
+                : List.of(settings.name());
     }
 
     /**
@@ -29,15 +32,22 @@ public final class GuardRights {
      */
     public static List<HasMetadata> of(GuardSettings settings, int ordinals, ObjectMeta common) {
         ObjectMeta metadata = new ObjectMetaBuilder(common).withName(settings.name()).build();
-        return List.of(new ServiceAccountBuilder().withMetadata(metadata).withAutomountServiceAccountToken(false).build(),
-                new SecretBuilder().withMetadata(metadata).editMetadata().addToAnnotations("kubernetes.io/service-account.name", settings.name()).endMetadata()
+        return List.of(
+                new ServiceAccountBuilder().withMetadata(metadata).withAutomountServiceAccountToken(false).build(),
+                new SecretBuilder().withMetadata(metadata).editMetadata()
+                        .addToAnnotations("kubernetes.io/service-account.name", settings.name()).endMetadata()
                         .withType("kubernetes.io/service-account-token").build(),
                 new RoleBuilder().withMetadata(metadata)
-                        .addNewRule().withApiGroups("coordination.k8s.io").withResources("leases").withResourceNames(leases(settings, ordinals))
+                        .addNewRule().withApiGroups("coordination.k8s.io").withResources("leases")
+                        .withResourceNames(leases(settings, ordinals))
                         .withVerbs("get", "watch", "create", "update", "patch").endRule()
                         // Pods have generated names. The agent reads its own, and moves the holder's label.
-                        .addNewRule().withApiGroups("").withResources("pods").withVerbs(settings.readyStandbys() ? List.of("get", "patch") : List.of("get")).endRule().build(),
-                new RoleBindingBuilder().withMetadata(metadata).withNewRoleRef("rbac.authorization.k8s.io", "Role", settings.name())
-                        .addNewSubject().withKind("ServiceAccount").withName(settings.name()).withNamespace(common.getNamespace()).endSubject().build());
+                        .addNewRule().withApiGroups("").withResources("pods")
+                        .withVerbs(settings.readyStandbys() ? List.of("get", "patch") : List.of("get")).endRule()
+                        .build(),
+                new RoleBindingBuilder().withMetadata(metadata)
+                        .withNewRoleRef("rbac.authorization.k8s.io", "Role", settings.name())
+                        .addNewSubject().withKind("ServiceAccount").withName(settings.name())
+                        .withNamespace(common.getNamespace()).endSubject().build());
     }
 }

@@ -11,7 +11,8 @@ import java.time.Duration;
  * @param work names what is done once, so that no standby starts it after its completion; empty for a program that always runs
  * @param image Highlander's, which supplies agent and gate
  */
-public record GuardSettings(String name, Duration leaseDuration, boolean perOrdinal, boolean readyStandbys, String work, String image) {
+public record GuardSettings(String name, Duration leaseDuration, boolean perOrdinal, boolean readyStandbys, String work,
+        String image) {
     /** The name that {@code highlander image} gives the image unless it is told another. */
     public static final String DEFAULT_IMAGE = "k8-highlander:0.1.0-SNAPSHOT";
 

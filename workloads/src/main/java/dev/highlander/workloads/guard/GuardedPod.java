@@ -47,19 +47,30 @@ public final class GuardedPod {
      * @param peers the labels of the pods that share its lease, which should run on other nodes; empty if it has no standbys
      */
     public static void applyTo(PodSpec pod, Container main, GuardSettings settings, Map<String, String> peers) {
-        Duration grace = Duration.ofSeconds(Math.max(1, requireNonNullElse(pod.getTerminationGracePeriodSeconds(), DEFAULT_GRACE_SECONDS))).minus(BEFORE_KUBELET);
-        main.setCommand(Stream.of(PodLayout.TOOLS.gate(), PodLayout.FILES.arguments(settings.leaseDuration(), grace), main.getCommand()).flatMap(List::stream).toList());
+        Duration grace = Duration
+                .ofSeconds(
+                        Math.max(1, requireNonNullElse(pod.getTerminationGracePeriodSeconds(), DEFAULT_GRACE_SECONDS)))
+                .minus(BEFORE_KUBELET);
+        main.setCommand(Stream.of(PodLayout.TOOLS.gate(), PodLayout.FILES.arguments(settings.leaseDuration(), grace),
+                main.getCommand()).flatMap(List::stream).toList());
         main.setVolumeMounts(concat(main.getVolumeMounts(), List.of(tools(true), grant(true), status(false))));
         main.setEnv(concat(main.getEnv(), List.of(field("HIGHLANDER_POD_IP", "status.podIP"))));
         GatedProbes.applyTo(main, settings.readyStandbys(), !peers.isEmpty());
-        pod.setInitContainers(concat(List.of(container(INSTALLER, "install", main, settings).withVolumeMounts(tools(false)).build(), agent(main, settings)), pod.getInitContainers()));
-        pod.setVolumes(concat(pod.getVolumes(), List.of(new VolumeBuilder().withName(TOOLS).withNewEmptyDir().endEmptyDir().build(), memory(GRANT), memory(STATUS),
-                // With the keys named, the pod waits until Kubernetes has issued the token.
-                new VolumeBuilder().withName(CREDENTIALS).withNewSecret().withSecretName(settings.name()).addNewItem("token", null, "token")
-                        .addNewItem("ca.crt", null, "ca.crt").endSecret().build())));
+        pod.setInitContainers(
+                concat(List.of(container(INSTALLER, "install", main, settings).withVolumeMounts(tools(false)).build(),
+                        agent(main, settings)), pod.getInitContainers()));
+        pod.setVolumes(concat(pod.getVolumes(),
+                List.of(new VolumeBuilder().withName(TOOLS).withNewEmptyDir().endEmptyDir().build(), memory(GRANT),
+                        memory(STATUS),
+                        // With the keys named, the pod waits until Kubernetes has issued the token.
+                        new VolumeBuilder().withName(CREDENTIALS).withNewSecret().withSecretName(settings.name())
+                                .addNewItem("token", null, "token")
+                                .addNewItem("ca.crt", null, "ca.crt").endSecret().build())));
         if (!peers.isEmpty()) {
-            pod.setAffinity(new AffinityBuilder(pod.getAffinity()).editOrNewPodAntiAffinity().addNewPreferredDuringSchedulingIgnoredDuringExecution().withWeight(100)
-                    .withNewPodAffinityTerm().withTopologyKey("kubernetes.io/hostname").withNewLabelSelector().withMatchLabels(peers).endLabelSelector().endPodAffinityTerm()
+            pod.setAffinity(new AffinityBuilder(pod.getAffinity()).editOrNewPodAntiAffinity()
+                    .addNewPreferredDuringSchedulingIgnoredDuringExecution().withWeight(100)
+                    .withNewPodAffinityTerm().withTopologyKey("kubernetes.io/hostname").withNewLabelSelector()
+                    .withMatchLabels(peers).endLabelSelector().endPodAffinityTerm()
                     .endPreferredDuringSchedulingIgnoredDuringExecution().endPodAntiAffinity().build());
         }
     }
@@ -76,23 +87,28 @@ public final class GuardedPod {
 
     /** Gives a guarded pod's agent and installer another image. */
     public static void setImage(PodSpec pod, String image) {
-        pod.getInitContainers().stream().filter(container -> List.of(AGENT, INSTALLER).contains(container.getName())).forEach(container -> container.setImage(image));
+        pod.getInitContainers().stream().filter(container -> List.of(AGENT, INSTALLER).contains(container.getName()))
+                .forEach(container -> container.setImage(image));
     }
 
     /** The name of the Lease for which a pod's agent asks. */
     public static Optional<String> lease(Pod pod) {
-        return variable(pod.getSpec(), Variable.GUARD_LEASE).map(lease -> PodLayout.leaseName(lease, pod.getMetadata().getName()));
+        return variable(pod.getSpec(), Variable.GUARD_LEASE)
+                .map(lease -> PodLayout.leaseName(lease, pod.getMetadata().getName()));
     }
 
     /** The duration of that lease. */
     public static Optional<Duration> leaseDuration(Pod pod) {
-        return variable(pod.getSpec(), Variable.GUARD_LEASE_MILLIS).filter(text -> text.matches("[0-9]{1,9}")).map(text -> Duration.ofMillis(Long.parseLong(text)));
+        return variable(pod.getSpec(), Variable.GUARD_LEASE_MILLIS).filter(text -> text.matches("[0-9]{1,9}"))
+                .map(text -> Duration.ofMillis(Long.parseLong(text)));
     }
 
     /** Makes a pod that is not scheduled yet prefer other nodes than this one. */
     public static void avoid(PodSpec pod, String node) {
-        pod.setAffinity(new AffinityBuilder(pod.getAffinity()).editOrNewNodeAffinity().addNewPreferredDuringSchedulingIgnoredDuringExecution().withWeight(100)
-                .withNewPreference().addNewMatchField().withKey("metadata.name").withOperator("NotIn").withValues(node).endMatchField().endPreference()
+        pod.setAffinity(new AffinityBuilder(pod.getAffinity()).editOrNewNodeAffinity()
+                .addNewPreferredDuringSchedulingIgnoredDuringExecution().withWeight(100)
+                .withNewPreference().addNewMatchField().withKey("metadata.name").withOperator("NotIn").withValues(node)
+                .endMatchField().endPreference()
                 .endPreferredDuringSchedulingIgnoredDuringExecution().endNodeAffinity().build());
     }
 
@@ -101,8 +117,10 @@ public final class GuardedPod {
                 .withVolumeMounts(grant(false), status(true), mount(CREDENTIALS, PodLayout.CREDENTIALS, true))
                 .withEnv(value(Variable.GUARD_LEASE, settings.name() + (settings.perOrdinal() ? "." : "")),
                         value(Variable.GUARD_LEASE_MILLIS, Long.toString(settings.leaseDuration().toMillis())),
-                        field(Variable.POD_NAME.name(), "metadata.name"), field(Variable.POD_NAMESPACE.name(), "metadata.namespace"),
-                        field(Variable.POD_UID.name(), "metadata.uid"), field(Variable.NODE_NAME.name(), "spec.nodeName"));
+                        field(Variable.POD_NAME.name(), "metadata.name"),
+                        field(Variable.POD_NAMESPACE.name(), "metadata.namespace"),
+                        field(Variable.POD_UID.name(), "metadata.uid"),
+                        field(Variable.NODE_NAME.name(), "spec.nodeName"));
         if (settings.readyStandbys()) {
             agent.addToEnv(value(Variable.GUARD_LABELS_HOLDER, "true"));
         }
@@ -116,19 +134,25 @@ public final class GuardedPod {
     private static ContainerBuilder container(String name, String subcommand, Container main, GuardSettings settings) {
         SecurityContext user = requireNonNullElse(main.getSecurityContext(), new SecurityContext());
         return new ContainerBuilder().withName(name).withImage(settings.image()).withCommand(PROGRAM, subcommand)
-                .withNewResources().addToRequests("cpu", new Quantity("50m")).addToRequests("memory", new Quantity("64Mi"))
+                .withNewResources().addToRequests("cpu", new Quantity("50m"))
+                .addToRequests("memory", new Quantity("64Mi"))
                 .addToLimits("memory", new Quantity("128Mi")).endResources()
-                .withNewSecurityContext().withRunAsNonRoot(user.getRunAsNonRoot()).withRunAsUser(user.getRunAsUser()).withRunAsGroup(user.getRunAsGroup())
-                .withAllowPrivilegeEscalation(false).withReadOnlyRootFilesystem(true).withNewCapabilities().withDrop("ALL").endCapabilities()
+                .withNewSecurityContext().withRunAsNonRoot(user.getRunAsNonRoot()).withRunAsUser(user.getRunAsUser())
+                .withRunAsGroup(user.getRunAsGroup())
+                .withAllowPrivilegeEscalation(false).withReadOnlyRootFilesystem(true).withNewCapabilities()
+                .withDrop("ALL").endCapabilities()
                 .withNewSeccompProfile().withType("RuntimeDefault").endSeccompProfile().endSecurityContext();
     }
 
     private static Optional<Container> agentOf(PodSpec pod) {
-        return Stream.ofNullable(pod).flatMap(spec -> spec.getInitContainers().stream()).filter(container -> AGENT.equals(container.getName())).findFirst();
+        return Stream.ofNullable(pod).flatMap(spec -> spec.getInitContainers().stream())
+                .filter(container -> AGENT.equals(container.getName())).findFirst();
     }
 
     private static Optional<String> variable(PodSpec pod, Variable variable) {
-        return agentOf(pod).flatMap(agent -> agent.getEnv().stream().filter(env -> variable.name().equals(env.getName())).findFirst()).map(EnvVar::getValue);
+        return agentOf(pod).flatMap(
+                agent -> agent.getEnv().stream().filter(env -> variable.name().equals(env.getName())).findFirst())
+                .map(EnvVar::getValue);
     }
 
     private static VolumeMount tools(boolean readOnly) {
@@ -144,7 +168,8 @@ public final class GuardedPod {
     }
 
     private static VolumeMount mount(String volume, Path path, boolean readOnly) {
-        return new VolumeMountBuilder().withName(volume).withMountPath(path.toString()).withReadOnly(readOnly ? true : null).build();
+        return new VolumeMountBuilder().withName(volume).withMountPath(path.toString())
+                .withReadOnly(readOnly ? true : null).build();
     }
 
     private static Volume memory(String name) {

@@ -34,36 +34,47 @@ public final class Switchover {
      * @param successor a standby; any if empty
      * @return what will happen, in a sentence
      */
-    public static String request(KubernetesClient client, List<Pod> pods, Optional<String> successor) throws IOException, ImpossibleException {
+    public static String request(KubernetesClient client, List<Pod> pods, Optional<String> successor)
+            throws IOException, ImpossibleException {
         List<String> leases = pods.stream().flatMap(pod -> GuardedPod.lease(pod).stream()).distinct().toList();
         if (leases.size() != 1) {
-            throw new ImpossibleException(leases.isEmpty() ? "it has no guarded pod; a switchover needs `guard: {standbys: 1}`" : "each of its pods has a lease of its own, and no standby");
+            throw new ImpossibleException(leases.isEmpty()
+                    ? "it has no guarded pod; a switchover needs `guard: {standbys: 1}`"
+                    : "each of its pods has a lease of its own, and no standby");
         }
-        LeaseObject lease = new RemoteLeaseObject(new ClientApi(client, TIMEOUT), pods.getFirst().getMetadata().getNamespace(), leases.getFirst());
+        LeaseObject lease = new RemoteLeaseObject(new ClientApi(client, TIMEOUT),
+                pods.getFirst().getMetadata().getNamespace(), leases.getFirst());
         for (int i = 0; i < TRIES; i++) {
-            LeaseRecord record = lease.read().filter(read -> !read.get(Field.HOLDER).isEmpty()).orElseThrow(() -> new ImpossibleException("no pod holds its lease at the moment"));
+            LeaseRecord record = lease.read().filter(read -> !read.get(Field.HOLDER).isEmpty())
+                    .orElseThrow(() -> new ImpossibleException("no pod holds its lease at the moment"));
             String holder = record.get(Field.HOLDER);
-            List<String> standbys = pods.stream().filter(Switchover::isAtGate).map(pod -> pod.getMetadata().getName()).filter(name -> !name.equals(holder)).sorted().toList();
+            List<String> standbys = pods.stream().filter(Switchover::isAtGate).map(pod -> pod.getMetadata().getName())
+                    .filter(name -> !name.equals(holder)).sorted().toList();
             if (successor.equals(Optional.of(holder))) {
                 return holder + " holds the lease already";
             }
             if (standbys.isEmpty() || !successor.map(standbys::contains).orElse(true)) {
                 throw new ImpossibleException(standbys.isEmpty()
-                        ? "no standby waits to take over from " + holder + "; set `guard.standbys`, or wait until its pod runs"
+                        ? "no standby waits to take over from " + holder
+                                + "; set `guard.standbys`, or wait until its pod runs"
                         : successor.orElseThrow() + " is no standby; expected one of " + String.join(", ", standbys));
             }
             if (lease.write(record.with(Field.SWITCHOVER, successor.orElse(LeaseRecord.ANYBODY))).isPresent()) {
-                return holder + " stops its program and hands over to " + successor.orElse(String.join(" or ", standbys));
+                return holder + " stops its program and hands over to "
+                        + successor.orElse(String.join(" or ", standbys));
             }
         }
-        throw new IOException("the Lease " + leases.getFirst() + " has changed " + TRIES + " times between a read and a write");
+        throw new IOException(
+                "the Lease " + leases.getFirst() + " has changed " + TRIES + " times between a read and a write");
     }
 
     /** Whether a guarded pod's agent and containers run, so that it holds the lease or could take it. */
     public static boolean isAtGate(Pod pod) {
-        return GuardedPod.isGuarded(pod.getSpec()) && !pod.isMarkedForDeletion() && pod.getStatus() != null && "Running".equals(pod.getStatus().getPhase())
+        return GuardedPod.isGuarded(pod.getSpec()) && !pod.isMarkedForDeletion() && pod.getStatus() != null
+                && "Running".equals(pod.getStatus().getPhase())
                 && Stream.concat(pod.getStatus().getContainerStatuses().stream(),
-                        pod.getStatus().getInitContainerStatuses().stream().filter(status -> GuardedPod.AGENT.equals(status.getName())))
+                        pod.getStatus().getInitContainerStatuses().stream()
+                                .filter(status -> GuardedPod.AGENT.equals(status.getName())))
                         .map(ContainerStatus::getState).allMatch(state -> state != null && state.getRunning() != null);
     }
 }

@@ -44,10 +44,11 @@ final class Likeness {
             case StatefulSet set -> set.getSpec().getSelector().getMatchLabels();
             default -> Map.of();
         };
-        return wanted.object() instanceof Service service && selector != null && !selector.isEmpty() && !service.getSpec().getSelector().containsKey(PodLayout.ROLE_LABEL)
-                ? new Rendered(new ServiceBuilder(service).editSpec().withSelector(selector).endSpec().build(),
-                        wanted.fingerprint())
-                : wanted;
+        return wanted.object() instanceof Service service && selector != null && !selector.isEmpty()
+                && !service.getSpec().getSelector().containsKey(PodLayout.ROLE_LABEL)
+                        ? new Rendered(new ServiceBuilder(service).editSpec().withSelector(selector).endSpec().build(),
+                                wanted.fingerprint())
+                        : wanted;
     }
 
     private static List<String> text(PodTemplateSpec template, String name) {

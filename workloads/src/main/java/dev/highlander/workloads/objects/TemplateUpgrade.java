@@ -31,7 +31,9 @@ public final class TemplateUpgrade {
      */
     public static List<Rendered> choose(HasMetadata present, List<Pod> pods, List<Rendered> current,
             Supplier<List<Rendered>> plain) {
-        if (present instanceof CronJob || PodTemplates.hasSafeguards(present) || isBeingReplaced(present, pods) || PodTemplates.of(current.getFirst().object()).filter(pod -> GuardedPod.isGuarded(pod.getSpec())).isPresent()) {
+        if (present instanceof CronJob || PodTemplates.hasSafeguards(present) || isBeingReplaced(present, pods)
+                || PodTemplates.of(current.getFirst().object()).filter(pod -> GuardedPod.isGuarded(pod.getSpec()))
+                        .isPresent()) {
             return current;
         }
         List<Rendered> objects = plain.get();

@@ -60,7 +60,7 @@ public final class Renderer {
                         ServiceShape.of(key, service, identity).stream()).toList();
             case PersistentSpec set -> List.of(PodOwners.statefulSet(key, set, identity),
                     ServiceShape.of(key, set, identity));
-}, spec);
+        }, spec);
     }
 
     /** A process is one pod, whose name is a function of the workload's, so that a second one cannot exist. */

@@ -29,23 +29,32 @@ public final class WorkloadGuard {
     /** How a workload's pods are guarded, if they are. */
     public static Optional<GuardSettings> settings(Workload workload, String fingerprint, String image) {
         WorkloadSpec spec = workload.spec().orElseThrow();
-        return spec.template().guard().map(guard -> new GuardSettings(GuardSettings.name(workload.key().kind().type(), workload.key().name()), guard.leaseDuration(),
-                spec instanceof PersistentSpec, hasReadyStandbys(spec), spec instanceof ProcessSpec process && process.restartPolicy() != RestartPolicy.Always ? fingerprint : "", image));
+        return spec.template().guard()
+                .map(guard -> new GuardSettings(GuardSettings.name(workload.key().kind().type(), workload.key().name()),
+                        guard.leaseDuration(),
+                        spec instanceof PersistentSpec, hasReadyStandbys(spec),
+                        spec instanceof ProcessSpec process && process.restartPolicy() != RestartPolicy.Always
+                                ? fingerprint
+                                : "",
+                        image));
     }
 
     /** Adds agent and gate to a main object that has its {@link Safeguards}. */
     public static void applyTo(HasMetadata main, Workload workload, GuardSettings settings) {
         PodTemplateSpec pod = PodTemplates.of(main).orElseThrow();
-        GuardedPod.applyTo(pod.getSpec(), PodTemplates.main(pod), settings, standbys(workload.spec().orElseThrow()) > 0 ? PodOwners.selector(workload.key()) : Map.of());
+        GuardedPod.applyTo(pod.getSpec(), PodTemplates.main(pod), settings,
+                standbys(workload.spec().orElseThrow()) > 0 ? PodOwners.selector(workload.key()) : Map.of());
         // At the gate the leader steers a pod away from a node that has just lost a lease.
-        if (!(main instanceof Pod) && pod.getSpec().getSchedulingGates().stream().noneMatch(gate -> Marks.GATE.equals(gate.getName()))) {
+        if (!(main instanceof Pod)
+                && pod.getSpec().getSchedulingGates().stream().noneMatch(gate -> Marks.GATE.equals(gate.getName()))) {
             Safeguards.addSchedulingGate(pod.getSpec());
         }
     }
 
     /** Keeps the agent's image that an object has, unless its pods are replaced anyway. */
     public static void keepImage(HasMetadata present, HasMetadata wanted) {
-        if (!(present instanceof CronJob) && new MarkedObject(present).annotation(Marks.TEMPLATE).equals(new MarkedObject(wanted).annotation(Marks.TEMPLATE))) {
+        if (!(present instanceof CronJob) && new MarkedObject(present).annotation(Marks.TEMPLATE)
+                .equals(new MarkedObject(wanted).annotation(Marks.TEMPLATE))) {
             PodTemplates.of(present).flatMap(pod -> GuardedPod.image(pod.getSpec()))
                     .ifPresent(image -> GuardedPod.setImage(PodTemplates.of(wanted).orElseThrow().getSpec(), image));
         }
@@ -58,11 +67,16 @@ public final class WorkloadGuard {
                     guard.leaseDuration().toMillis() + "ms" + (hasReadyStandbys(spec) ? ",standbys" : "")));
             switch (object) {
                 case Deployment deployment -> {
-                    deployment.getSpec().setReplicas(deployment.getSpec().getReplicas() == 0 ? 0 : 1 + guard.standbys());
+                    deployment.getSpec()
+                            .setReplicas(deployment.getSpec().getReplicas() == 0 ? 0 : 1 + guard.standbys());
                     // Recreate would wait for a pod on a lost node, and stop the standbys too.
-                    deployment.getSpec().setStrategy(new DeploymentStrategyBuilder().withType("RollingUpdate").withNewRollingUpdate().withMaxSurge(new IntOrString(0)).withMaxUnavailable(new IntOrString(1)).endRollingUpdate().build());
+                    deployment.getSpec()
+                            .setStrategy(new DeploymentStrategyBuilder().withType("RollingUpdate")
+                                    .withNewRollingUpdate().withMaxSurge(new IntOrString(0))
+                                    .withMaxUnavailable(new IntOrString(1)).endRollingUpdate().build());
                 }
-                case CronJob cron -> cron.getSpec().getJobTemplate().getSpec().setPodReplacementPolicy("TerminatingOrFailed");
+                case CronJob cron ->
+                    cron.getSpec().getJobTemplate().getSpec().setPodReplacementPolicy("TerminatingOrFailed");
                 case Service service when hasReadyStandbys(spec) -> {
                     Map<String, String> selector = new TreeMap<>(service.getSpec().getSelector());
                     selector.put(PodLayout.ROLE_LABEL, PodLayout.HOLDER);

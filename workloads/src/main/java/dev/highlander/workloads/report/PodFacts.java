@@ -57,8 +57,10 @@ public record PodFacts(Pod pod) {
 
     /** Whether it was stopped from outside: deleted, evicted, preempted, shut down with its node, or stopped by its guard. */
     public boolean interrupted() {
-        return ending() || (!annotation(Marks.GUARD).isEmpty() && exit().filter(exit -> Objects.equals(exit.getExitCode(), Gate.LEASE_LOST)).isPresent())
-|| (pod.getStatus() != null && (DISRUPTIONS.contains(String.valueOf(pod.getStatus().getReason()))
+        return ending()
+                || (!annotation(Marks.GUARD).isEmpty()
+                        && exit().filter(exit -> Objects.equals(exit.getExitCode(), Gate.LEASE_LOST)).isPresent())
+                || (pod.getStatus() != null && (DISRUPTIONS.contains(String.valueOf(pod.getStatus().getReason()))
                         || pod.getStatus().getConditions().stream()
                                 .anyMatch(condition -> "DisruptionTarget".equals(condition.getType())
                                         && "True".equals(condition.getStatus()))));

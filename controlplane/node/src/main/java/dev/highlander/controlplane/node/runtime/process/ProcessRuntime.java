@@ -70,7 +70,7 @@ public final class ProcessRuntime implements ContainerRuntime {
     private final Supervision supervision;
     private final AttemptWatch watch;
     private final Launcher launcher;
-private final Path programs;
+    private final Path programs;
     private final OwnNetworks networks;
     private final Optional<AddressRange> podRange;
     private final List<Consumer<PodUid>> listeners = new CopyOnWriteArrayList<>();
@@ -85,7 +85,7 @@ private final Path programs;
         this.launcher = new Launcher(machine, directories);
         this.networks = new OwnNetworks(directories.folders());
         this.podRange = podRange;
-this.programs = programs(directory).toAbsolutePath();
+        this.programs = programs(directory).toAbsolutePath();
     }
 
     /**
@@ -124,11 +124,11 @@ this.programs = programs(directory).toAbsolutePath();
     }
 
     /** The folder for programs that containers may name as their command although the machine's {@code PATH} does not have them. */
-public static Path programs(Path directory) {
-return directory.resolve("programs");
-}
+    public static Path programs(Path directory) {
+        return directory.resolve("programs");
+    }
 
-private static ProcessRuntime begin(ProcessRuntime runtime) throws IOException, InterruptedException {
+    private static ProcessRuntime begin(ProcessRuntime runtime) throws IOException, InterruptedException {
         runtime.adopt();
         runtime.watch.start();
         return runtime;
@@ -236,24 +236,27 @@ private static ProcessRuntime begin(ProcessRuntime runtime) throws IOException, 
 
     /** Without an image only somebody who wants to type into a terminal can be meant to get anything: a shell. */
     private Launch withCommand(Launch launch) throws StartRefused {
-Program program = launch.program();
-List<String> words = program.words();
-if (!words.isEmpty()) {
-return words.getFirst().matches("[a-z-]+") && Files.isExecutable(programs.resolve(words.getFirst()))
-? withWords(launch, Stream.concat(Stream.of(programs.resolve(words.getFirst()).toString()), words.stream().skip(1)).toList())
-: launch;
-}
+        Program program = launch.program();
+        List<String> words = program.words();
+        if (!words.isEmpty()) {
+            return words.getFirst().matches("[a-z-]+") && Files.isExecutable(programs.resolve(words.getFirst()))
+                    ? withWords(launch,
+                            Stream.concat(Stream.of(programs.resolve(words.getFirst()).toString()),
+                                    words.stream().skip(1)).toList())
+                    : launch;
+        }
         if (!launch.console().input() || !launch.console().terminal()) {
             throw new StartRefused("ErrImageNeverPull",
                     "the process runtime runs commands of this machine and pulls no image; set command of container "
                             + launch.attempt().container());
         }
         return withWords(launch, List.of("sh"));
-}
+    }
 
-private static Launch withWords(Launch launch, List<String> words) {
-Program program = launch.program();
-return new Launch(launch.attempt(), launch.streak(), launch.podName(), launch.labels(), new Program(program.image(), words, List.of(), program.environment(),
+    private static Launch withWords(Launch launch, List<String> words) {
+        Program program = launch.program();
+        return new Launch(launch.attempt(), launch.streak(), launch.podName(), launch.labels(),
+                new Program(program.image(), words, List.of(), program.environment(),
                         program.workingDirectory()),
                 launch.mounts(), launch.runAs(), launch.rights(), launch.limits(), launch.sharing(), launch.console());
     }
