@@ -131,6 +131,14 @@ groups:
         annotations:
           summary: The changed configuration is not followed
           description: It has a mistake, which /status and the log name; the one before it counts until it is mended.
+      - alert: HighlanderConfigurationsDiffer
+        expr: k8_highlander_config_mismatch == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: The controllers of tenant {{ $labels.tenant }} have different files
+          description: A change of leaders would change the workloads. /status names the controllers that differ.
       - alert: HighlanderRaftMemberSilent
         expr: k8_highlander_raft_member_silent_seconds > 60
         for: 1m

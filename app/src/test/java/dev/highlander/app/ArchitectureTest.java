@@ -32,7 +32,8 @@ class ArchitectureTest {
                 .layer("bench").definedBy(ROOT + "bench..")
                 .layer("console").definedBy(ROOT + "console..")
                 .layer("workloads").definedBy(ROOT + "workloads..")
-                .layer("sharding").definedBy(ROOT + "sharding..")
+                .layer("guard").definedBy(ROOT + "guard..")
+.layer("sharding").definedBy(ROOT + "sharding..")
                 .layer("operator").definedBy(ROOT + "operator..")
                 .layer("controlplane").definedBy(ROOT + "controlplane..")
                 .layer("simulator").definedBy(ROOT + "ownership.simulator..")
@@ -47,7 +48,8 @@ class ArchitectureTest {
                 .whereLayer("bench").mayOnlyBeAccessedByLayers("app")
                 .whereLayer("console").mayOnlyBeAccessedByLayers("app")
                 .whereLayer("workloads").mayOnlyBeAccessedByLayers("app", "bench")
-                .whereLayer("operator").mayOnlyBeAccessedByLayers("bench")
+                .whereLayer("guard").mayOnlyBeAccessedByLayers("app", "bench", "workloads")
+.whereLayer("operator").mayOnlyBeAccessedByLayers("bench")
                 .whereLayer("sharding").mayOnlyBeAccessedByLayers("app", "bench", "operator")
                 // The fault suite breaks networks with the same proxy as the tests.
                 .whereLayer("testkit").mayOnlyBeAccessedByLayers("bench")
@@ -61,7 +63,7 @@ class ArchitectureTest {
                 .mayOnlyBeAccessedByLayers("app", "bench", "workloads", "sharding", "operator")
                 .whereLayer("ownership")
                 .mayOnlyBeAccessedByLayers("app", "bench", "workloads", "sharding", "controlplane", "simulator",
-                        "stores", "reconcile", "testkit", "operator")
+                        "stores", "reconcile", "testkit", "operator", "guard")
                 .check(classes);
     }
 

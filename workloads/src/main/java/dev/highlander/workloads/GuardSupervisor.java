@@ -6,6 +6,7 @@ import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.guard.lease.LeaseRecord.Field;
 import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.resources.WorkloadKey;
+import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.custom.GuardStatus;
 import dev.highlander.workloads.guard.ClientApi;
 import dev.highlander.workloads.guard.GuardedPod;
@@ -98,7 +99,7 @@ final class GuardSupervisor {
                 throw ClientApi.unchecked(key.namespace() + "/" + entry.getKey(), e);
             }
         }
-        states.put(key, state(records, pods.values().stream().flatMap(List::stream).toList()));
+        states.put(key, state(key, records, pods.values().stream().flatMap(List::stream).toList()));
         return Optional.of(again.compareTo(SHORTEST_POLL) < 0 ? SHORTEST_POLL : again);
     }
 
@@ -171,7 +172,7 @@ final class GuardSupervisor {
         boolean witnessed = known.toldEpoch >= 0;
         known.toldEpoch = record.epoch();
         String cause = record.get(Field.CAUSE);
-        if (witnessed && !cause.isEmpty()) {
+        if (witnessed && isFailover(snapshot.key(), record)) {
             Duration gap = Duration.ofMillis(record.number(Field.GAP_MILLIS));
             String message = "pod " + record.get(Field.HOLDER) + " holds the lease with epoch " + record.epoch()
                     + (record.get(Field.PREVIOUS_HOLDER).isEmpty()
@@ -188,13 +189,13 @@ final class GuardSupervisor {
         }
     }
 
-    private GuardStates.State state(List<LeaseRecord> records, List<Pod> pods) {
+    private GuardStates.State state(WorkloadKey key, List<LeaseRecord> records, List<Pod> pods) {
         List<String> holders = records.stream().map(record -> record.get(Field.HOLDER))
                 .filter(holder -> !holder.isEmpty()).toList();
         int standbys = (int) pods.stream()
                 .filter(pod -> Switchover.isAtGate(pod) && !holders.contains(pod.getMetadata().getName())).count();
         Optional<LeaseRecord> failover = records.stream()
-                .filter(record -> !record.get(Field.CLAIM).isEmpty() && !record.get(Field.CAUSE).isEmpty())
+                .filter(record -> !record.get(Field.CLAIM).isEmpty() && isFailover(key, record))
                 .max(Comparator.comparing(record -> record.time(Field.ACQUIRED)));
         GuardStatus status = new GuardStatus(String.join(",", holders),
                 records.stream().mapToLong(LeaseRecord::epoch).max().orElse(0), standbys,
@@ -206,7 +207,13 @@ final class GuardSupervisor {
                         .filter(node -> !node.isEmpty()).collect(Collectors.toSet()));
     }
 
-    private boolean isRecent(LeaseRecord record) {
+    /** Neither a lease's first grant nor the next run of a cron job is one. */
+private static boolean isFailover(WorkloadKey key, LeaseRecord record) {
+String cause = record.get(Field.CAUSE);
+return !cause.isEmpty() && !(key.kind() == WorkloadKind.CRON_JOB && cause.equals("released"));
+}
+
+private boolean isRecent(LeaseRecord record) {
         return clock.instant().isBefore(record.time(Field.LOST_AT).plus(AVOIDANCE));
     }
 }

@@ -1,5 +1,6 @@
 package dev.highlander.app.roles;
 
+import dev.highlander.app.Configuration;
 import dev.highlander.app.UserError;
 import dev.highlander.app.lifecycle.Output;
 import dev.highlander.app.node.ServiceRangeOption;
@@ -54,7 +55,9 @@ public final class ControllerManagerCommand implements Callable<Integer> {
     /** Pods reach the API server where we do. */
     private ApiServiceController.Place place(URI server) {
         try {
-            return new ApiServiceController.Place("", InetAddress.getByName(server.getHost()).getHostAddress(),
+            InetAddress address = InetAddress.getByName(server.getHost());
+// An endpoint may have a loopback address only if it names its machine.
+return new ApiServiceController.Place(address.isLoopbackAddress() ? Configuration.hostName() : "", address.getHostAddress(),
                     server.getPort() < 0 ? HTTPS : server.getPort(), services.range().apiServer());
         } catch (UnknownHostException e) {
             throw new UserError("--kubeconfig: the API server's name " + server.getHost() + " is not known here");

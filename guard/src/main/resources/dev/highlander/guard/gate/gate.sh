@@ -67,23 +67,23 @@ while :; do
     hl_state=running hl_epoch=$hl_granted hl_deadline=$hl_until hl_started=$hl_now
     (trap - INT QUIT; export HIGHLANDER_EPOCH=$hl_epoch; exec "$@" 2>&$hl_err {hl_err}>&- {hl_idle}>&-) <&0 &
     hl_pid=$!
-    [ $hl_state = stopping ] && hl_signal TERM
+    [ -n "$hl_signalled" ] && hl_stop TERM
   fi
   hl_report
   read -r -t $hl_tick -u $hl_idle hl_rest
 done
 
 # The lease is released only after the last line below. PID 1 does not wait for what it may not kill: its exit makes the kernel do that.
-hl_signal KILL; hl_state=stopping; hl_give_up=$((hl_now + 10))
+hl_signal KILL; hl_state=stopping; hl_give_up=$((hl_now + 10)) hl_unconfirmed=
 while hl_sweep; do
   hl_clock; hl_report
-  [ $$ = 1 ] && ((hl_now > hl_give_up)) && { hl_state=unconfirmed; break; }
+  [ $$ = 1 ] && ((hl_now > hl_give_up)) && { hl_unconfirmed=1; break; }
   read -r -t 0.005 -u $hl_idle hl_rest
 done
 hl_code=143
 if [ -n "$hl_pid" ] && [ ! -e "/proc/$hl_pid" ]; then wait "$hl_pid"; hl_code=$?; fi
 if [ -n "$hl_lost" ]; then hl_code=213; echo "highlander: the program was stopped because $hl_lost" >&$hl_err; fi
-if [ $hl_state != unconfirmed ]; then
+if [ -z "$hl_unconfirmed" ]; then
   hl_state=done
   [ $hl_code = 0 ] && [ -z "$hl_signalled" ] && hl_state=completed
   hl_report

@@ -1,10 +1,10 @@
-# probe.sh STATUS_FILE KIND DELAY LIMIT [ACTION...]
+# probe.sh STATUS_FILE KIND WAIT DELAY LIMIT [ACTION...]
 # Runs a container's probe or postStart hook only once the gate has started the program. DELAY and LIMIT are seconds since then.
-#   startup      fails until DELAY has passed and ACTION succeeds; stops the program if that takes longer than LIMIT
+#   startup      waits WAIT seconds for the program; succeeds after DELAY as ACTION does; stops the program if that takes longer than LIMIT
 #   standby      succeeds until DELAY has passed, then as ACTION does
 #   post-start   returns at once; runs ACTION when the program starts, and stops it if that fails
 # ACTION is: exec COMMAND... | tcp HOST PORT | http HOST PORT PATH [HEADER]...   An empty HOST is the pod.
-hl_status=$1 hl_kind=$2 hl_delay=$3 hl_limit=$4; shift 4
+SECONDS=0 hl_status=$1 hl_kind=$2 hl_wait=$3 hl_delay=$4 hl_limit=$5; shift 5
 
 hl_running() {
   read -r hl_id hl_state hl_epoch hl_now hl_started hl_gate hl_rest 2>/dev/null <"$hl_status" || return
@@ -33,8 +33,12 @@ hl_act() {
 
 case $hl_kind in
   startup)
-    hl_running || { echo "waits for the lease"; exit 1; }
-    ((hl_age >= hl_delay)) && (hl_act "$@") && exit 0
+    exec 4<> <(:)
+    until hl_running && ((hl_age >= hl_delay)); do
+      ((SECONDS < hl_wait)) || { printf 'the program has not started yet; the pod waits for its lease'; exit 1; }
+      read -r -t 0.2 -u 4 hl_rest
+    done
+    (hl_act "$@") && exit 0
     ((hl_limit > 0 && hl_age > hl_limit)) && kill "$hl_gate"
     exit 1 ;;
   standby)

@@ -24,10 +24,12 @@ import org.jspecify.annotations.Nullable;
 final class GatedProbes {
     /** For starting the wrapper in the container. */
     private static final int EXEC_SECONDS = 2;
+/** How long one startup probe waits for the program, so that a standby is not probed each second and yet is ready at once. */
+private static final int WAIT_SECONDS = 60;
 
     private GatedProbes() {}
 
-    static void applyTo(Container main, boolean readyStandbys, boolean waitsLong) {
+    static void applyTo(Container main, boolean readyStandbys) {
         Optional<Probe> startup = Optional.ofNullable(main.getStartupProbe());
         int startupLimit = startup.map(probe -> delay(probe)
                 + requireNonNullElse(probe.getFailureThreshold(), 3) * requireNonNullElse(probe.getPeriodSeconds(), 10))
@@ -43,15 +45,14 @@ final class GatedProbes {
             int delay = startup.or(() -> Optional.ofNullable(main.getLivenessProbe())).map(GatedProbes::delay)
                     .orElse(0);
             main.setStartupProbe(new ProbeBuilder()
-                    .withExec(script("startup", delay, startupLimit,
+                    .withExec(script("startup", WAIT_SECONDS, delay, startupLimit,
                             startup.map(probe -> action(probe, main)).orElse(List.of())))
-                    .withPeriodSeconds(waitsLong ? 2 : 1)
-                    .withTimeoutSeconds(startup.map(GatedProbes::timeout).orElse(1) + EXEC_SECONDS)
+                    .withPeriodSeconds(1).withTimeoutSeconds(WAIT_SECONDS + startup.map(GatedProbes::timeout).orElse(1) + EXEC_SECONDS)
                     .withFailureThreshold(Integer.MAX_VALUE).build());
         }
         LifecycleHandler hook = main.getLifecycle() == null ? null : main.getLifecycle().getPostStart();
         if (hook != null && hook.getSleep() == null) {
-            main.getLifecycle().setPostStart(new LifecycleHandlerBuilder().withExec(script("post-start", 0, 0,
+            main.getLifecycle().setPostStart(new LifecycleHandlerBuilder().withExec(script("post-start", 0, 0, 0,
                     action(new ProbeBuilder().withExec(hook.getExec()).withHttpGet(hook.getHttpGet())
                             .withTcpSocket(hook.getTcpSocket()).build(), main)))
                     .build());
@@ -60,14 +61,14 @@ final class GatedProbes {
 
     private static Probe wrapped(Probe probe, Container main, int delay) {
         return new ProbeBuilder(probe).withHttpGet(null).withTcpSocket(null)
-                .withExec(script("standby", delay, 0, action(probe, main)))
+                .withExec(script("standby", 0, delay, 0, action(probe, main)))
                 .withTimeoutSeconds(timeout(probe) + EXEC_SECONDS).build();
     }
 
-    private static ExecAction script(String kind, int delay, int limit, List<String> action) {
+    private static ExecAction script(String kind, int wait, int delay, int limit, List<String> action) {
         return new ExecAction(Stream
                 .of(PodLayout.TOOLS.probe(),
-                        List.of(PodLayout.FILES.statusFile().toString(), kind, Integer.toString(delay),
+                        List.of(PodLayout.FILES.statusFile().toString(), kind, Integer.toString(wait), Integer.toString(delay),
                                 Integer.toString(limit)),
                         action)
                 .flatMap(List::stream).toList());

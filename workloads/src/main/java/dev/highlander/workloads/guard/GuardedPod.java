@@ -55,7 +55,7 @@ public final class GuardedPod {
                 main.getCommand()).flatMap(List::stream).toList());
         main.setVolumeMounts(concat(main.getVolumeMounts(), List.of(tools(true), grant(true), status(false))));
         main.setEnv(concat(main.getEnv(), List.of(field("HIGHLANDER_POD_IP", "status.podIP"))));
-        GatedProbes.applyTo(main, settings.readyStandbys(), !peers.isEmpty());
+        GatedProbes.applyTo(main, settings.readyStandbys());
         pod.setInitContainers(
                 concat(List.of(container(INSTALLER, "install", main, settings).withVolumeMounts(tools(false)).build(),
                         agent(main, settings)), pod.getInitContainers()));

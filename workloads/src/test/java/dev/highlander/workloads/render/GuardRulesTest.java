@@ -1,0 +1,25 @@
+package dev.highlander.workloads.render;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.highlander.resources.WorkloadKind;
+import dev.highlander.workloads.Workloads;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class GuardRulesTest {
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            PROCESS    | guard: {}                                                            | entry.command                     | `command` or `script`
+            PROCESS    | command: [a], guard: {leaseDuration: 1s}                             | entry.guard.leaseDuration         | 3s to 1h
+            PROCESS    | command: [a], guard: {}, template: {spec: {hostPID: true}}           | entry.template.spec.hostPID       | PID 1
+            SERVICE    | command: [a], guard: {}, template: {spec: {shareProcessNamespace: y}} | spec.shareProcessNamespace       | PID 1
+            SERVICE    | command: [a], guard: {}, replicas: 2                                 | entry.replicas                    | `guard.standbys`
+            PERSISTENT | command: [a], guard: {standbys: 1}                                   | entry.guard.standbys              | processes and services
+            CRON_JOB   | command: [a], guard: {}, schedule: 0 0 * * *, concurrencyPolicy: Allow | entry.concurrencyPolicy         | `Forbid` or `Replace`
+            SERVICE    | command: [a], guard: {standbys: 1}, template: {spec: {containers: [{name: main, livenessProbe: {grpc: {port: 1}}}]}} | containers[0].livenessProbe | `tcpSocket`
+            """)
+    void whatCannotBeGuardedIsRejectedWithFieldAndRemedy(WorkloadKind kind, String fields, String field, String remedy) {
+        assertThatThrownBy(() -> Workloads.of(kind, "{name: w, image: app, " + fields + "}")).hasMessageContaining(field).hasMessageContaining(remedy);
+    }
+}
