@@ -33,7 +33,7 @@ class ArchitectureTest {
                 .layer("console").definedBy(ROOT + "console..")
                 .layer("workloads").definedBy(ROOT + "workloads..")
                 .layer("guard").definedBy(ROOT + "guard..")
-.layer("sharding").definedBy(ROOT + "sharding..")
+                .layer("sharding").definedBy(ROOT + "sharding..")
                 .layer("operator").definedBy(ROOT + "operator..")
                 .layer("controlplane").definedBy(ROOT + "controlplane..")
                 .layer("simulator").definedBy(ROOT + "ownership.simulator..")
@@ -49,7 +49,7 @@ class ArchitectureTest {
                 .whereLayer("console").mayOnlyBeAccessedByLayers("app")
                 .whereLayer("workloads").mayOnlyBeAccessedByLayers("app", "bench")
                 .whereLayer("guard").mayOnlyBeAccessedByLayers("app", "bench", "workloads")
-.whereLayer("operator").mayOnlyBeAccessedByLayers("bench")
+                .whereLayer("operator").mayOnlyBeAccessedByLayers("bench")
                 .whereLayer("sharding").mayOnlyBeAccessedByLayers("app", "bench", "operator")
                 // The fault suite breaks networks with the same proxy as the tests.
                 .whereLayer("testkit").mayOnlyBeAccessedByLayers("bench")

@@ -32,14 +32,20 @@ class GuardTest {
         String daemon = RESTRICTED + ", guard: {}, script: {commands: ['echo epoch $HIGHLANDER_EPOCH', 'sleep 1000']}";
         apply(namespace, "Process", "guarded-process", daemon);
         apply(namespace, "Persistent", "guarded-set", daemon + ", replicas: 1");
-        apply(namespace, "Service", "guarded-service", RESTRICTED + ", guard: {}, replicas: 1, healthCheckPath: /, ports: [{name: web, containerPort: 8000}], command: [sh, -c, '" + SERVER + "']");
-        apply(namespace, "CronJob", "guarded-cron", RESTRICTED + ", guard: {}, schedule: '0 0 1 1 *', script: {commands: ['test $HIGHLANDER_EPOCH = 1']}");
+        apply(namespace, "Service", "guarded-service", RESTRICTED
+                + ", guard: {}, replicas: 1, healthCheckPath: /, ports: [{name: web, containerPort: 8000}], command: [sh, -c, '"
+                + SERVER + "']");
+        apply(namespace, "CronJob", "guarded-cron",
+                RESTRICTED + ", guard: {}, schedule: '0 0 1 1 *', script: {commands: ['test $HIGHLANDER_EPOCH = 1']}");
         controllers.awaitHealthy("guarded-process", "guarded-set", "guarded-service", "guarded-cron");
         controllers.highlander("run guarded-cron");
 
-        await("the run has succeeded").until(() -> !cluster.kubectl("get cronjob guarded-cron -o jsonpath={.status.lastSuccessfulTime} -n " + namespace).isEmpty());
+        await("the run has succeeded").until(() -> !cluster
+                .kubectl("get cronjob guarded-cron -o jsonpath={.status.lastSuccessfulTime} -n " + namespace)
+                .isEmpty());
         assertThat(controllers.highlander("logs guarded-process")).contains("epoch 1");
-        assertThat(cluster.kubectl("get wlper guarded-set -o jsonpath={.status.guard.holder} -n " + namespace)).isEqualTo("guarded-set-0");
+        assertThat(cluster.kubectl("get wlper guarded-set -o jsonpath={.status.guard.holder} -n " + namespace))
+                .isEqualTo("guarded-set-0");
         controllers.assertNoCrashOrDenial();
         cluster.kubectl("delete wlp,wlc,wls,wlper --all -n " + namespace);
     }
@@ -52,7 +58,9 @@ class GuardTest {
                 .formatted(witness.command().replaceFirst("\"$", "; trap '' TERM; sleep 1000\""), witness.template()));
         await("a holder and a standby").until(() -> witness.starts() == 1 && guard(namespace, "standbys").equals("1"));
         String holder = guard(namespace, "holder");
-        List<String> frozen = List.of(Files.readString(Path.of(System.getProperty("e2e.cluster"), "kubelet.pid")).strip(), agentProcess(namespace, holder));
+        List<String> frozen = List.of(
+                Files.readString(Path.of(System.getProperty("e2e.cluster"), "kubelet.pid")).strip(),
+                agentProcess(namespace, holder));
 
         signal("STOP", frozen);
         try {
@@ -60,7 +68,8 @@ class GuardTest {
         } finally {
             signal("CONT", frozen);
         }
-        await("a new standby").until(() -> guard(namespace, "lastFailoverCause").equals("expired") && guard(namespace, "standbys").equals("1"));
+        await("a new standby").until(() -> guard(namespace, "lastFailoverCause").equals("expired")
+                && guard(namespace, "standbys").equals("1"));
         System.out.println("gap on a frozen node: " + guard(namespace, "lastFailoverGapMillis") + " ms");
         assertThat(witness.starts()).isEqualTo(2);
         assertThat(witness.overlaps()).isZero();
@@ -88,31 +97,46 @@ class GuardTest {
                       containers:
                         - {name: web, image: 'busybox:1.36', %s, command: [sh, -c, '%s'],
                            readinessProbe: {httpGet: {port: 8000}}, livenessProbe: {tcpSocket: {port: 8000}, failureThreshold: 1, initialDelaySeconds: 5}}
-                """.formatted(RESTRICTED, SERVER);
-        cluster.apply(namespace, Command.run(chart, List.of("kubectl", "exec", "-i", "-n", controllers.namespace(), controllers.leader(), "--", "highlander", "inject", "-f", "-")).succeeded());
+                """
+                .formatted(RESTRICTED, SERVER);
+        cluster.apply(namespace, Command.run(chart, List.of("kubectl", "exec", "-i", "-n", controllers.namespace(),
+                controllers.leader(), "--", "highlander", "inject", "-f", "-")).succeeded());
         cluster.kubectl("rollout status deployment/web --timeout=3m -n " + namespace);
         long first = servedEpoch(namespace, 0);
 
         cluster.kubectl("rollout restart deployment/web -n " + namespace);
         cluster.kubectl("rollout status deployment/web --timeout=3m -n " + namespace);
         servedEpoch(namespace, first);
-        assertThat(cluster.pods(namespace, "app=web")).flatExtracting((Pod pod) -> pod.getStatus().getContainerStatuses()).allMatch(container -> container.getRestartCount() == 0, "never restarted");
+        assertThat(cluster.pods(namespace, "app=web"))
+                .flatExtracting((Pod pod) -> pod.getStatus().getContainerStatuses())
+                .allMatch(container -> container.getRestartCount() == 0, "never restarted");
         cluster.kubectl("delete deployment web -n " + namespace);
     }
 
     /** Waits until the Service has one endpoint, which serves an epoch above the given one. */
     private long servedEpoch(String namespace, long above) {
         return await("one endpoint with a new epoch").until(() -> {
-            String addresses = cluster.kubectl("get endpointslices -o jsonpath={.items[*].endpoints[*].addresses[*]} -n " + namespace).strip();
-            String page = addresses.isEmpty() || addresses.contains(" ") ? "" : Command.run("", List.of("curl", "-s", "-m", "2", "--noproxy", "*", "http://" + addresses + ":8000/")).output().strip();
+            String addresses = cluster
+                    .kubectl("get endpointslices -o jsonpath={.items[*].endpoints[*].addresses[*]} -n " + namespace)
+                    .strip();
+            String page = addresses.isEmpty() || addresses.contains(" ")
+                    ? ""
+                    : Command.run("",
+                            List.of("curl", "-s", "-m", "2", "--noproxy", "*", "http://" + addresses + ":8000/"))
+                            .output().strip();
             return page.isEmpty() ? 0 : Long.parseLong(page);
         }, epoch -> epoch > above);
     }
 
     private String agentProcess(String namespace, String pod) {
-        String id = cluster.client().pods().inNamespace(namespace).withName(pod).require().getStatus().getInitContainerStatuses().stream()
-                .filter(container -> container.getName().equals("highlander-guard")).findFirst().orElseThrow().getContainerID().replaceFirst(".*/", "");
-        return Command.run("", List.of("ctr", "-a", System.getProperty("e2e.cluster") + "/containerd.sock", "-n", "k8s.io", "tasks", "list")).succeeded().lines()
+        String id = cluster.client().pods().inNamespace(namespace).withName(pod).require().getStatus()
+                .getInitContainerStatuses().stream()
+                .filter(container -> container.getName().equals("highlander-guard")).findFirst().orElseThrow()
+                .getContainerID().replaceFirst(".*/", "");
+        return Command
+                .run("", List.of("ctr", "-a", System.getProperty("e2e.cluster") + "/containerd.sock", "-n", "k8s.io",
+                        "tasks", "list"))
+                .succeeded().lines()
                 .filter(line -> line.startsWith(id)).findFirst().orElseThrow().split(" +", -1)[1];
     }
 

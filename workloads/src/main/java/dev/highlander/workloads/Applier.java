@@ -107,7 +107,11 @@ final class Applier {
         refuseNewer(old);
         next.setMetadata(new ObjectMetaBuilder(old.getMetadata())
                 .addToAnnotations(Marks.EPOCH, Long.toString(authority.epoch())).build());
-        return write(() -> client.resource(next).update());
+        // The fence judges an update that leaves the epoch as it is only under our field manager.
+        return client.getKubernetesSerialization().unmarshal(
+                write(() -> Optional.ofNullable(client.raw(path(next) + "?fieldManager=" + Marks.MANAGER, "PUT", next))
+                        .orElseThrow(() -> new KubernetesClientException("the record was deleted", 404, null))),
+                WorkloadRecord.class);
     }
 
     /** Updates our fields of an object by server-side apply; those that others set survive. */

@@ -208,12 +208,12 @@ final class GuardSupervisor {
     }
 
     /** Neither a lease's first grant nor the next run of a cron job is one. */
-private static boolean isFailover(WorkloadKey key, LeaseRecord record) {
-String cause = record.get(Field.CAUSE);
-return !cause.isEmpty() && !(key.kind() == WorkloadKind.CRON_JOB && cause.equals("released"));
-}
+    private static boolean isFailover(WorkloadKey key, LeaseRecord record) {
+        String cause = record.get(Field.CAUSE);
+        return !cause.isEmpty() && !(key.kind() == WorkloadKind.CRON_JOB && cause.equals("released"));
+    }
 
-private boolean isRecent(LeaseRecord record) {
+    private boolean isRecent(LeaseRecord record) {
         return clock.instant().isBefore(record.time(Field.LOST_AT).plus(AVOIDANCE));
     }
 }

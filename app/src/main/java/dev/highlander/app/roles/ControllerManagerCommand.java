@@ -56,8 +56,9 @@ public final class ControllerManagerCommand implements Callable<Integer> {
     private ApiServiceController.Place place(URI server) {
         try {
             InetAddress address = InetAddress.getByName(server.getHost());
-// An endpoint may have a loopback address only if it names its machine.
-return new ApiServiceController.Place(address.isLoopbackAddress() ? Configuration.hostName() : "", address.getHostAddress(),
+            // An endpoint may have a loopback address only if it names its machine.
+            return new ApiServiceController.Place(address.isLoopbackAddress() ? Configuration.hostName() : "",
+                    address.getHostAddress(),
                     server.getPort() < 0 ? HTTPS : server.getPort(), services.range().apiServer());
         } catch (UnknownHostException e) {
             throw new UserError("--kubeconfig: the API server's name " + server.getHost() + " is not known here");

@@ -70,10 +70,8 @@ class TwoClustersTest {
         await().atMost(Duration.ofSeconds(60)).until(() -> east.pods().size() == 1);
         // A process that takes its time to end.
         Pod slow = east.pods().getFirst();
-        east.cluster.client().resource(slow).edit(pod -> {
-            pod.getMetadata().setFinalizers(List.of("example.com/slow"));
-            return pod;
-        });
+        east.cluster.client().resource(slow).patch(PatchContext.of(PatchType.JSON_MERGE),
+                "{\"metadata\":{\"finalizers\":[\"example.com/slow\"]}}");
         west.start("wait");
         east.controller().handOver(Optional.of("west")).toCompletableFuture().join();
 
@@ -83,10 +81,8 @@ class TwoClustersTest {
         assertThat(west.spoken).anyMatch(line -> line.contains(
                 "waits until cluster east has stopped its workloads; if that cluster is off for certain, say so with: "
                         + "highlander epoch advance highlander-active-cluster:default --to "));
-        east.cluster.client().resource(east.pods().getFirst()).edit(pod -> {
-            pod.getMetadata().setFinalizers(List.of());
-            return pod;
-        });
+        east.cluster.client().resource(east.pods().getFirst()).patch(PatchContext.of(PatchType.JSON_MERGE),
+                "{\"metadata\":{\"finalizers\":null}}");
         await().atMost(Duration.ofSeconds(60)).until(() -> west.pods().size() == 1);
         assertThat(east.pods()).isEmpty();
         await().atMost(Duration.ofSeconds(60))

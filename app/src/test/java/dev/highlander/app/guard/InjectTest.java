@@ -77,7 +77,8 @@ class InjectTest {
         JsonNode pod = object(injected, "Deployment").at("/spec/template/spec");
         assertThat(texts(pod.at("/containers/0/command"))).startsWith("/.highlander/bin/ld.so").endsWith("serve");
         assertThat(texts(pod.at("/containers/0/args"))).containsExactly("on", "010");
-        assertThat(texts(pod.at("/containers/0/livenessProbe/exec/command"))).endsWith("standby", "0", "20", "0", "tcp", "",
+        assertThat(texts(pod.at("/containers/0/livenessProbe/exec/command"))).endsWith("standby", "0", "20", "0", "tcp",
+                "",
                 "6379");
         assertThat(pod.at("/containers/0/volumeMounts").findValuesAsText("name"))
                 .doesNotContain("highlander-credentials");

@@ -70,7 +70,7 @@ class EveryKindTest {
                     .map(wish -> "  " + wish.getKey().configList() + ":\n    - {name: "
                             + name("f", wish.getKey()) + ", " + fields(wish.getKey(), wish.getValue()) + "}\n")
                     .collect(Collectors.joining());
-            write(NOTHING.replace("workloads: {}\n", "workloads:\n" + entries));
+            write(wishes.isEmpty() ? NOTHING : NOTHING.replace("workloads: {}\n", "workloads:\n" + entries));
         });
     }
 

@@ -30,10 +30,12 @@ class GuardTest {
     @Test
     void aServiceFollowsTheHolderThroughASwitchoverAndAnUpdate() throws Exception {
         String service = "workloads: {services: [{name: s, image: none, guard: {leaseDuration: 60s, standbys: 1}, ports: [{name: web, containerPort: 80}],"
-                + " env: {VERSION: %s}, script: {commands: ['echo $VERSION $HIGHLANDER_EPOCH >>" + folder + "/starts', 'sleep 1000']}}]}";
+                + " env: {VERSION: %s}, script: {commands: ['echo $VERSION $HIGHLANDER_EPOCH >>" + folder
+                + "/starts', 'sleep 1000']}}]}";
         try (RunningWorld world = RunningWorld.start(folder, service.formatted("old"))) {
             String first = holder(world, 1);
-            assertThat(Main.commandLine().execute("switchover", "s", "--port", Integer.toString(world.console().getPort()))).isZero();
+            assertThat(Main.commandLine().execute("switchover", "s", "--port",
+                    Integer.toString(world.console().getPort()))).isZero();
             assertThat(holder(world, 2)).isNotEqualTo(first);
             assertThat(world.workload("s").at("/details/lastFailoverCause").asText()).isEqualTo("switchover");
 
@@ -43,18 +45,23 @@ class GuardTest {
 
             Files.writeString(folder.resolve("config.yaml"), "workloads: {}");
             eventually().until(() -> world.kubectl().secrets().inNamespace("default").list().getItems().isEmpty());
-            assertThat(world.kubectl().leases().inNamespace("default").withName("guard.service.s").get()).as("the last epoch is kept").isNotNull();
+            assertThat(world.kubectl().leases().inNamespace("default").withName("guard.service.s").get())
+                    .as("the last epoch is kept").isNotNull();
         }
     }
 
     @Test
     void aStandbyDoesNotRepeatWhatTheHolderHasCompleted() throws Exception {
-        try (RunningWorld world = RunningWorld.start(folder, ("workloads: {processes: [{name: p, image: none, guard: {leaseDuration: 60s, standbys: 1},"
-                + " script: {commands: ['echo $HIGHLANDER_EPOCH >>%1$s/starts', 'until [ -e %1$s/finish ]; do sleep 0.1; done']}}]}").formatted(folder))) {
-            eventually().until(() -> world.workload("p").path("healthy").asBoolean() && world.workload("p").at("/details/standbys").asInt() == 1);
+        try (RunningWorld world = RunningWorld.start(folder,
+                ("workloads: {processes: [{name: p, image: none, guard: {leaseDuration: 60s, standbys: 1},"
+                        + " script: {commands: ['echo $HIGHLANDER_EPOCH >>%1$s/starts', 'until [ -e %1$s/finish ]; do sleep 0.1; done']}}]}")
+                        .formatted(folder))) {
+            eventually().until(() -> world.workload("p").path("healthy").asBoolean()
+                    && world.workload("p").at("/details/standbys").asInt() == 1);
             Files.createFile(folder.resolve("finish"));
             eventually().until(() -> world.workload("p").path("phase").asText().equals("Completed")
-                    && world.kubectl().pods().inNamespace("default").list().getItems().stream().allMatch(pod -> pod.getStatus().getPhase().equals("Succeeded")));
+                    && world.kubectl().pods().inNamespace("default").list().getItems().stream()
+                            .allMatch(pod -> pod.getStatus().getPhase().equals("Succeeded")));
             assertThat(starts()).containsExactly("1");
         }
     }
@@ -64,12 +71,16 @@ class GuardTest {
         Sleeper sleeper = new Sleeper();
         List<Process> started = new ArrayList<>();
         try (RunningWorld world = RunningWorld.start(folder, "workloads: {}")) {
-            assertThat(new RemoteLeaseObject(new ClientApi(world.kubectl(), Duration.ofMinutes(1)), "default", "guard.lock.job").write(LeaseRecord.fresh())).isPresent();
-            Process first = lock(world, started, "--", "sh", "-c", "echo \"$0 $HIGHLANDER_EPOCH\" >>starts; trap '' TERM; sleep " + sleeper.seconds() + "; true", "@starts");
-            eventually().until(() -> sleeper.processes().size() == 1);
+            assertThat(new RemoteLeaseObject(new ClientApi(world.kubectl(), Duration.ofMinutes(1)), "default",
+                    "guard.lock.job").write(LeaseRecord.fresh())).isPresent();
+            Process first = lock(world, started, "--", "sh", "-c",
+                    "echo \"$0 $HIGHLANDER_EPOCH\" >>starts; trap '' TERM; sleep " + sleeper.seconds() + "; true",
+                    "@starts");
+            eventually().failFast(() -> !first.isAlive()).until(() -> sleeper.processes().size() == 1);
             assertThat(lock(world, started, "--no-wait", "--", "true").waitFor()).isEqualTo(75);
 
-            Process second = lock(world, started, "--hold-at-least", "1h", "--", "sh", "-c", "trap 'exit 7' TERM; echo second $HIGHLANDER_EPOCH >>starts; while :; do sleep 0.1; done");
+            Process second = lock(world, started, "--hold-at-least", "1h", "--", "sh", "-c",
+                    "trap 'exit 7' TERM; echo second $HIGHLANDER_EPOCH >>starts; while :; do sleep 0.1; done");
             first.destroyForcibly();
             eventually().until(() -> starts().size() == 2);
             assertThat(sleeper.processes()).isEmpty();
@@ -84,9 +95,12 @@ class GuardTest {
     }
 
     private Process lock(RunningWorld world, List<Process> started, String... more) throws IOException {
-        started.add(new ProcessBuilder(Stream.concat(Stream.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-XX:TieredStopAtLevel=1",
-                "--enable-native-access=ALL-UNNAMED", "-cp", System.getProperty("java.class.path"), Main.class.getName(), "lock", "job", "--storage-type", "lease",
-                "--kubeconfig", world.kubeconfig().toString()), Stream.of(more)).toList())
+        started.add(new ProcessBuilder(Stream.concat(
+                Stream.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-XX:TieredStopAtLevel=1",
+                        "--enable-native-access=ALL-UNNAMED", "-cp", System.getProperty("java.class.path"),
+                        Main.class.getName(), "lock", "job", "--storage-type", "lease",
+                        "--kubeconfig", world.kubeconfig().toString()),
+                Stream.of(more)).toList())
                 .directory(Files.createDirectories(folder.resolve("work")).toFile()).redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(folder.resolve("lock.log").toFile())).start());
         return started.getLast();
@@ -94,8 +108,11 @@ class GuardTest {
 
     /** Waits until the service is healthy with a standby at that epoch, and its only endpoint is the holder. */
     private static String holder(RunningWorld world, int epoch) {
-        return eventually().until(() -> world.workload("s"), status -> status.path("healthy").asBoolean() && status.at("/details/epoch").asInt() == epoch
-                && status.at("/details/standbys").asInt() == 1 && endpoints(world).equals(List.of(holder(status)))).at("/details/holder").asText();
+        return eventually().until(() -> world.workload("s"),
+                status -> status.path("healthy").asBoolean() && status.at("/details/epoch").asInt() == epoch
+                        && status.at("/details/standbys").asInt() == 1
+                        && endpoints(world).equals(List.of(holder(status))))
+                .at("/details/holder").asText();
     }
 
     private static String holder(JsonNode status) {
@@ -103,8 +120,10 @@ class GuardTest {
     }
 
     private static List<String> endpoints(RunningWorld world) {
-        return world.kubectl().discovery().v1().endpointSlices().inNamespace("default").withLabel("kubernetes.io/service-name", "s").list().getItems().stream()
-                .flatMap(slice -> Stream.ofNullable(slice.getEndpoints())).flatMap(List::stream).map(Endpoint::getTargetRef).map(target -> target.getName()).toList();
+        return world.kubectl().discovery().v1().endpointSlices().inNamespace("default")
+                .withLabel("kubernetes.io/service-name", "s").list().getItems().stream()
+                .flatMap(slice -> Stream.ofNullable(slice.getEndpoints())).flatMap(List::stream)
+                .map(Endpoint::getTargetRef).map(target -> target.getName()).toList();
     }
 
     private List<String> starts() throws IOException {

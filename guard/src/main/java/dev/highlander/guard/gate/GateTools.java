@@ -32,9 +32,10 @@ public record GateTools(Path folder) {
         return run("probe.sh");
     }
 
-    /** The command that runs the gate on this machine, after {@link #installScripts} and {@link #installSubreaper}. */
-    public List<String> localGate() {
-        return List.of(BASH.toString(), "-p", folder.resolve("gate.sh").toString());
+    /** The command that runs the gate on this machine, after {@link #installScripts}. It executes no file of the folder, which may forbid that. */
+    public List<String> localGate() throws IOException {
+        return Stream.concat(Subreaper.command().stream(),
+                Stream.of(BASH.toString(), "-p", folder.resolve("gate.sh").toString(), "--subreaper")).toList();
     }
 
     /** Writes the scripts. */

@@ -180,7 +180,8 @@ class GateScriptTest {
     }
 
     private Process probe(String kind, String... action) throws IOException {
-        return run(Stream.of(tools.probe(), List.of(files.statusFile().toString(), kind, "0", "0", "0"), List.of(action)));
+        return run(
+                Stream.of(tools.probe(), List.of(files.statusFile().toString(), kind, "0", "0", "0"), List.of(action)));
     }
 
     private Process run(Stream<List<String>> words) throws IOException {

@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
 final class GatedProbes {
     /** For starting the wrapper in the container. */
     private static final int EXEC_SECONDS = 2;
-/** How long one startup probe waits for the program, so that a standby is not probed each second and yet is ready at once. */
-private static final int WAIT_SECONDS = 60;
+    /** How long one startup probe waits for the program, so that a standby is not probed each second and yet is ready at once. */
+    private static final int WAIT_SECONDS = 60;
 
     private GatedProbes() {}
 
@@ -47,7 +47,8 @@ private static final int WAIT_SECONDS = 60;
             main.setStartupProbe(new ProbeBuilder()
                     .withExec(script("startup", WAIT_SECONDS, delay, startupLimit,
                             startup.map(probe -> action(probe, main)).orElse(List.of())))
-                    .withPeriodSeconds(1).withTimeoutSeconds(WAIT_SECONDS + startup.map(GatedProbes::timeout).orElse(1) + EXEC_SECONDS)
+                    .withPeriodSeconds(1)
+                    .withTimeoutSeconds(WAIT_SECONDS + startup.map(GatedProbes::timeout).orElse(1) + EXEC_SECONDS)
                     .withFailureThreshold(Integer.MAX_VALUE).build());
         }
         LifecycleHandler hook = main.getLifecycle() == null ? null : main.getLifecycle().getPostStart();
@@ -68,7 +69,8 @@ private static final int WAIT_SECONDS = 60;
     private static ExecAction script(String kind, int wait, int delay, int limit, List<String> action) {
         return new ExecAction(Stream
                 .of(PodLayout.TOOLS.probe(),
-                        List.of(PodLayout.FILES.statusFile().toString(), kind, Integer.toString(wait), Integer.toString(delay),
+                        List.of(PodLayout.FILES.statusFile().toString(), kind, Integer.toString(wait),
+                                Integer.toString(delay),
                                 Integer.toString(limit)),
                         action)
                 .flatMap(List::stream).toList());

@@ -70,6 +70,7 @@ class EveryFieldTest {
         EXAMPLES.put("serviceName", "other");
         EXAMPLES.put("persistentVolumes", "[{name: data, mountPath: /data, storageClassName: fast, size: 1Gi}]");
         EXAMPLES.put("template", "{spec: {priorityClassName: high}}");
+        EXAMPLES.put("guard", "{}");
         EXAMPLES.put("startingDeadlineSeconds", "60");
         EXAMPLES.put("activeDeadlineSeconds", "600");
         EXAMPLES.put("backoffLimit", "2");
@@ -83,7 +84,8 @@ class EveryFieldTest {
     private static final Map<String, String> BESIDE = Map.of("healthCheckPort",
             ", healthCheckPath: /health, ports: [{name: a, containerPort: 1}]",
             "readinessTimeout", ", healthCheckPath: /health, ports: [{name: a, containerPort: 1}]",
-            "healthCheckPath", ", ports: [{name: a, containerPort: 1}]", "args", ", command: [run]");
+            "healthCheckPath", ", ports: [{name: a, containerPort: 1}]", "args", ", command: [run]", "guard",
+            ", command: [run]");
 
     /** These the controller itself follows; they restart nothing. A process that is suspended has no pod at all. */
     private static final Set<String> FOLLOWED = Set.of("maxRestarts", "nodeLossPolicy", "process suspend");
@@ -141,6 +143,8 @@ class EveryFieldTest {
                 .filter(field -> !(script && Set.of("command", "args").contains(field)))
                 .filter(field -> !(field.equals("args") && !fields.contains("command")))
                 .filter(field -> !field.startsWith("healthCheck"))
+                .filter(field -> !field.equals("guard") || ((script || fields.contains("command"))
+                        && !fields.contains("replicas") && !fields.contains("concurrencyPolicy")))
                 .map(field -> ", " + field + ": " + example(kind, field)).collect(Collectors.joining());
     }
 

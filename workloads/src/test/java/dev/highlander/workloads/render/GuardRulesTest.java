@@ -19,7 +19,9 @@ class GuardRulesTest {
             CRON_JOB   | command: [a], guard: {}, schedule: 0 0 * * *, concurrencyPolicy: Allow | entry.concurrencyPolicy         | `Forbid` or `Replace`
             SERVICE    | command: [a], guard: {standbys: 1}, template: {spec: {containers: [{name: main, livenessProbe: {grpc: {port: 1}}}]}} | containers[0].livenessProbe | `tcpSocket`
             """)
-    void whatCannotBeGuardedIsRejectedWithFieldAndRemedy(WorkloadKind kind, String fields, String field, String remedy) {
-        assertThatThrownBy(() -> Workloads.of(kind, "{name: w, image: app, " + fields + "}")).hasMessageContaining(field).hasMessageContaining(remedy);
+    void whatCannotBeGuardedIsRejectedWithFieldAndRemedy(WorkloadKind kind, String fields, String field,
+            String remedy) {
+        assertThatThrownBy(() -> Workloads.of(kind, "{name: w, image: app, " + fields + "}"))
+                .hasMessageContaining(field).hasMessageContaining(remedy);
     }
 }

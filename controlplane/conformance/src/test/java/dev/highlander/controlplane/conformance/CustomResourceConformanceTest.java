@@ -119,7 +119,7 @@ class CustomResourceConformanceTest {
             assertThat(one.subresource("status").patch(PatchContext.of(PatchType.JSON),
                     "[{\"op\":\"add\",\"path\":\"/status/conditions/-\",\"value\":" + condition + "}]").getStatus()
                     .getConditions()).extracting("type").contains("Established", "NamesAccepted", "StatusUpdate");
-            CustomResourceDefinition updated = one.editStatus(found -> {
+            CustomResourceDefinition updated = Patience.statusEdited(one, found -> {
                 found.getStatus().getConditions().removeLast();
                 return found;
             });

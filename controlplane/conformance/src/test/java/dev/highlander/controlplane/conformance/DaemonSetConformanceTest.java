@@ -142,8 +142,9 @@ class DaemonSetConformanceTest {
     void statusMayBeWritten() {
         here.create(set().build());
         eventually(() -> assertThat(agent().require().getStatus().getNumberAvailable()).isEqualTo(3));
-        agent().editStatus(set -> new DaemonSetBuilder(set).editStatus().addNewCondition().withType("StatusUpdate")
-                .withStatus("True").withReason("E2E").endCondition().endStatus().build());
+        Patience.statusEdited(agent(),
+                set -> new DaemonSetBuilder(set).editStatus().addNewCondition().withType("StatusUpdate")
+                        .withStatus("True").withReason("E2E").endCondition().endStatus().build());
         image("i:2", "");
         eventually(() -> assertThat(agent().require().getStatus()).satisfies(status -> {
             assertThat(status.getObservedGeneration()).isEqualTo(2);

@@ -196,9 +196,11 @@ class DeploymentConformanceTest {
         here.create(deployment(1, "i:1").build());
         complete(1);
 
-        web().editStatus(web -> new DeploymentBuilder(web).editStatus().addNewCondition().withType("StatusUpdate")
-                .withStatus("True").withReason("E2E").withMessage("Set from e2e test").endCondition().endStatus()
-                .build());
+        Patience.statusEdited(web(),
+                web -> new DeploymentBuilder(web).editStatus().addNewCondition().withType("StatusUpdate")
+                        .withStatus("True").withReason("E2E").withMessage("Set from e2e test").endCondition()
+                        .endStatus()
+                        .build());
         // Others' conditions stay, whatever the controller writes.
         web().scale(2);
         complete(2);

@@ -16,13 +16,13 @@ record ExtendedResource(KubernetesClient client, String node, String name) {
     /** Has the node offer so much. */
     void offer(int amount) {
         Quantity quantity = new Quantity(Integer.toString(amount));
-        client.nodes().withName(node).editStatus(found -> new NodeBuilder(found).editStatus()
+        Patience.statusEdited(client.nodes().withName(node), found -> new NodeBuilder(found).editStatus()
                 .addToCapacity(name, quantity).addToAllocatable(name, quantity).endStatus().build());
     }
 
     /** Has the node offer it no more. */
     void withdraw() {
-        client.nodes().withName(node).editStatus(found -> new NodeBuilder(found).editStatus()
+        Patience.statusEdited(client.nodes().withName(node), found -> new NodeBuilder(found).editStatus()
                 .removeFromCapacity(name).removeFromAllocatable(name).endStatus().build());
     }
 

@@ -103,9 +103,9 @@ class GarbageCollectorConformanceTest {
     void theControllerWaitsForItsPods() {
         ReplicationController owner = controller("rc", 3);
         // One that will not go by itself.
-        Pod held = here.client().pods().inNamespace(here.name()).withName(here.pods("rc").getFirst().getMetadata()
-                .getName())
-                .edit(pod -> new PodBuilder(pod).editMetadata().addToFinalizers("test.example.com/hold")
+        Pod held = here.pods("rc").getFirst();
+        edited(here.client().pods().inNamespace(here.name()).withName(held.getMetadata().getName()),
+                pod -> new PodBuilder(pod).editMetadata().addToFinalizers("test.example.com/hold")
                         .endMetadata().build());
         delete(owner, DeletionPropagation.FOREGROUND);
         eventually(() -> assertThat(allPods()).singleElement()

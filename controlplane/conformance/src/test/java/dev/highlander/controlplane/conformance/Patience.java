@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.dsl.Resource;
 import java.time.Duration;
+import java.util.concurrent.Callable;
 import java.util.function.UnaryOperator;
 import org.awaitility.core.ThrowingRunnable;
 
@@ -22,9 +23,18 @@ final class Patience {
 
     /** Changes an object that controllers write too: read and changed again when one of them came in between. */
     static <T> T edited(Resource<T> object, UnaryOperator<T> change) {
+        return withoutConflict(() -> object.edit(change));
+    }
+
+    /** The same for its status. */
+    static <T> T statusEdited(Resource<T> object, UnaryOperator<T> change) {
+        return withoutConflict(() -> object.editStatus(change));
+    }
+
+    private static <T> T withoutConflict(Callable<T> readAndWrite) {
         return await().atMost(BOUND).pollInSameThread().pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(20))
                 .ignoreExceptionsMatching(
                         e -> e instanceof KubernetesClientException refusal && refusal.getCode() == 409)
-                .until(() -> object.edit(change), _ -> true);
+                .until(readAndWrite, _ -> true);
     }
 }

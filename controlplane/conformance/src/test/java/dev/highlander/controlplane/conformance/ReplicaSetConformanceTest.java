@@ -105,8 +105,9 @@ class ReplicaSetConformanceTest {
         here.create(set("web", 1));
         available(1);
 
-        web().editStatus(set -> new ReplicaSetBuilder(set).editStatus().addNewCondition().withType("StatusUpdate")
-                .withStatus("True").withReason("E2E").endCondition().endStatus().build());
+        Patience.statusEdited(web(),
+                set -> new ReplicaSetBuilder(set).editStatus().addNewCondition().withType("StatusUpdate")
+                        .withStatus("True").withReason("E2E").endCondition().endStatus().build());
         web().scale(2);
         available(2);
         assertThat(web().get().getStatus().getConditions()).extracting(ReplicaSetCondition::getType)

@@ -198,8 +198,9 @@ class StatefulSetConformanceTest {
     void statusMayBeWritten() {
         here.create(set(1).build());
         ready(1);
-        web().editStatus(set -> new StatefulSetBuilder(set).editStatus().addNewCondition().withType("StatusUpdate")
-                .withStatus("True").withReason("E2E").endCondition().endStatus().build());
+        Patience.statusEdited(web(),
+                set -> new StatefulSetBuilder(set).editStatus().addNewCondition().withType("StatusUpdate")
+                        .withStatus("True").withReason("E2E").endCondition().endStatus().build());
         web().scale(2);
         ready(2);
         assertThat(web().require().getStatus().getConditions()).extracting(StatefulSetCondition::getType)
