@@ -111,8 +111,8 @@ final class LeaderlessWatch implements AutoCloseable {
                 ledAt = somebodyLeads() ? time.nanos() : ledAt;
                 boolean now = time.since(ledAt).compareTo(grace) > 0;
                 if (now != leaderless) {
-                    leaderless = now;
                     workloads.leaderless(now);
+                    leaderless = now;
                 }
                 marked = now && (marked || mark(() -> !somebodyLeads()));
             }

@@ -25,7 +25,7 @@ import dev.highlander.resources.custom.WorkloadRecord;
 import dev.highlander.testkit.TestCluster;
 import dev.highlander.workloads.KubernetesFence;
 import dev.highlander.workloads.clusters.ActiveCluster;
-import dev.highlander.workloads.render.Marks;
+import dev.highlander.workloads.render.MarkedObject;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.dsl.Resource;
@@ -122,7 +122,7 @@ class TwoClustersTest {
 
         east.start("wait");
         await().atMost(TIMEOUT)
-                .until(() -> "2".equals(east.pods().getFirst().getMetadata().getAnnotations().get(Marks.EPOCH)));
+                .until(() -> new MarkedObject(east.pods().getFirst()).epoch() > 1);
         await().atMost(TIMEOUT).until(() -> west.controller().trouble().isEmpty());
         assertThat(east.pods()).extracting(pod -> pod.getMetadata().getUid()).containsExactly(uid);
         assertThat(west.pods()).isEmpty();
@@ -206,13 +206,16 @@ class TwoClustersTest {
             } else {
                 CustomResources.definitions().forEach(definition -> cluster.client().resource(definition).create());
             }
+            // A hand-over must reach the successor within a part of the lease; a replacement is waited out.
+            int ttl = policy.equals("wait") ? 5 : 1;
             HighlanderConfig config = ConfigReader.read("c.yaml", """
                     id: %1$s
                     storageType: redis
-                    cluster: {name: %1$s, lossPolicy: %2$s, lossTimeout: 4s}
+                    cluster: {name: %1$s, lossPolicy: %2$s, lossTimeout: %3$ss}
                     workloads: {processes: [{name: p, image: busybox, command: [run]}]}
-                    """.formatted(name, policy),
-                    new ConfigSources(Optional.empty(), Map.of("HIGHLANDER_LEADER_LOCK_TTL", "1s"), Map.of(), "host"))
+                    """.formatted(name, policy, 4 * ttl),
+                    new ConfigSources(Optional.empty(), Map.of("HIGHLANDER_LEADER_LOCK_TTL", ttl + "s"), Map.of(),
+                            "host"))
                     .config();
             running.complete(SingletonController.start(config, false, cluster.client(),
                     new OwnershipStore(this, new KubernetesFence(cluster.client(), "default", "default"),

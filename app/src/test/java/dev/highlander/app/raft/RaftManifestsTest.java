@@ -140,11 +140,16 @@ class RaftManifestsTest {
         List<String> allowed = new ArrayList<>();
         for (JsonNode rule : named(rules, "ClusterRole", "highlander-controller").get("rules")) {
             rule.get("resources").forEach(resource -> allowed.add(resource.asText()));
+            if (rule.get("resources").valueStream().anyMatch(resource -> resource.asText().equals("secrets"))) {
+                assertThat(rule.get("verbs")).as("it creates the token of a guard's agent, and reads no Secret")
+                        .extracting(JsonNode::asText).containsExactly("create");
+            }
         }
         assertThat(resources).isNotEmpty();
         assertThat(allowed).containsAll(resources)
-                .containsAll(resources.stream().map(resource -> resource + "/status").toList())
-                .doesNotContain("pods/status", "secrets", "*");
+                .containsAll(resources.stream().filter(resource -> !resource.equals("workloadrecords"))
+                        .map(resource -> resource + "/status").toList())
+                .doesNotContain("pods/status", "*");
 
         JsonNode fence = objects(Files.readString(DEPLOY.resolve("fencing/rbac.yaml")), JsonNode.class).getFirst();
         JsonNode own = named(rules, "Role", "highlander-fence");

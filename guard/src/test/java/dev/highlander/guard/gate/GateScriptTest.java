@@ -62,8 +62,12 @@ class GateScriptTest {
         grant(status(State.WAITING), 42, HOUR);
 
         assertThat(process.waitFor()).isEqualTo(7);
-        assertThat(folder.resolve("seen")).content().as("neither SIGINT nor SIGQUIT is ignored")
-                .matches("42 hello SigIgn:\\s+[0-9a-f]{15}[0189]\n");
+        String ignoredWithoutGate = new String(
+                new ProcessBuilder("grep", "SigIgn", "/proc/self/status").start().getInputStream().readAllBytes(),
+                StandardCharsets.UTF_8);
+        // The last digit has SIGINT and SIGQUIT, which a shell would have its background jobs ignore.
+        assertThat(folder.resolve("seen")).content().startsWith("42 hello SigIgn:")
+                .endsWith(ignoredWithoutGate.substring(ignoredWithoutGate.length() - 2));
         assertThat(status(State.DONE).epoch()).isEqualTo(42);
     }
 
