@@ -57,7 +57,7 @@ final class Samples {
         if (plain == InputStream.class) {
             return InputStream.nullInputStream();
         }
-        return plain == Boolean.class ? Boolean.TRUE : require(type, SCALARS.get(plain));
+        return plain == Boolean.class ? true : require(type, SCALARS.get(plain));
     }
 
     private static Object record(Class<?> type) {
