@@ -21,6 +21,7 @@ final class Workloads implements AutoCloseable {
     static final List<String> ORIGINS = List.of("file", "resource");
 
     /** Processes end by themselves if a failed test leaves them behind. */
+    @SuppressWarnings("InlineFormatString") // a table, too long to stand in the method that fills it in
     private static final String SPECS = """
             processes:
               daemon:
