@@ -11,6 +11,7 @@ import dev.highlander.resources.document.Problem;
 import dev.highlander.resources.document.Problems;
 import dev.highlander.resources.document.Value;
 import dev.highlander.resources.document.YamlDocument;
+import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -99,7 +100,13 @@ record Manifest(String source, List<Document> documents) {
                 case TEXT -> JSON.textNode(scalar.text());
                 case NOTHING -> JSON.nullNode();
                 case BOOLEAN -> JSON.booleanNode(scalar.bool().orElseThrow());
-                case INTEGER -> JSON.numberNode(scalar.number().orElseThrow().toBigInteger());
+                case INTEGER -> {
+                    // The model reads a port only from an int.
+                    BigInteger number = scalar.number().orElseThrow().toBigInteger();
+                    yield number.bitLength() < Integer.SIZE
+                            ? JSON.numberNode(number.intValue())
+                            : JSON.numberNode(number);
+                }
                 case DECIMAL -> JSON.numberNode(scalar.number().orElseThrow().doubleValue());
             };
         };

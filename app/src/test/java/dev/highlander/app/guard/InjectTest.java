@@ -52,6 +52,7 @@ class InjectTest {
                               args: ["on", "010"]
                               ports: [{name: db, containerPort: 6379}]
                               livenessProbe: {tcpSocket: {port: db}, initialDelaySeconds: 20}
+                      readinessProbe: {httpGet: {port: 8080, path: /ready}}
                     ---
                     apiVersion: batch/v1
                     kind: CronJob
@@ -80,6 +81,7 @@ class InjectTest {
         assertThat(texts(pod.at("/containers/0/livenessProbe/exec/command"))).endsWith("standby", "0", "20", "0", "tcp",
                 "",
                 "6379");
+        assertThat(texts(pod.at("/containers/0/readinessProbe/exec/command"))).endsWith("http", "", "8080", "/ready");
         assertThat(pod.at("/containers/0/volumeMounts").findValuesAsText("name"))
                 .doesNotContain("highlander-credentials");
         assertThat(pod.at("/volumes/0/configMap/defaultMode").asInt()).isEqualTo(420);
