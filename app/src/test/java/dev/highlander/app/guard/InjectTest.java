@@ -52,7 +52,7 @@ class InjectTest {
                               args: ["on", "010"]
                               ports: [{name: db, containerPort: 6379}]
                               livenessProbe: {tcpSocket: {port: db}, initialDelaySeconds: 20}
-                      readinessProbe: {httpGet: {port: 8080, path: /ready}}
+                              readinessProbe: {httpGet: {port: 8080, path: /ready}}
                     ---
                     apiVersion: batch/v1
                     kind: CronJob
