@@ -51,7 +51,7 @@ class GuardTest {
     }
 
     @Test
-    void withKubeletAndAgentFrozenTheProgramStopsAndTheStandbyTakesOver() throws Exception {
+    void withKubeletAndAgentFrozenTheProgramStopsBeforeItsLeaseExpires() throws Exception {
         Witness witness = new Witness(cluster);
         String namespace = controllers.workloadNamespace();
         apply(namespace, "Process", "frozen", "guard: {standbys: 1}, command: [sh, -c, %s], template: %s"
@@ -63,15 +63,20 @@ class GuardTest {
                 agentProcess(namespace, holder));
 
         signal("STOP", frozen);
+        long beatsAtExpiry;
         try {
-            await("the take-over").atMost(Duration.ofSeconds(30)).until(() -> witness.starts() == 2);
+            await("the expiry").atMost(Duration.ofSeconds(30)).until(() -> !cluster
+                    .kubectl("get events -o name --field-selector reason=PodLost,involvedObject.name=frozen -n "
+                            + namespace)
+                    .isBlank());
+            beatsAtExpiry = witness.beatsOfTheFirst();
         } finally {
             signal("CONT", frozen);
         }
-        await("a new standby").until(() -> guard(namespace, "lastFailoverCause").equals("expired")
+        // The standby shares the only node, so the controller may replace it too: the number of starts varies.
+        await("a holder and a new standby").until(() -> witness.starts() >= 2 && !guard(namespace, "holder").isEmpty()
                 && guard(namespace, "standbys").equals("1"));
-        System.out.println("gap on a frozen node: " + guard(namespace, "lastFailoverGapMillis") + " ms");
-        assertThat(witness.starts()).isEqualTo(2);
+        assertThat(witness.beatsOfTheFirst()).as("heartbeats of the first instance").isEqualTo(beatsAtExpiry);
         assertThat(witness.overlaps()).isZero();
         cluster.kubectl("delete wlp frozen --wait=false -n " + namespace);
     }

@@ -59,19 +59,28 @@ final class Witness {
         return turns.size() - (int) turns.stream().distinct().count();
     }
 
+    long beatsOfTheFirst() {
+        List<String> beats = beats();
+        return beats.stream().filter(id -> id.equals(beats.getFirst())).count();
+    }
+
     /** The ids in the order of their beats, without immediate repetitions. */
     private List<String> turns() {
-        Path beats = directory.resolve("beats");
         List<String> turns = new ArrayList<>();
-        try {
-            for (String id : Files.exists(beats) ? Files.readAllLines(beats) : List.<String>of()) {
-                if (turns.isEmpty() || !turns.getLast().equals(id)) {
-                    turns.add(id);
-                }
+        for (String id : beats()) {
+            if (turns.isEmpty() || !turns.getLast().equals(id)) {
+                turns.add(id);
             }
+        }
+        return turns;
+    }
+
+    private List<String> beats() {
+        Path beats = directory.resolve("beats");
+        try {
+            return Files.exists(beats) ? Files.readAllLines(beats) : List.of();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return turns;
     }
 }
