@@ -19,36 +19,43 @@
   </licenses>
 
   <modules>
-    <module>ownership/core</module>
-    <module>ownership/redis</module>
-    <module>ownership/postgres</module>
-    <module>ownership/kubernetes</module>
-    <module>ownership/raft</module>
-    <module>ownership/simulator</module>
-    <module>cron</module>
-    <module>guard</module>
-    <module>reconcile</module>
-    <module>resources</module>
-    <module>controlplane/store</module>
-    <module>controlplane/store-postgres</module>
-    <module>controlplane/apiserver</module>
-    <module>controlplane/client</module>
-    <module>controlplane/scheduler</module>
-    <module>controlplane/controllers</module>
-    <module>controlplane/node</module>
-    <module>controlplane/conformance</module>
-    <module>workloads</module>
-    <module>sharding</module>
-    <module>operator</module>
-    <module>console</module>
-    <module>testkit</module>
-    <module>bench</module>
-    <module>bench/peers</module>
-    <module>app</module>
+    <module>libraries/ownership-core</module>
+    <module>libraries/tls</module>
+    <module>libraries/ownership-redis</module>
+    <module>libraries/postgres</module>
+    <module>libraries/ownership-postgres</module>
+    <module>libraries/ownership-kubernetes</module>
+    <module>libraries/ownership-raft</module>
+    <module>lab/simulator</module>
+    <module>libraries/cron</module>
+    <module>product/guard</module>
+    <module>libraries/reconcile</module>
+    <module>product/resources</module>
+    <module>product/pki</module>
+    <module>cluster/store</module>
+    <module>cluster/store-postgres</module>
+    <module>cluster/apiserver</module>
+    <module>cluster/client</module>
+    <module>cluster/scheduler</module>
+    <module>cluster/controllers</module>
+    <module>cluster/node</module>
+    <module>cluster/conformance</module>
+    <module>product/workloads</module>
+    <module>product/sharding</module>
+    <module>libraries/operator</module>
+    <module>product/console</module>
+    <module>cluster/testkit</module>
+    <module>lab/bench</module>
+    <module>lab/bench/peers</module>
+    <module>product/app</module>
+    <module>cluster/app</module>
+    <module>lab/app</module>
   </modules>
 
   <properties>
     <java.release>25</java.release>
+    <!-- The libraries, and the modules that they depend on, set java.release to this. -->
+    <java.library.release>21</java.library.release>
     <maven.compiler.release>${java.release}</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- A fixed stamp makes the jars byte for byte reproducible. -->
@@ -86,6 +93,7 @@
     <picocli.version>4.7.7</picocli.version>
     <postgresql.version>42.7.14</postgresql.version>
     <prometheus.version>1.9.0</prometheus.version>
+    <re2j.version>1.8</re2j.version>
     <ratis.version>3.3.0</ratis.version>
     <slf4j.version>2.0.17</slf4j.version>
     <snakeyaml.version>3.0.1</snakeyaml.version>
@@ -99,6 +107,12 @@
 
     <!-- Extra arguments of the test JVM; modules add to it. -->
     <test.jvm.arguments/>
+    <!-- Java 21 lacks this option; set it to nothing to run tests there with -Djvm. -->
+    <test.jvm.unsafe>--sun-misc-unsafe-memory-access=allow</test.jvm.unsafe>
+    <!-- The JUnit tag of tests that only -Plong runs. -->
+    <test.excluded.tags>long</test.excluded.tags>
+    <!-- Whether simulations run more seeds. -->
+    <test.long>false</test.long>
   </properties>
 
   <dependencyManagement>
@@ -146,6 +160,11 @@
       <dependency>
         <groupId>dev.highlander</groupId>
         <artifactId>highlander-ownership-redis</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.highlander</groupId>
+        <artifactId>highlander-postgres</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -248,6 +267,31 @@
         <artifactId>highlander-bench</artifactId>
         <version>${project.version}</version>
       </dependency>
+      <dependency>
+        <groupId>dev.highlander</groupId>
+        <artifactId>highlander-tls</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.highlander</groupId>
+        <artifactId>highlander-pki</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.highlander</groupId>
+        <artifactId>highlander-app</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.highlander</groupId>
+        <artifactId>highlander-cluster-app</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.highlander</groupId>
+        <artifactId>highlander-lab-app</artifactId>
+        <version>${project.version}</version>
+      </dependency>
 
       <!-- Other people's -->
       <dependency>
@@ -294,6 +338,11 @@
         <groupId>com.zaxxer</groupId>
         <artifactId>HikariCP</artifactId>
         <version>${hikari.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.google.re2j</groupId>
+        <artifactId>re2j</artifactId>
+        <version>${re2j.version}</version>
       </dependency>
       <dependency>
         <groupId>dev.cel</groupId>
@@ -522,7 +571,7 @@
           <parameters>true</parameters>
           <showWarnings>true</showWarnings>
           <compilerArgs>
-            <arg>-Xlint:all,-path,-processing,-serial,-classfile,-requires-automatic,-this-escape</arg>
+            <arg>-Xlint:all,-path,-processing,-serial,-classfile,-requires-automatic,-this-escape,-try</arg>
             <arg>${java.warnings}</arg>
             <arg>-XDcompilePolicy=simple</arg>
             <arg>--should-stop=ifError=FLOW</arg>
@@ -530,6 +579,8 @@
             <arg>${java.checks}</arg>
             <!-- Its modules are too small for the best compiler of the JVM to pay: this takes 40 % less time, checks included. -->
             <arg>-J-XX:TieredStopAtLevel=1</arg>
+            <arg>-J-XX:+UseSerialGC</arg>
+            <arg>-J-Xms256m</arg>
             <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
             <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
             <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
@@ -569,7 +620,8 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <argLine>-Xshare:auto -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:TieredStopAtLevel=1 ${test.jvm.arguments}</argLine>
+          <argLine>-Xshare:auto -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED ${test.jvm.unsafe} -XX:TieredStopAtLevel=1 -Dhighlander.long=${test.long} ${test.jvm.arguments}</argLine>
+          <excludedGroups>${test.excluded.tags}</excludedGroups>
           <trimStackTrace>false</trimStackTrace>
           <failIfNoTests>false</failIfNoTests>
         </configuration>
@@ -607,6 +659,14 @@
 
   <profiles>
     <profile>
+      <!-- Adds the tests that take minutes: fault suites, fuzzing, clusters of processes, and the slow benchmarks once. -->
+      <id>long</id>
+      <properties>
+        <test.excluded.tags>none</test.excluded.tags>
+        <test.long>true</test.long>
+      </properties>
+    </profile>
+    <profile>
       <!-- Tests of manifests, and what makes an image: the launcher leaves them out, and what they need. -->
       <id>deployment</id>
       <activation>
@@ -617,7 +677,7 @@
       <modules>
         <module>deploy</module>
         <module>deploy/image</module>
-        <module>e2e</module>
+        <module>lab/e2e</module>
       </modules>
     </profile>
     <profile>
@@ -642,10 +702,66 @@
         </property>
       </activation>
       <modules>
-        <module>compatibility</module>
-        <module>compatibility/release</module>
-        <module>bench/rehearsal</module>
+        <module>lab/compatibility</module>
+        <module>lab/compatibility/release</module>
+        <module>lab/bench/rehearsal</module>
       </modules>
+    </profile>
+    <profile>
+      <!-- What only other people's programs use: the launcher leaves it out, and so downloads no Spring. -->
+      <id>integrations</id>
+      <activation>
+        <property>
+          <name>!build.quick</name>
+        </property>
+      </activation>
+      <modules>
+        <module>libraries/spring-boot-starter</module>
+        <module>libraries/shedlock</module>
+        <module>libraries/bom</module>
+        <module>cluster/testkit-controllers</module>
+      </modules>
+    </profile>
+    <profile>
+      <!-- For scripts/release. -->
+      <id>release</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-source-plugin</artifactId>
+            <version>3.3.1</version>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>jar-no-fork</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <version>3.12.0</version>
+            <configuration>
+              <doclint>none</doclint>
+              <quiet>true</quiet>
+              <legacyMode>true</legacyMode>
+              <detectOfflineLinks>false</detectOfflineLinks>
+              <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
+              <!-- The fonts would be 4 MB in each jar. -->
+              <additionalOptions>--no-fonts</additionalOptions>
+            </configuration>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>jar</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
   </profiles>
 </project>

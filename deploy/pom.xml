@@ -19,7 +19,6 @@
     <dependency>
       <groupId>dev.highlander</groupId>
       <artifactId>highlander-app</artifactId>
-      <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>

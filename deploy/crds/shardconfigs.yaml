@@ -1,5 +1,5 @@
-# Generated from the Java records in resources/; do not edit. To write it anew:
-#   mvn -pl resources -am test -Dtest=DefinitionsTest -Dsurefire.failIfNoSpecifiedTests=false -Dhighlander.definitions=write
+# Generated from the Java records in resources/; do not edit. To regenerate it:
+#   mvn -pl product/resources -am test -Dtest=DefinitionsTest -Dsurefire.failIfNoSpecifiedTests=false -Dhighlander.definitions=write
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
@@ -47,14 +47,14 @@ spec:
                   format: int32
                   minimum: 1
                   maximum: 1000
-                  description: Fewest workers.
+                  description: The minimum number of workers.
                   default: 1
                 maxShards:
                   type: integer
                   format: int32
                   minimum: 1
                   maximum: 1000
-                  description: Most workers.
+                  description: The maximum number of workers.
                   default: 10
                 scaleUpThreshold:
                   type: number
@@ -66,7 +66,7 @@ spec:
                   type: number
                   minimum: 0
                   maximum: 1
-                  description: Mean load below which workers are removed; at least 0.1 below the other.
+                  description: Mean load below which workers are removed; at least 0.1 below scaleUpThreshold.
                   default: 0.3
                 loadBalanceStrategy:
                   type: string
@@ -77,13 +77,13 @@ spec:
                     - least-loaded
                     - weighted
                     - zone-aware
-                  description: By which rule keys are given to shards.
+                  description: How keys are assigned to shards.
                   default: consistent-hash
                 healthCheckInterval:
                   type: string
                   pattern: ^([0-9]+(\.[0-9]+)?(ns|us|µs|ms|s|m|h))+$
                   maxLength: 32
-                  description: How long a worker that is not heard of keeps its keys; it reports three times in that span.
+                  description: How long an unresponsive worker keeps its keys; it sends three heartbeats in that time.
                   default: 30s
                 resources:
                   type: object
@@ -93,14 +93,14 @@ spec:
                       additionalProperties:
                         x-kubernetes-int-or-string: true
                         pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei|[eE][+-]?[0-9]{1,2})?$
-                      description: 'What is reserved, such as cpu: 200m, memory: 256Mi.'
+                      description: 'Resource requests, such as cpu: 200m, memory: 256Mi.'
                     limits:
                       type: object
                       additionalProperties:
                         x-kubernetes-int-or-string: true
                         pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei|[eE][+-]?[0-9]{1,2})?$
-                      description: What it may use at most.
-                  description: What a worker's container requests, and its limits.
+                      description: Resource limits.
+                  description: The resource requests and limits of a worker's container.
                 sharded:
                   type: array
                   maxItems: 20
@@ -129,7 +129,7 @@ spec:
                               type: string
                               pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
                               maxLength: 63
-                            description: Labels they have.
+                            description: Labels that must match.
                           matchExpressions:
                             type: array
                             maxItems: 100
@@ -160,8 +160,8 @@ spec:
                                     pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
                                     maxLength: 63
                                   description: What it is compared with.
-                            description: Further demands on their labels.
-                        description: Of which namespaces; the config's own if left out, all if it demands nothing.
+                            description: Additional label requirements.
+                        description: 'Selects namespaces: the config''s own if unset, all if empty.'
                       labelSelector:
                         type: object
                         properties:
@@ -171,7 +171,7 @@ spec:
                               type: string
                               pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
                               maxLength: 63
-                            description: Labels they have.
+                            description: Labels that must match.
                           matchExpressions:
                             type: array
                             maxItems: 100
@@ -202,15 +202,14 @@ spec:
                                     pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
                                     maxLength: 63
                                   description: What it is compared with.
-                            description: Further demands on their labels.
-                        description: With which labels; all if left out.
-                  description: Which objects are divided; none means that the workers find their keys themselves.
+                            description: Additional label requirements.
+                        description: Selects objects by label; all by default.
+                  description: Which objects are sharded; if empty, the workers find their keys themselves.
                 keyBy:
                   type: string
                   pattern: ^(uid|namespace|name|namespace/name|label:[A-Za-z0-9][-A-Za-z0-9_./]*|path:(\.[A-Za-z0-9_-]+)+)$
                   maxLength: 512
-                  description: 'By what an object''s shard is found: uid, namespace, name, namespace/name, label:NAME or path:.a.b.
-                    Cannot be changed.'
+                  description: 'An object''s shard key: uid, namespace, name, namespace/name, label:NAME or path:.a.b. Immutable.'
                   default: uid
                   x-kubernetes-validations:
                     - rule: self == oldSelf
@@ -230,7 +229,7 @@ spec:
                             type: string
                             maxLength: 65536
                           description: The command and its arguments.
-                      description: Runs a command for each object, which it reads as JSON from its input.
+                      description: Runs a command for each object, with the object as JSON on standard input.
                     http:
                       type: object
                       required:
@@ -240,8 +239,8 @@ spec:
                           type: string
                           pattern: ^https?://[^\s/]+[^\s]*$
                           maxLength: 2048
-                          description: Where to; each object is the body of a POST.
-                      description: Sends each object as JSON to an address.
+                          description: The URL; each object is the body of a POST.
+                      description: Sends each object as JSON to a URL.
                     java:
                       type: object
                       required:
@@ -263,34 +262,33 @@ spec:
                           description: 'The tenant whose workloads they are: those with its label, and those without one in
                             the config''s namespace.'
                           default: default
-                      description: Looks after Highlander's own workloads, as a singleton controller does.
+                      description: Reconciles Highlander's own workloads, as a singleton controller does.
                     concurrency:
                       type: integer
                       format: int32
                       minimum: 1
                       maximum: 10000
-                      description: Objects, or batches of them, in work at once in each worker.
+                      description: Objects or batches that each worker processes concurrently.
                       default: 16
                     batch:
                       type: integer
                       format: int32
                       minimum: 1
                       maximum: 1000
-                      description: How many objects a command, receiver or class is given at once at most; with more than
-                        1 it gets lists.
+                      description: The maximum batch size; with more than 1, the processor gets lists.
                       default: 1
                     timeout:
                       type: string
                       pattern: ^([0-9]+(\.[0-9]+)?(ns|us|µs|ms|s|m|h))+$
                       maxLength: 32
-                      description: How long one object or batch may take.
+                      description: The timeout for one object or batch.
                       default: 30s
                     attempts:
                       type: integer
                       format: int32
                       minimum: 1
                       maximum: 1000
-                      description: Tries in a row after which an object is given up until it changes.
+                      description: Consecutive failed attempts after which an object becomes a dead letter until it changes.
                       default: 10
                   description: What is done with each object.
                 workers:
@@ -298,8 +296,8 @@ spec:
                   properties:
                     managed:
                       type: boolean
-                      description: Whether the manager makes and removes them; otherwise processes that are started elsewhere
-                        join by themselves.
+                      description: Whether the manager creates and deletes the workers; otherwise you start them, and they
+                        join automatically.
                       default: true
                     image:
                       type: string
@@ -312,38 +310,38 @@ spec:
                       items:
                         type: string
                         maxLength: 65536
-                      description: Their command, which is to run `highlander shards worker`.
+                      description: The workers' command, which must run `highlander shards worker`.
                     serviceAccountName:
                       type: string
                       pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                       maxLength: 253
-                      description: The service account by which they reach the cluster; left out, the manager makes one with
-                        the rights that they need and no others.
-                  description: How the workers are made; left out, the manager's own way.
+                      description: The workers' service account; if unset, the manager creates one with only the permissions
+                        that they need.
+                  description: How the workers are deployed; the manager's defaults if unset.
                 virtualNodes:
                   type: integer
                   format: int32
                   minimum: 1
                   maximum: 1000
-                  description: Points of the ring for each shard, for the hashing strategies.
+                  description: Virtual nodes on the ring for each shard, for the hashing strategies.
                   default: 100
                 maxLoadFactor:
                   type: number
                   minimum: 1
                   maximum: 10
-                  description: How many times the mean a shard may get, for bounded-hash.
+                  description: The largest allowed share as a multiple of the mean, for bounded-hash.
                   default: 1.25
                 scaleUpStabilization:
                   type: string
                   pattern: ^([0-9]+(\.[0-9]+)?(ns|us|µs|ms|s|m|h))+$
                   maxLength: 32
-                  description: How long the load must ask for more workers.
+                  description: How long the load must stay high before workers are added.
                   default: 60s
                 scaleDownStabilization:
                   type: string
                   pattern: ^([0-9]+(\.[0-9]+)?(ns|us|µs|ms|s|m|h))+$
                   maxLength: 32
-                  description: How long the load must allow for fewer workers.
+                  description: How long the load must stay low before workers are removed.
                   default: 5m
                 migration:
                   type: object
@@ -353,24 +351,24 @@ spec:
                       format: int32
                       minimum: 1
                       maximum: 1000
-                      description: Shards that may give keys away at the same time.
+                      description: How many shards may hand over keys concurrently.
                       default: 10
                     timeout:
                       type: string
                       pattern: ^([0-9]+(\.[0-9]+)?(ns|us|µs|ms|s|m|h))+$
                       maxLength: 32
-                      description: After how long a hand-over that does not go on is called off.
+                      description: The timeout after which a stalled move is cancelled.
                       default: 30s
                     statePreserving:
                       type: boolean
-                      description: Whether the processor's own state goes along.
+                      description: Whether the processor's state moves with the keys.
                       default: false
-                  description: How keys change hands.
+                  description: How keys move between shards.
                 queueDepthThreshold:
                   type: integer
                   format: int32
                   minimum: 0
-                  description: Waiting keys for each worker above which workers are added; 0 for no such rule.
+                  description: Queued keys for each worker above which workers are added; 0 turns this off.
                   default: 0
                 metric:
                   type: object
@@ -383,18 +381,18 @@ spec:
                       type: string
                       pattern: ^https?://[^\s/]+[^\s]*$
                       maxLength: 2048
-                      description: Where Prometheus is.
+                      description: The URL of Prometheus.
                     query:
                       type: string
                       maxLength: 65536
                       minLength: 1
-                      description: A query with one number as its answer.
+                      description: A PromQL query that returns one number.
                     target:
                       type: integer
                       format: int32
                       minimum: 1
-                      description: How much of it one worker is to carry.
-                  description: A figure of your own by which to scale.
+                      description: The target value for each worker.
+                  description: A custom Prometheus metric to scale on.
                 zones:
                   type: array
                   maxItems: 50
@@ -413,10 +411,10 @@ spec:
                   message: processor must have one of exec, http, java and workloads
                 - rule: '!has(self.processor) || !has(self.processor.workloads) || (self.keyBy == ''namespace/name'' && (!has(self.sharded)
                     || size(self.sharded) == 0))'
-                  message: 'the processor workloads needs keyBy namespace/name and no sharded: it knows what it looks after'
+                  message: 'the processor workloads needs keyBy namespace/name and no sharded: it selects its objects itself'
                 - rule: duration(self.healthCheckInterval) >= duration('1s')
                   message: healthCheckInterval must be at least 1s
-              description: What is wanted.
+              description: The desired state.
             status:
               type: object
               properties:
@@ -424,36 +422,36 @@ spec:
                   type: integer
                   format: int64
                   minimum: 0
-                  description: How many managers have taken it over so far.
+                  description: The manager's term, which grows with each takeover.
                 observedGeneration:
                   type: integer
                   format: int64
                   minimum: 0
-                  description: The generation that this status speaks of.
+                  description: The generation that this status refers to.
                 shards:
                   type: integer
                   format: int32
                   minimum: 0
-                  description: Workers that own keys or may get some.
+                  description: The number of ready workers.
                 desiredShards:
                   type: integer
                   format: int32
                   minimum: 0
-                  description: Workers that there are to be.
+                  description: The desired number of workers.
                 load:
                   type: number
                   minimum: 0
                   maximum: 1
-                  description: Their mean load, 0 to 1.
+                  description: The mean load of the ready workers, 0 to 1.
                 moving:
                   type: integer
                   format: int32
                   minimum: 0
-                  description: Hand-overs under way.
+                  description: Moves in flight.
                 lastScaleTime:
                   type: string
                   maxLength: 65536
-                  description: When the number wanted last changed.
+                  description: When the desired number of workers last changed.
                 conditions:
                   type: array
                   items:
@@ -469,70 +467,70 @@ spec:
                         type: string
                         maxLength: 65536
                         minLength: 1
-                        description: What is said.
+                        description: The type of the condition.
                       status:
                         type: string
                         enum:
                           - 'True'
                           - 'False'
                           - Unknown
-                        description: Whether it is so.
+                        description: The status of the condition.
                       reason:
                         type: string
                         maxLength: 65536
-                        description: Why, in one word.
+                        description: The reason, as one CamelCase word.
                       message:
                         type: string
                         maxLength: 65536
-                        description: Why, for people.
+                        description: A human-readable explanation.
                       lastTransitionTime:
                         type: string
                         maxLength: 65536
-                        description: Since when.
+                        description: When the status last changed.
                       observedGeneration:
                         type: integer
                         format: int64
                         minimum: 0
-                        description: Of which generation it is said.
+                        description: The generation that the condition refers to.
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - type
-                  description: What can be said of it, with reasons.
-              description: What the controller says of it.
+                  description: The config's conditions.
+              description: The observed state.
       subresources:
         status: {}
       additionalPrinterColumns:
         - name: Min
           type: integer
           jsonPath: .spec.minShards
-          description: Fewest workers.
+          description: The minimum number of workers.
         - name: Max
           type: integer
           jsonPath: .spec.maxShards
-          description: Most workers.
+          description: The maximum number of workers.
         - name: Shards
           type: integer
           jsonPath: .status.shards
-          description: Workers that there are.
+          description: The current number of workers.
         - name: Wanted
           type: integer
           jsonPath: .status.desiredShards
-          description: Workers that there are to be.
+          description: The desired number of workers.
         - name: Load
           type: number
           jsonPath: .status.load
-          description: Their mean load, 0 to 1.
+          description: The mean load of the ready workers, 0 to 1.
         - name: Age
           type: date
           jsonPath: .metadata.creationTimestamp
-          description: Since when it is wanted.
+          description: When it was created.
         - name: Strategy
           type: string
           jsonPath: .spec.loadBalanceStrategy
-          description: How keys are given to shards.
+          description: How keys are assigned to shards.
           priority: 1
         - name: Moving
           type: integer
           jsonPath: .status.moving
-          description: Hand-overs under way.
+          description: Moves in flight.
           priority: 1

@@ -1,5 +1,5 @@
-# Generated from the Java records in resources/; do not edit. To write it anew:
-#   mvn -pl resources -am test -Dtest=DefinitionsTest -Dsurefire.failIfNoSpecifiedTests=false -Dhighlander.definitions=write
+# Generated from the Java records in resources/; do not edit. To regenerate it:
+#   mvn -pl product/resources -am test -Dtest=DefinitionsTest -Dsurefire.failIfNoSpecifiedTests=false -Dhighlander.definitions=write
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
@@ -24,7 +24,7 @@ spec:
       schema:
         openAPIV3Schema:
           type: object
-          description: 'One shard: what it owns, and what its worker says.'
+          description: 'One shard: the ranges that it owns, and its worker''s status.'
           required:
             - spec
           properties:
@@ -127,7 +127,7 @@ spec:
                       since:
                         type: string
                         maxLength: 65536
-                        description: Since when.
+                        description: When the move began.
                       hashRanges:
                         type: array
                         maxItems: 8192
@@ -150,7 +150,7 @@ spec:
                               maximum: 4294967295
                               description: The last position.
                         description: The positions.
-                  description: What its worker must let go of.
+                  description: Ranges that its worker must release.
                 arriving:
                   type: array
                   maxItems: 1000
@@ -165,7 +165,7 @@ spec:
                         type: string
                         pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                         maxLength: 253
-                        description: The shard that owns them still.
+                        description: The shard that still owns them.
                       epoch:
                         type: integer
                         format: int64
@@ -193,8 +193,8 @@ spec:
                               maximum: 4294967295
                               description: The last position.
                         description: The positions.
-                  description: What its worker may expect.
-              description: What is wanted.
+                  description: Ranges that are moving to this shard.
+              description: The desired state.
             status:
               type: object
               properties:
@@ -207,12 +207,12 @@ spec:
                     - Migrating
                     - Terminating
                     - Failed
-                  description: Where it stands, in one word.
+                  description: The shard's phase.
                 epoch:
                   type: integer
                   format: int64
                   minimum: 0
-                  description: Up to which epoch the worker has let go of what was taken away.
+                  description: The epoch up to which the worker has released the ranges taken from it.
                 holder:
                   type: object
                   required:
@@ -222,7 +222,7 @@ spec:
                       type: string
                       maxLength: 65536
                       minLength: 1
-                      description: Its own name, made at its start.
+                      description: A unique token, generated when the process starts.
                     pod:
                       type: string
                       maxLength: 65536
@@ -241,7 +241,7 @@ spec:
                         - Acting
                         - Stopping
                         - Ended
-                      description: Whether it stays.
+                      description: Whether the worker is staying or leaving.
                   description: The process that acts for the shard.
                 candidate:
                   type: object
@@ -252,7 +252,7 @@ spec:
                       type: string
                       maxLength: 65536
                       minLength: 1
-                      description: Its own name, made at its start.
+                      description: A unique token, generated when the process starts.
                     pod:
                       type: string
                       maxLength: 65536
@@ -271,13 +271,13 @@ spec:
                         - Acting
                         - Stopping
                         - Ended
-                      description: Whether it stays.
-                  description: Another process that would.
+                      description: Whether the worker is staying or leaving.
+                  description: Another process that waits to take over.
                 heartbeat:
                   type: integer
                   format: int64
                   minimum: 0
-                  description: Counts the worker's reports.
+                  description: A counter of the worker's heartbeats.
                 leaseMillis:
                   type: integer
                   format: int64
@@ -296,34 +296,34 @@ spec:
                   type: integer
                   format: int32
                   minimum: 0
-                  description: Keys it can have in work at once.
+                  description: How many keys it can process concurrently.
                 queueDepth:
                   type: integer
                   format: int32
                   minimum: 0
-                  description: Keys that wait.
+                  description: Keys in the shard's work queue.
                 keys:
                   type: integer
                   format: int32
                   minimum: 0
-                  description: Keys of the shard.
+                  description: Keys that the shard owns.
                 assignedResources:
                   type: array
                   maxItems: 20
                   items:
                     type: string
                     maxLength: 65536
-                  description: Some of its keys.
+                  description: A sample of its keys.
                 processed:
                   type: integer
                   format: int64
                   minimum: 0
-                  description: Keys done since the process began.
+                  description: Keys processed since the process started.
                 failed:
                   type: integer
                   format: int64
                   minimum: 0
-                  description: Tries that failed since the process began.
+                  description: Failed attempts since the process started.
                 deadLetters:
                   type: array
                   maxItems: 20
@@ -340,16 +340,16 @@ spec:
                         type: integer
                         format: int32
                         minimum: 0
-                        description: How often it was tried.
+                        description: The number of attempts.
                       reason:
                         type: string
                         maxLength: 65536
-                        description: What happened last.
+                        description: The last error.
                       since:
                         type: string
                         maxLength: 65536
-                        description: When it was given up.
-                  description: Keys that were given up until they change.
+                        description: When the retries ended.
+                  description: Keys that failed too often, and are not retried until they change.
                 conditions:
                   type: array
                   items:
@@ -365,47 +365,47 @@ spec:
                         type: string
                         maxLength: 65536
                         minLength: 1
-                        description: What is said.
+                        description: The type of the condition.
                       status:
                         type: string
                         enum:
                           - 'True'
                           - 'False'
                           - Unknown
-                        description: Whether it is so.
+                        description: The status of the condition.
                       reason:
                         type: string
                         maxLength: 65536
-                        description: Why, in one word.
+                        description: The reason, as one CamelCase word.
                       message:
                         type: string
                         maxLength: 65536
-                        description: Why, for people.
+                        description: A human-readable explanation.
                       lastTransitionTime:
                         type: string
                         maxLength: 65536
-                        description: Since when.
+                        description: When the status last changed.
                       observedGeneration:
                         type: integer
                         format: int64
                         minimum: 0
-                        description: Of which generation it is said.
+                        description: The generation that the condition refers to.
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - type
-                  description: What else can be said of it.
-              description: What the controller says of it.
+                  description: The shard's conditions.
+              description: The observed state.
       subresources:
         status: {}
       additionalPrinterColumns:
         - name: Config
           type: string
           jsonPath: .spec.config
-          description: What it is a part of.
+          description: The ShardConfig that it belongs to.
         - name: Phase
           type: string
           jsonPath: .status.phase
-          description: Where it stands.
+          description: The shard's phase.
         - name: Keys
           type: integer
           jsonPath: .status.keys
@@ -413,15 +413,15 @@ spec:
         - name: Load
           type: number
           jsonPath: .status.load
-          description: How busy it is, 0 to 1.
+          description: Its load, 0 to 1.
         - name: Queue
           type: integer
           jsonPath: .status.queueDepth
-          description: How many keys wait.
+          description: Keys in its work queue.
         - name: Epoch
           type: integer
           jsonPath: .spec.epoch
-          description: Since when it owns what it owns.
+          description: The fencing token, which grows with each change of its ranges.
         - name: Heartbeat
           type: date
           jsonPath: .status.lastHeartbeat
@@ -443,10 +443,10 @@ spec:
         - name: Processed
           type: integer
           jsonPath: .status.processed
-          description: Keys done since the worker began.
+          description: Keys processed since the worker started.
           priority: 1
         - name: Failed
           type: integer
           jsonPath: .status.failed
-          description: Tries that failed since then.
+          description: Failed attempts since the worker started.
           priority: 1

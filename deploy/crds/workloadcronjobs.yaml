@@ -1,5 +1,5 @@
-# Generated from the Java records in resources/; do not edit. To write it anew:
-#   mvn -pl resources -am test -Dtest=DefinitionsTest -Dsurefire.failIfNoSpecifiedTests=false -Dhighlander.definitions=write
+# Generated from the Java records in resources/; do not edit. To regenerate it:
+#   mvn -pl product/resources -am test -Dtest=DefinitionsTest -Dsurefire.failIfNoSpecifiedTests=false -Dhighlander.definitions=write
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
@@ -24,7 +24,7 @@ spec:
       schema:
         openAPIV3Schema:
           type: object
-          description: A job that runs by the clock, never twice at once.
+          description: A job that runs on a cron schedule.
           required:
             - spec
           properties:
@@ -80,7 +80,7 @@ spec:
                   items:
                     type: string
                     maxLength: 65536
-                  description: The main container's command, where there is no script; the image's entry point if left out.
+                  description: The main container's command, where there is no script; the image's entry point by default.
                 args:
                   type: array
                   maxItems: 1000
@@ -104,7 +104,7 @@ spec:
                         type: string
                         pattern: ^[-._a-zA-Z][-._a-zA-Z0-9]*$
                         maxLength: 1024
-                        description: Put before each name.
+                        description: A prefix for each variable's name.
                       configMapRef:
                         type: object
                         required:
@@ -117,7 +117,7 @@ spec:
                             description: Its name.
                           optional:
                             type: boolean
-                            description: Whether the pod starts without it if it is not there.
+                            description: Whether the pod starts even if it does not exist.
                         description: The ConfigMap.
                       secretRef:
                         type: object
@@ -131,7 +131,7 @@ spec:
                             description: Its name.
                           optional:
                             type: boolean
-                            description: Whether the pod starts without it if it is not there.
+                            description: Whether the pod starts even if it does not exist.
                         description: The Secret.
                   description: ConfigMaps and Secrets whose entries are environment variables of the main container.
                 resources:
@@ -141,22 +141,22 @@ spec:
                       type: string
                       pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei|[eE][+-]?[0-9]{1,2})?$
                       maxLength: 32
-                      description: CPU to reserve, such as 100m.
+                      description: The CPU request, such as 100m.
                     memoryRequest:
                       type: string
                       pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei|[eE][+-]?[0-9]{1,2})?$
                       maxLength: 32
-                      description: Memory to reserve, such as 64Mi.
+                      description: The memory request, such as 64Mi.
                     cpuLimit:
                       type: string
                       pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei|[eE][+-]?[0-9]{1,2})?$
                       maxLength: 32
-                      description: Most CPU it may use.
+                      description: The CPU limit.
                     memoryLimit:
                       type: string
                       pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei|[eE][+-]?[0-9]{1,2})?$
                       maxLength: 32
-                      description: Most memory it may use.
+                      description: The memory limit.
                   description: CPU and memory of the main container.
                 configMaps:
                   type: array
@@ -165,7 +165,7 @@ spec:
                     type: string
                     pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                     maxLength: 253
-                  description: ConfigMaps, each seen at /etc/config/NAME.
+                  description: ConfigMaps, each mounted at /etc/config/NAME.
                 secrets:
                   type: array
                   maxItems: 100
@@ -173,14 +173,14 @@ spec:
                     type: string
                     pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                     maxLength: 253
-                  description: Secrets, each seen at /etc/secrets/NAME.
+                  description: Secrets, each mounted at /etc/secrets/NAME.
                 labels:
                   type: object
                   additionalProperties:
                     type: string
                     pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
                     maxLength: 63
-                  description: Further labels of the pods.
+                  description: Additional labels of the pods.
                 annotations:
                   type: object
                   additionalProperties:
@@ -199,7 +199,7 @@ spec:
                   enum:
                     - OnFailure
                     - Never
-                  description: Whether the node starts a container again that has ended.
+                  description: Whether the kubelet restarts a container that has exited.
                 ports:
                   type: array
                   maxItems: 100
@@ -225,7 +225,7 @@ spec:
                         format: int32
                         minimum: 1
                         maximum: 65535
-                        description: Port of the Service; the container's own if left out.
+                        description: Port of the Service; the container's own by default.
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - name
@@ -255,7 +255,7 @@ spec:
                         items:
                           type: string
                           maxLength: 65536
-                        description: Its command; the image's entry point if left out.
+                        description: Its command; the image's entry point by default.
                       args:
                         type: array
                         maxItems: 1000
@@ -276,22 +276,22 @@ spec:
                             type: string
                             pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei|[eE][+-]?[0-9]{1,2})?$
                             maxLength: 32
-                            description: CPU to reserve, such as 100m.
+                            description: The CPU request, such as 100m.
                           memoryRequest:
                             type: string
                             pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei|[eE][+-]?[0-9]{1,2})?$
                             maxLength: 32
-                            description: Memory to reserve, such as 64Mi.
+                            description: The memory request, such as 64Mi.
                           cpuLimit:
                             type: string
                             pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei|[eE][+-]?[0-9]{1,2})?$
                             maxLength: 32
-                            description: Most CPU it may use.
+                            description: The CPU limit.
                           memoryLimit:
                             type: string
                             pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei|[eE][+-]?[0-9]{1,2})?$
                             maxLength: 32
-                            description: Most memory it may use.
+                            description: The memory limit.
                         description: CPU and memory.
                       volumeMounts:
                         type: array
@@ -311,21 +311,21 @@ spec:
                               type: string
                               pattern: ^/[^:\x00]*$
                               maxLength: 1024
-                              description: Where it appears.
+                              description: The mount path in the container.
                             readOnly:
                               type: boolean
-                              description: Whether it can only be read.
+                              description: Whether it is mounted read-only.
                               default: false
                         x-kubernetes-list-type: map
                         x-kubernetes-list-map-keys:
                           - mountPath
-                        description: Volumes of the pod that it sees.
+                        description: The pod's volumes that it mounts.
                       securityContext:
                         type: object
                         properties:
                           privileged:
                             type: boolean
-                            description: Whether it has all rights on the node.
+                            description: Whether the container is privileged.
                           runAsUser:
                             type: integer
                             format: int64
@@ -338,13 +338,13 @@ spec:
                             description: Group id it runs as.
                           runAsNonRoot:
                             type: boolean
-                            description: Whether it is refused if it would run as root.
+                            description: Whether the container must run as a user other than root.
                           readOnlyRootFilesystem:
                             type: boolean
-                            description: Whether its own files can only be read.
+                            description: Whether the root file system is read-only.
                           allowPrivilegeEscalation:
                             type: boolean
-                            description: Whether it may gain more rights than it started with.
+                            description: Whether a process can gain more privileges than its parent.
                           capabilities:
                             type: object
                             properties:
@@ -355,7 +355,7 @@ spec:
                                   type: string
                                   maxLength: 65536
                                   minLength: 1
-                                description: Those it has beside the usual ones.
+                                description: Capabilities to add.
                               drop:
                                 type: array
                                 maxItems: 100
@@ -363,8 +363,8 @@ spec:
                                   type: string
                                   maxLength: 65536
                                   minLength: 1
-                                description: Those it lacks.
-                            description: Rights of root that it has or lacks.
+                                description: Capabilities to drop.
+                            description: Linux capabilities to add or drop.
                           seccompProfile:
                             type: object
                             required:
@@ -382,17 +382,17 @@ spec:
                                 maxLength: 65536
                                 minLength: 1
                                 description: The file on the node, for Localhost.
-                            description: Which system calls it may make.
-                        description: What it may do.
+                            description: The seccomp profile.
+                        description: Its security context.
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - name
-                  description: Containers beside the main one.
+                  description: Additional containers.
                 terminationGracePeriod:
                   type: string
                   pattern: ^([0-9]+(\.[0-9]+)?(ns|us|µs|ms|s|m|h))+$
                   maxLength: 32
-                  description: How long a container may take to end after it was asked to.
+                  description: The time between SIGTERM and SIGKILL.
                 gracePeriod:
                   type: string
                   pattern: ^([0-9]+(\.[0-9]+)?(ns|us|µs|ms|s|m|h))+$
@@ -403,7 +403,7 @@ spec:
                   properties:
                     privileged:
                       type: boolean
-                      description: Whether it has all rights on the node.
+                      description: Whether the container is privileged.
                     runAsUser:
                       type: integer
                       format: int64
@@ -416,13 +416,13 @@ spec:
                       description: Group id it runs as.
                     runAsNonRoot:
                       type: boolean
-                      description: Whether it is refused if it would run as root.
+                      description: Whether the container must run as a user other than root.
                     readOnlyRootFilesystem:
                       type: boolean
-                      description: Whether its own files can only be read.
+                      description: Whether the root file system is read-only.
                     allowPrivilegeEscalation:
                       type: boolean
-                      description: Whether it may gain more rights than it started with.
+                      description: Whether a process can gain more privileges than its parent.
                     capabilities:
                       type: object
                       properties:
@@ -433,7 +433,7 @@ spec:
                             type: string
                             maxLength: 65536
                             minLength: 1
-                          description: Those it has beside the usual ones.
+                          description: Capabilities to add.
                         drop:
                           type: array
                           maxItems: 100
@@ -441,8 +441,8 @@ spec:
                             type: string
                             maxLength: 65536
                             minLength: 1
-                          description: Those it lacks.
-                      description: Rights of root that it has or lacks.
+                          description: Capabilities to drop.
+                      description: Linux capabilities to add or drop.
                     seccompProfile:
                       type: object
                       required:
@@ -460,13 +460,13 @@ spec:
                           maxLength: 65536
                           minLength: 1
                           description: The file on the node, for Localhost.
-                      description: Which system calls it may make.
-                  description: What the main container may do.
+                      description: The seccomp profile.
+                  description: The main container's security context.
                 serviceAccountName:
                   type: string
                   pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                   maxLength: 253
-                  description: ServiceAccount of the pods; the namespace's default one if left out.
+                  description: ServiceAccount of the pods; the namespace's default one if unset.
                 imagePullSecrets:
                   type: array
                   maxItems: 100
@@ -483,7 +483,7 @@ spec:
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - name
-                  description: Secrets that open the registries of the images.
+                  description: Secrets with credentials for the image registries.
                 tolerations:
                   type: array
                   maxItems: 100
@@ -494,7 +494,7 @@ spec:
                         type: string
                         pattern: ^(([a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*)/)?[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$
                         maxLength: 317
-                        description: Key of the taint; all taints if left out.
+                        description: Key of the taint; all taints by default.
                       operator:
                         type: string
                         enum:
@@ -512,13 +512,13 @@ spec:
                           - NoSchedule
                           - PreferNoSchedule
                           - NoExecute
-                        description: Effect of the taint; all effects if left out.
+                        description: Effect of the taint; all effects by default.
                       tolerationSeconds:
                         type: integer
                         format: int64
                         minimum: 0
-                        description: How long it is tolerated, where the effect is NoExecute; for ever if left out.
-                  description: Taints of nodes that do not keep the pods away.
+                        description: How long a NoExecute taint is tolerated; unlimited by default.
+                  description: Node taints that the pods tolerate.
                 affinity:
                   type: object
                   properties:
@@ -567,7 +567,7 @@ spec:
                                             type: string
                                             maxLength: 65536
                                           description: What it is compared with.
-                                    description: Demands on its labels.
+                                    description: Requirements on the node's labels.
                                   matchFields:
                                     type: array
                                     maxItems: 100
@@ -599,9 +599,9 @@ spec:
                                             type: string
                                             maxLength: 65536
                                           description: What it is compared with.
-                                    description: Demands on its fields, which are metadata.name.
+                                    description: Requirements on the node's fields (metadata.name).
                               description: Terms of which one must hold.
-                          description: What a node must be.
+                          description: Required node selector terms.
                         preferredDuringSchedulingIgnoredDuringExecution:
                           type: array
                           maxItems: 100
@@ -651,7 +651,7 @@ spec:
                                             type: string
                                             maxLength: 65536
                                           description: What it is compared with.
-                                    description: Demands on its labels.
+                                    description: Requirements on the node's labels.
                                   matchFields:
                                     type: array
                                     maxItems: 100
@@ -683,9 +683,9 @@ spec:
                                             type: string
                                             maxLength: 65536
                                           description: What it is compared with.
-                                    description: Demands on its fields, which are metadata.name.
+                                    description: Requirements on the node's fields (metadata.name).
                                 description: Which nodes.
-                          description: What a node had better be.
+                          description: Preferred node selector terms.
                       description: Which nodes it runs on.
                     podAffinity:
                       type: object
@@ -707,7 +707,7 @@ spec:
                                       type: string
                                       pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
                                       maxLength: 63
-                                    description: Labels they have.
+                                    description: Labels that must match.
                                   matchExpressions:
                                     type: array
                                     maxItems: 100
@@ -738,13 +738,13 @@ spec:
                                             pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
                                             maxLength: 63
                                           description: What it is compared with.
-                                    description: Further demands on their labels.
-                                description: Which pods; none if left out.
+                                    description: Additional label requirements.
+                                description: Which pods; none by default.
                               topologyKey:
                                 type: string
                                 pattern: ^(([a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*)/)?[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$
                                 maxLength: 317
-                                description: The label that nodes share which are beside each other, such as kubernetes.io/hostname.
+                                description: The node label that defines the topology domain, such as kubernetes.io/hostname.
                               namespaces:
                                 type: array
                                 maxItems: 100
@@ -752,7 +752,7 @@ spec:
                                   type: string
                                   pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                                   maxLength: 63
-                                description: Namespaces of the pods; the workload's own if left out.
+                                description: Namespaces of the pods; the workload's own by default.
                               namespaceSelector:
                                 type: object
                                 properties:
@@ -762,7 +762,7 @@ spec:
                                       type: string
                                       pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
                                       maxLength: 63
-                                    description: Labels they have.
+                                    description: Labels that must match.
                                   matchExpressions:
                                     type: array
                                     maxItems: 100
@@ -793,9 +793,9 @@ spec:
                                             pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
                                             maxLength: 63
                                           description: What it is compared with.
-                                    description: Further demands on their labels.
+                                    description: Additional label requirements.
                                 description: Namespaces of the pods, by their labels.
-                          description: What must be so.
+                          description: Required pod affinity terms.
                         preferredDuringSchedulingIgnoredDuringExecution:
                           type: array
                           maxItems: 100
@@ -825,7 +825,7 @@ spec:
                                           type: string
                                           pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
                                           maxLength: 63
-                                        description: Labels they have.
+                                        description: Labels that must match.
                                       matchExpressions:
                                         type: array
                                         maxItems: 100
@@ -856,13 +856,13 @@ spec:
                                                 pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
                                                 maxLength: 63
                                               description: What it is compared with.
-                                        description: Further demands on their labels.
-                                    description: Which pods; none if left out.
+                                        description: Additional label requirements.
+                                    description: Which pods; none by default.
                                   topologyKey:
                                     type: string
                                     pattern: ^(([a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*)/)?[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$
                                     maxLength: 317
-                                    description: The label that nodes share which are beside each other, such as kubernetes.io/hostname.
+                                    description: The node label that defines the topology domain, such as kubernetes.io/hostname.
                                   namespaces:
                                     type: array
                                     maxItems: 100
@@ -870,7 +870,7 @@ spec:
                                       type: string
                                       pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                                       maxLength: 63
-                                    description: Namespaces of the pods; the workload's own if left out.
+                                    description: Namespaces of the pods; the workload's own by default.
                                   namespaceSelector:
                                     type: object
                                     properties:
@@ -880,7 +880,7 @@ spec:
                                           type: string
                                           pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
                                           maxLength: 63
-                                        description: Labels they have.
+                                        description: Labels that must match.
                                       matchExpressions:
                                         type: array
                                         maxItems: 100
@@ -911,10 +911,10 @@ spec:
                                                 pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
                                                 maxLength: 63
                                               description: What it is compared with.
-                                        description: Further demands on their labels.
+                                        description: Additional label requirements.
                                     description: Namespaces of the pods, by their labels.
                                 description: Which pods.
-                          description: What had better be so.
+                          description: Preferred pod affinity terms.
                       description: Which pods it runs beside.
                     podAntiAffinity:
                       type: object
@@ -936,7 +936,7 @@ spec:
                                       type: string
                                       pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
                                       maxLength: 63
-                                    description: Labels they have.
+                                    description: Labels that must match.
                                   matchExpressions:
                                     type: array
                                     maxItems: 100
@@ -967,13 +967,13 @@ spec:
                                             pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
                                             maxLength: 63
                                           description: What it is compared with.
-                                    description: Further demands on their labels.
-                                description: Which pods; none if left out.
+                                    description: Additional label requirements.
+                                description: Which pods; none by default.
                               topologyKey:
                                 type: string
                                 pattern: ^(([a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*)/)?[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$
                                 maxLength: 317
-                                description: The label that nodes share which are beside each other, such as kubernetes.io/hostname.
+                                description: The node label that defines the topology domain, such as kubernetes.io/hostname.
                               namespaces:
                                 type: array
                                 maxItems: 100
@@ -981,7 +981,7 @@ spec:
                                   type: string
                                   pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                                   maxLength: 63
-                                description: Namespaces of the pods; the workload's own if left out.
+                                description: Namespaces of the pods; the workload's own by default.
                               namespaceSelector:
                                 type: object
                                 properties:
@@ -991,7 +991,7 @@ spec:
                                       type: string
                                       pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
                                       maxLength: 63
-                                    description: Labels they have.
+                                    description: Labels that must match.
                                   matchExpressions:
                                     type: array
                                     maxItems: 100
@@ -1022,9 +1022,9 @@ spec:
                                             pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
                                             maxLength: 63
                                           description: What it is compared with.
-                                    description: Further demands on their labels.
+                                    description: Additional label requirements.
                                 description: Namespaces of the pods, by their labels.
-                          description: What must be so.
+                          description: Required pod affinity terms.
                         preferredDuringSchedulingIgnoredDuringExecution:
                           type: array
                           maxItems: 100
@@ -1054,7 +1054,7 @@ spec:
                                           type: string
                                           pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
                                           maxLength: 63
-                                        description: Labels they have.
+                                        description: Labels that must match.
                                       matchExpressions:
                                         type: array
                                         maxItems: 100
@@ -1085,13 +1085,13 @@ spec:
                                                 pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
                                                 maxLength: 63
                                               description: What it is compared with.
-                                        description: Further demands on their labels.
-                                    description: Which pods; none if left out.
+                                        description: Additional label requirements.
+                                    description: Which pods; none by default.
                                   topologyKey:
                                     type: string
                                     pattern: ^(([a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*)/)?[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$
                                     maxLength: 317
-                                    description: The label that nodes share which are beside each other, such as kubernetes.io/hostname.
+                                    description: The node label that defines the topology domain, such as kubernetes.io/hostname.
                                   namespaces:
                                     type: array
                                     maxItems: 100
@@ -1099,7 +1099,7 @@ spec:
                                       type: string
                                       pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                                       maxLength: 63
-                                    description: Namespaces of the pods; the workload's own if left out.
+                                    description: Namespaces of the pods; the workload's own by default.
                                   namespaceSelector:
                                     type: object
                                     properties:
@@ -1109,7 +1109,7 @@ spec:
                                           type: string
                                           pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
                                           maxLength: 63
-                                        description: Labels they have.
+                                        description: Labels that must match.
                                       matchExpressions:
                                         type: array
                                         maxItems: 100
@@ -1140,15 +1140,15 @@ spec:
                                                 pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
                                                 maxLength: 63
                                               description: What it is compared with.
-                                        description: Further demands on their labels.
+                                        description: Additional label requirements.
                                     description: Namespaces of the pods, by their labels.
                                 description: Which pods.
-                          description: What had better be so.
+                          description: Preferred pod affinity terms.
                       description: Which pods it does not run beside.
-                  description: Near what the pods run, and far from what.
+                  description: Node affinity, pod affinity and pod anti-affinity.
                 suspend:
                   type: boolean
-                  description: Whether it is stopped for now.
+                  description: Whether the workload is suspended.
                   default: false
                 template:
                   type: object
@@ -3548,47 +3548,46 @@ spec:
                   pattern: ^(@(yearly|annually|monthly|weekly|daily|midnight|hourly)|@every ([0-9.]+(ns|us|µs|ms|s|m|h))+|[^\s]+([
                     \t]+[^\s]+){4})$
                   maxLength: 256
-                  description: 'When it runs: five fields of cron, or a macro such as @hourly.'
+                  description: 'The schedule: five cron fields, or a macro such as @hourly.'
                 timeZone:
                   type: string
                   pattern: ^[A-Za-z0-9_+-]+(/[A-Za-z0-9_+-]+)*$
                   maxLength: 64
-                  description: Time zone of the schedule, such as Europe/Berlin; the controller's if left out.
+                  description: Time zone of the schedule, such as Europe/Berlin; the controller's by default.
                 concurrencyPolicy:
                   type: string
                   enum:
                     - Allow
                     - Forbid
                     - Replace
-                  description: What happens when it is time and the last run has not ended.
+                  description: What happens when a run is due while the previous one is still active.
                   default: Forbid
                 startingDeadlineSeconds:
                   type: integer
                   format: int64
                   minimum: 1
-                  description: A run that cannot start within this many seconds of its time is missed; no deadline if left
-                    out.
+                  description: A run that cannot start within this many seconds of its time is missed; no deadline by default.
                 activeDeadlineSeconds:
                   type: integer
                   format: int64
                   minimum: 1
-                  description: A run is stopped and fails after this many seconds; no deadline if left out.
+                  description: A run is stopped and fails after this many seconds; no deadline by default.
                 backoffLimit:
                   type: integer
                   format: int32
                   minimum: 0
-                  description: How often a failed or interrupted run is retried; 6 if left out.
+                  description: How often a failed or interrupted run is retried; 6 by default.
                 successfulJobsHistoryLimit:
                   type: integer
                   format: int32
                   minimum: 0
-                  description: How many successful Jobs are kept; 3 if left out.
+                  description: How many successful Jobs are kept; 3 by default.
                 failedJobsHistoryLimit:
                   type: integer
                   format: int32
                   minimum: 0
-                  description: How many failed Jobs are kept; 1 if left out.
-              description: What is wanted.
+                  description: How many failed Jobs are kept; 1 by default.
+              description: The desired state.
             status:
               type: object
               properties:
@@ -3597,7 +3596,7 @@ spec:
                   description: Whether it runs.
                 healthy:
                   type: boolean
-                  description: Whether it runs as it is wanted and is ready.
+                  description: Whether it is in its desired state and ready.
                 phase:
                   type: string
                   enum:
@@ -3613,12 +3612,12 @@ spec:
                     - Refused
                     - Stopping
                     - Unknown
-                  description: Where it stands, in one word.
+                  description: The workload's phase.
                 observedGeneration:
                   type: integer
                   format: int64
                   minimum: 0
-                  description: The generation that this status speaks of.
+                  description: The generation that this status refers to.
                 conditions:
                   type: array
                   items:
@@ -3634,39 +3633,39 @@ spec:
                         type: string
                         maxLength: 65536
                         minLength: 1
-                        description: What is said.
+                        description: The type of the condition.
                       status:
                         type: string
                         enum:
                           - 'True'
                           - 'False'
                           - Unknown
-                        description: Whether it is so.
+                        description: The status of the condition.
                       reason:
                         type: string
                         maxLength: 65536
-                        description: Why, in one word.
+                        description: The reason, as one CamelCase word.
                       message:
                         type: string
                         maxLength: 65536
-                        description: Why, for people.
+                        description: A human-readable explanation.
                       lastTransitionTime:
                         type: string
                         maxLength: 65536
-                        description: Since when.
+                        description: When the status last changed.
                       observedGeneration:
                         type: integer
                         format: int64
                         minimum: 0
-                        description: Of which generation it is said.
+                        description: The generation that the condition refers to.
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - type
-                  description: What can be said of it, with reasons.
+                  description: The workload's conditions.
                 lastError:
                   type: string
                   maxLength: 65536
-                  description: What last went wrong.
+                  description: The last error.
                 lastTransitionTime:
                   type: string
                   maxLength: 65536
@@ -3679,12 +3678,12 @@ spec:
                   type: integer
                   format: int32
                   minimum: 0
-                  description: How many times it was started again.
+                  description: The number of restarts.
                 failuresInRow:
                   type: integer
                   format: int32
                   minimum: 0
-                  description: How many pods failed one after the other.
+                  description: The number of consecutive pod failures.
                 replicas:
                   type: integer
                   format: int32
@@ -3694,11 +3693,11 @@ spec:
                   type: integer
                   format: int32
                   minimum: 0
-                  description: Those of them that are ready.
+                  description: The number of ready pods.
                 selector:
                   type: string
                   maxLength: 65536
-                  description: Selects those pods.
+                  description: The label selector of those pods.
                 activeJobs:
                   type: integer
                   format: int32
@@ -3707,14 +3706,14 @@ spec:
                 lastScheduleTime:
                   type: string
                   maxLength: 65536
-                  description: When a cron job last began to run.
+                  description: When a cron job's last run started.
                 guard:
                   type: object
                   properties:
                     holder:
                       type: string
                       maxLength: 65536
-                      description: The pod that holds the lease; of a persistent set each such pod, with commas between.
+                      description: The pod that holds the lease; for a persistent set, a comma-separated list.
                     epoch:
                       type: integer
                       format: int64
@@ -3724,7 +3723,7 @@ spec:
                       type: integer
                       format: int32
                       minimum: 0
-                      description: Pods that wait at the gate.
+                      description: The number of standby pods.
                     lastFailoverTime:
                       type: string
                       maxLength: 65536
@@ -3739,8 +3738,8 @@ spec:
                       minimum: 0
                       description: From the old holder's release or last renewal to the new holder's grant, by the two nodes'
                         clocks.
-                  description: 'Of a guarded workload: who holds its lease.'
-              description: What the controller says of it.
+                  description: 'For a guarded workload: the state of its lease.'
+              description: The observed state.
       subresources:
         status: {}
       additionalPrinterColumns:
@@ -3751,15 +3750,15 @@ spec:
         - name: Healthy
           type: boolean
           jsonPath: .status.healthy
-          description: Whether it runs as wanted and is ready.
+          description: Whether it is in its desired state and ready.
         - name: Age
           type: date
           jsonPath: .metadata.creationTimestamp
-          description: Since when it is wanted.
+          description: When it was created.
         - name: Phase
           type: string
           jsonPath: .status.phase
-          description: Where it stands.
+          description: The workload's phase.
           priority: 1
         - name: Schedule
           type: string
@@ -3769,7 +3768,7 @@ spec:
         - name: Last
           type: date
           jsonPath: .status.lastScheduleTime
-          description: When it last began to run.
+          description: When the last run started.
           priority: 1
         - name: Image
           type: string
@@ -3779,7 +3778,7 @@ spec:
         - name: Error
           type: string
           jsonPath: .status.lastError
-          description: What last went wrong.
+          description: The last error.
           priority: 1
         - name: Reason
           type: string

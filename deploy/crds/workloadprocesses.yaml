@@ -1,5 +1,5 @@
-# Generated from the Java records in resources/; do not edit. To write it anew:
-#   mvn -pl resources -am test -Dtest=DefinitionsTest -Dsurefire.failIfNoSpecifiedTests=false -Dhighlander.definitions=write
+# Generated from the Java records in resources/; do not edit. To regenerate it:
+#   mvn -pl product/resources -am test -Dtest=DefinitionsTest -Dsurefire.failIfNoSpecifiedTests=false -Dhighlander.definitions=write
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
@@ -78,7 +78,7 @@ spec:
                   items:
                     type: string
                     maxLength: 65536
-                  description: The main container's command, where there is no script; the image's entry point if left out.
+                  description: The main container's command, where there is no script; the image's entry point by default.
                 args:
                   type: array
                   maxItems: 1000
@@ -102,7 +102,7 @@ spec:
                         type: string
                         pattern: ^[-._a-zA-Z][-._a-zA-Z0-9]*$
                         maxLength: 1024
-                        description: Put before each name.
+                        description: A prefix for each variable's name.
                       configMapRef:
                         type: object
                         required:
@@ -115,7 +115,7 @@ spec:
                             description: Its name.
                           optional:
                             type: boolean
-                            description: Whether the pod starts without it if it is not there.
+                            description: Whether the pod starts even if it does not exist.
                         description: The ConfigMap.
                       secretRef:
                         type: object
@@ -129,7 +129,7 @@ spec:
                             description: Its name.
                           optional:
                             type: boolean
-                            description: Whether the pod starts without it if it is not there.
+                            description: Whether the pod starts even if it does not exist.
                         description: The Secret.
                   description: ConfigMaps and Secrets whose entries are environment variables of the main container.
                 resources:
@@ -139,22 +139,22 @@ spec:
                       type: string
                       pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei|[eE][+-]?[0-9]{1,2})?$
                       maxLength: 32
-                      description: CPU to reserve, such as 100m.
+                      description: The CPU request, such as 100m.
                     memoryRequest:
                       type: string
                       pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei|[eE][+-]?[0-9]{1,2})?$
                       maxLength: 32
-                      description: Memory to reserve, such as 64Mi.
+                      description: The memory request, such as 64Mi.
                     cpuLimit:
                       type: string
                       pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei|[eE][+-]?[0-9]{1,2})?$
                       maxLength: 32
-                      description: Most CPU it may use.
+                      description: The CPU limit.
                     memoryLimit:
                       type: string
                       pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei|[eE][+-]?[0-9]{1,2})?$
                       maxLength: 32
-                      description: Most memory it may use.
+                      description: The memory limit.
                   description: CPU and memory of the main container.
                 configMaps:
                   type: array
@@ -163,7 +163,7 @@ spec:
                     type: string
                     pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                     maxLength: 253
-                  description: ConfigMaps, each seen at /etc/config/NAME.
+                  description: ConfigMaps, each mounted at /etc/config/NAME.
                 secrets:
                   type: array
                   maxItems: 100
@@ -171,14 +171,14 @@ spec:
                     type: string
                     pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                     maxLength: 253
-                  description: Secrets, each seen at /etc/secrets/NAME.
+                  description: Secrets, each mounted at /etc/secrets/NAME.
                 labels:
                   type: object
                   additionalProperties:
                     type: string
                     pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
                     maxLength: 63
-                  description: Further labels of the pods.
+                  description: Additional labels of the pods.
                 annotations:
                   type: object
                   additionalProperties:
@@ -198,7 +198,7 @@ spec:
                     - Always
                     - OnFailure
                     - Never
-                  description: Whether the node starts a container again that has ended.
+                  description: Whether the kubelet restarts a container that has exited.
                 ports:
                   type: array
                   maxItems: 100
@@ -224,7 +224,7 @@ spec:
                         format: int32
                         minimum: 1
                         maximum: 65535
-                        description: Port of the Service; the container's own if left out.
+                        description: Port of the Service; the container's own by default.
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - name
@@ -254,7 +254,7 @@ spec:
                         items:
                           type: string
                           maxLength: 65536
-                        description: Its command; the image's entry point if left out.
+                        description: Its command; the image's entry point by default.
                       args:
                         type: array
                         maxItems: 1000
@@ -275,22 +275,22 @@ spec:
                             type: string
                             pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei|[eE][+-]?[0-9]{1,2})?$
                             maxLength: 32
-                            description: CPU to reserve, such as 100m.
+                            description: The CPU request, such as 100m.
                           memoryRequest:
                             type: string
                             pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei|[eE][+-]?[0-9]{1,2})?$
                             maxLength: 32
-                            description: Memory to reserve, such as 64Mi.
+                            description: The memory request, such as 64Mi.
                           cpuLimit:
                             type: string
                             pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei|[eE][+-]?[0-9]{1,2})?$
                             maxLength: 32
-                            description: Most CPU it may use.
+                            description: The CPU limit.
                           memoryLimit:
                             type: string
                             pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei|[eE][+-]?[0-9]{1,2})?$
                             maxLength: 32
-                            description: Most memory it may use.
+                            description: The memory limit.
                         description: CPU and memory.
                       volumeMounts:
                         type: array
@@ -310,21 +310,21 @@ spec:
                               type: string
                               pattern: ^/[^:\x00]*$
                               maxLength: 1024
-                              description: Where it appears.
+                              description: The mount path in the container.
                             readOnly:
                               type: boolean
-                              description: Whether it can only be read.
+                              description: Whether it is mounted read-only.
                               default: false
                         x-kubernetes-list-type: map
                         x-kubernetes-list-map-keys:
                           - mountPath
-                        description: Volumes of the pod that it sees.
+                        description: The pod's volumes that it mounts.
                       securityContext:
                         type: object
                         properties:
                           privileged:
                             type: boolean
-                            description: Whether it has all rights on the node.
+                            description: Whether the container is privileged.
                           runAsUser:
                             type: integer
                             format: int64
@@ -337,13 +337,13 @@ spec:
                             description: Group id it runs as.
                           runAsNonRoot:
                             type: boolean
-                            description: Whether it is refused if it would run as root.
+                            description: Whether the container must run as a user other than root.
                           readOnlyRootFilesystem:
                             type: boolean
-                            description: Whether its own files can only be read.
+                            description: Whether the root file system is read-only.
                           allowPrivilegeEscalation:
                             type: boolean
-                            description: Whether it may gain more rights than it started with.
+                            description: Whether a process can gain more privileges than its parent.
                           capabilities:
                             type: object
                             properties:
@@ -354,7 +354,7 @@ spec:
                                   type: string
                                   maxLength: 65536
                                   minLength: 1
-                                description: Those it has beside the usual ones.
+                                description: Capabilities to add.
                               drop:
                                 type: array
                                 maxItems: 100
@@ -362,8 +362,8 @@ spec:
                                   type: string
                                   maxLength: 65536
                                   minLength: 1
-                                description: Those it lacks.
-                            description: Rights of root that it has or lacks.
+                                description: Capabilities to drop.
+                            description: Linux capabilities to add or drop.
                           seccompProfile:
                             type: object
                             required:
@@ -381,17 +381,17 @@ spec:
                                 maxLength: 65536
                                 minLength: 1
                                 description: The file on the node, for Localhost.
-                            description: Which system calls it may make.
-                        description: What it may do.
+                            description: The seccomp profile.
+                        description: Its security context.
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - name
-                  description: Containers beside the main one.
+                  description: Additional containers.
                 terminationGracePeriod:
                   type: string
                   pattern: ^([0-9]+(\.[0-9]+)?(ns|us|µs|ms|s|m|h))+$
                   maxLength: 32
-                  description: How long a container may take to end after it was asked to.
+                  description: The time between SIGTERM and SIGKILL.
                 gracePeriod:
                   type: string
                   pattern: ^([0-9]+(\.[0-9]+)?(ns|us|µs|ms|s|m|h))+$
@@ -402,7 +402,7 @@ spec:
                   properties:
                     privileged:
                       type: boolean
-                      description: Whether it has all rights on the node.
+                      description: Whether the container is privileged.
                     runAsUser:
                       type: integer
                       format: int64
@@ -415,13 +415,13 @@ spec:
                       description: Group id it runs as.
                     runAsNonRoot:
                       type: boolean
-                      description: Whether it is refused if it would run as root.
+                      description: Whether the container must run as a user other than root.
                     readOnlyRootFilesystem:
                       type: boolean
-                      description: Whether its own files can only be read.
+                      description: Whether the root file system is read-only.
                     allowPrivilegeEscalation:
                       type: boolean
-                      description: Whether it may gain more rights than it started with.
+                      description: Whether a process can gain more privileges than its parent.
                     capabilities:
                       type: object
                       properties:
@@ -432,7 +432,7 @@ spec:
                             type: string
                             maxLength: 65536
                             minLength: 1
-                          description: Those it has beside the usual ones.
+                          description: Capabilities to add.
                         drop:
                           type: array
                           maxItems: 100
@@ -440,8 +440,8 @@ spec:
                             type: string
                             maxLength: 65536
                             minLength: 1
-                          description: Those it lacks.
-                      description: Rights of root that it has or lacks.
+                          description: Capabilities to drop.
+                      description: Linux capabilities to add or drop.
                     seccompProfile:
                       type: object
                       required:
@@ -459,13 +459,13 @@ spec:
                           maxLength: 65536
                           minLength: 1
                           description: The file on the node, for Localhost.
-                      description: Which system calls it may make.
-                  description: What the main container may do.
+                      description: The seccomp profile.
+                  description: The main container's security context.
                 serviceAccountName:
                   type: string
                   pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
                   maxLength: 253
-                  description: ServiceAccount of the pods; the namespace's default one if left out.
+                  description: ServiceAccount of the pods; the namespace's default one if unset.
                 imagePullSecrets:
                   type: array
                   maxItems: 100
@@ -482,7 +482,7 @@ spec:
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - name
-                  description: Secrets that open the registries of the images.
+                  description: Secrets with credentials for the image registries.
                 tolerations:
                   type: array
                   maxItems: 100
@@ -493,7 +493,7 @@ spec:
                         type: string
                         pattern: ^(([a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*)/)?[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$
                         maxLength: 317
-                        description: Key of the taint; all taints if left out.
+                        description: Key of the taint; all taints by default.
                       operator:
                         type: string
                         enum:
@@ -511,13 +511,13 @@ spec:
                           - NoSchedule
                           - PreferNoSchedule
                           - NoExecute
-                        description: Effect of the taint; all effects if left out.
+                        description: Effect of the taint; all effects by default.
                       tolerationSeconds:
                         type: integer
                         format: int64
                         minimum: 0
-                        description: How long it is tolerated, where the effect is NoExecute; for ever if left out.
-                  description: Taints of nodes that do not keep the pods away.
+                        description: How long a NoExecute taint is tolerated; unlimited by default.
+                  description: Node taints that the pods tolerate.
                 affinity:
                   type: object
                   properties:
@@ -566,7 +566,7 @@ spec:
                                             type: string
                                             maxLength: 65536
                                           description: What it is compared with.
-                                    description: Demands on its labels.
+                                    description: Requirements on the node's labels.
                                   matchFields:
                                     type: array
                                     maxItems: 100
@@ -598,9 +598,9 @@ spec:
                                             type: string
                                             maxLength: 65536
                                           description: What it is compared with.
-                                    description: Demands on its fields, which are metadata.name.
+                                    description: Requirements on the node's fields (metadata.name).
                               description: Terms of which one must hold.
-                          description: What a node must be.
+                          description: Required node selector terms.
                         preferredDuringSchedulingIgnoredDuringExecution:
                           type: array
                           maxItems: 100
@@ -650,7 +650,7 @@ spec:
                                             type: string
                                             maxLength: 65536
                                           description: What it is compared with.
-                                    description: Demands on its labels.
+                                    description: Requirements on the node's labels.
                                   matchFields:
                                     type: array
                                     maxItems: 100
@@ -682,9 +682,9 @@ spec:
                                             type: string
                                             maxLength: 65536
                                           description: What it is compared with.
-                                    description: Demands on its fields, which are metadata.name.
+                                    description: Requirements on the node's fields (metadata.name).
                                 description: Which nodes.
-                          description: What a node had better be.
+                          description: Preferred node selector terms.
                       description: Which nodes it runs on.
                     podAffinity:
                       type: object
@@ -706,7 +706,7 @@ spec:
                                       type: string
                                       pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
                                       maxLength: 63
-                                    description: Labels they have.
+                                    description: Labels that must match.
                                   matchExpressions:
                                     type: array
                                     maxItems: 100
@@ -737,13 +737,13 @@ spec:
                                             pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
                                             maxLength: 63
                                           description: What it is compared with.
-                                    description: Further demands on their labels.
-                                description: Which pods; none if left out.
+                                    description: Additional label requirements.
+                                description: Which pods; none by default.
                               topologyKey:
                                 type: string
                                 pattern: ^(([a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*)/)?[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$
                                 maxLength: 317
-                                description: The label that nodes share which are beside each other, such as kubernetes.io/hostname.
+                                description: The node label that defines the topology domain, such as kubernetes.io/hostname.
                               namespaces:
                                 type: array
                                 maxItems: 100
@@ -751,7 +751,7 @@ spec:
                                   type: string
                                   pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                                   maxLength: 63
-                                description: Namespaces of the pods; the workload's own if left out.
+                                description: Namespaces of the pods; the workload's own by default.
                               namespaceSelector:
                                 type: object
                                 properties:
@@ -761,7 +761,7 @@ spec:
                                       type: string
                                       pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
                                       maxLength: 63
-                                    description: Labels they have.
+                                    description: Labels that must match.
                                   matchExpressions:
                                     type: array
                                     maxItems: 100
@@ -792,9 +792,9 @@ spec:
                                             pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
                                             maxLength: 63
                                           description: What it is compared with.
-                                    description: Further demands on their labels.
+                                    description: Additional label requirements.
                                 description: Namespaces of the pods, by their labels.
-                          description: What must be so.
+                          description: Required pod affinity terms.
                         preferredDuringSchedulingIgnoredDuringExecution:
                           type: array
                           maxItems: 100
@@ -824,7 +824,7 @@ spec:
                                           type: string
                                           pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
                                           maxLength: 63
-                                        description: Labels they have.
+                                        description: Labels that must match.
                                       matchExpressions:
                                         type: array
                                         maxItems: 100
@@ -855,13 +855,13 @@ spec:
                                                 pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
                                                 maxLength: 63
                                               description: What it is compared with.
-                                        description: Further demands on their labels.
-                                    description: Which pods; none if left out.
+                                        description: Additional label requirements.
+                                    description: Which pods; none by default.
                                   topologyKey:
                                     type: string
                                     pattern: ^(([a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*)/)?[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$
                                     maxLength: 317
-                                    description: The label that nodes share which are beside each other, such as kubernetes.io/hostname.
+                                    description: The node label that defines the topology domain, such as kubernetes.io/hostname.
                                   namespaces:
                                     type: array
                                     maxItems: 100
@@ -869,7 +869,7 @@ spec:
                                       type: string
                                       pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                                       maxLength: 63
-                                    description: Namespaces of the pods; the workload's own if left out.
+                                    description: Namespaces of the pods; the workload's own by default.
                                   namespaceSelector:
                                     type: object
                                     properties:
@@ -879,7 +879,7 @@ spec:
                                           type: string
                                           pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
                                           maxLength: 63
-                                        description: Labels they have.
+                                        description: Labels that must match.
                                       matchExpressions:
                                         type: array
                                         maxItems: 100
@@ -910,10 +910,10 @@ spec:
                                                 pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
                                                 maxLength: 63
                                               description: What it is compared with.
-                                        description: Further demands on their labels.
+                                        description: Additional label requirements.
                                     description: Namespaces of the pods, by their labels.
                                 description: Which pods.
-                          description: What had better be so.
+                          description: Preferred pod affinity terms.
                       description: Which pods it runs beside.
                     podAntiAffinity:
                       type: object
@@ -935,7 +935,7 @@ spec:
                                       type: string
                                       pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
                                       maxLength: 63
-                                    description: Labels they have.
+                                    description: Labels that must match.
                                   matchExpressions:
                                     type: array
                                     maxItems: 100
@@ -966,13 +966,13 @@ spec:
                                             pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
                                             maxLength: 63
                                           description: What it is compared with.
-                                    description: Further demands on their labels.
-                                description: Which pods; none if left out.
+                                    description: Additional label requirements.
+                                description: Which pods; none by default.
                               topologyKey:
                                 type: string
                                 pattern: ^(([a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*)/)?[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$
                                 maxLength: 317
-                                description: The label that nodes share which are beside each other, such as kubernetes.io/hostname.
+                                description: The node label that defines the topology domain, such as kubernetes.io/hostname.
                               namespaces:
                                 type: array
                                 maxItems: 100
@@ -980,7 +980,7 @@ spec:
                                   type: string
                                   pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                                   maxLength: 63
-                                description: Namespaces of the pods; the workload's own if left out.
+                                description: Namespaces of the pods; the workload's own by default.
                               namespaceSelector:
                                 type: object
                                 properties:
@@ -990,7 +990,7 @@ spec:
                                       type: string
                                       pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
                                       maxLength: 63
-                                    description: Labels they have.
+                                    description: Labels that must match.
                                   matchExpressions:
                                     type: array
                                     maxItems: 100
@@ -1021,9 +1021,9 @@ spec:
                                             pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
                                             maxLength: 63
                                           description: What it is compared with.
-                                    description: Further demands on their labels.
+                                    description: Additional label requirements.
                                 description: Namespaces of the pods, by their labels.
-                          description: What must be so.
+                          description: Required pod affinity terms.
                         preferredDuringSchedulingIgnoredDuringExecution:
                           type: array
                           maxItems: 100
@@ -1053,7 +1053,7 @@ spec:
                                           type: string
                                           pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
                                           maxLength: 63
-                                        description: Labels they have.
+                                        description: Labels that must match.
                                       matchExpressions:
                                         type: array
                                         maxItems: 100
@@ -1084,13 +1084,13 @@ spec:
                                                 pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
                                                 maxLength: 63
                                               description: What it is compared with.
-                                        description: Further demands on their labels.
-                                    description: Which pods; none if left out.
+                                        description: Additional label requirements.
+                                    description: Which pods; none by default.
                                   topologyKey:
                                     type: string
                                     pattern: ^(([a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*)/)?[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$
                                     maxLength: 317
-                                    description: The label that nodes share which are beside each other, such as kubernetes.io/hostname.
+                                    description: The node label that defines the topology domain, such as kubernetes.io/hostname.
                                   namespaces:
                                     type: array
                                     maxItems: 100
@@ -1098,7 +1098,7 @@ spec:
                                       type: string
                                       pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                                       maxLength: 63
-                                    description: Namespaces of the pods; the workload's own if left out.
+                                    description: Namespaces of the pods; the workload's own by default.
                                   namespaceSelector:
                                     type: object
                                     properties:
@@ -1108,7 +1108,7 @@ spec:
                                           type: string
                                           pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
                                           maxLength: 63
-                                        description: Labels they have.
+                                        description: Labels that must match.
                                       matchExpressions:
                                         type: array
                                         maxItems: 100
@@ -1139,15 +1139,15 @@ spec:
                                                 pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
                                                 maxLength: 63
                                               description: What it is compared with.
-                                        description: Further demands on their labels.
+                                        description: Additional label requirements.
                                     description: Namespaces of the pods, by their labels.
                                 description: Which pods.
-                          description: What had better be so.
+                          description: Preferred pod affinity terms.
                       description: Which pods it does not run beside.
-                  description: Near what the pods run, and far from what.
+                  description: Node affinity, pod affinity and pod anti-affinity.
                 suspend:
                   type: boolean
-                  description: Whether it is stopped for now.
+                  description: Whether the workload is suspended.
                   default: false
                 template:
                   type: object
@@ -3547,18 +3547,18 @@ spec:
                   format: int32
                   minimum: -1
                   maximum: 1000000
-                  description: How many times in a row a failed pod is replaced; -1 for always. Ten minutes without failure
-                    begin a new row.
+                  description: How many consecutive times a failed pod is replaced; -1 for no limit. Ten minutes without a
+                    failure reset the count.
                   default: 5
                 nodeLossPolicy:
                   type: string
                   enum:
                     - wait
                     - replace
-                  description: 'What becomes of it when its node does not answer: wait until it does, or replace it, which
-                    runs it twice if the node was only cut off.'
+                  description: 'What happens when its node is unreachable: wait for the node, or replace the pod, which runs
+                    it twice if the node was only partitioned.'
                   default: wait
-              description: What is wanted.
+              description: The desired state.
             status:
               type: object
               properties:
@@ -3567,7 +3567,7 @@ spec:
                   description: Whether it runs.
                 healthy:
                   type: boolean
-                  description: Whether it runs as it is wanted and is ready.
+                  description: Whether it is in its desired state and ready.
                 phase:
                   type: string
                   enum:
@@ -3583,12 +3583,12 @@ spec:
                     - Refused
                     - Stopping
                     - Unknown
-                  description: Where it stands, in one word.
+                  description: The workload's phase.
                 observedGeneration:
                   type: integer
                   format: int64
                   minimum: 0
-                  description: The generation that this status speaks of.
+                  description: The generation that this status refers to.
                 conditions:
                   type: array
                   items:
@@ -3604,39 +3604,39 @@ spec:
                         type: string
                         maxLength: 65536
                         minLength: 1
-                        description: What is said.
+                        description: The type of the condition.
                       status:
                         type: string
                         enum:
                           - 'True'
                           - 'False'
                           - Unknown
-                        description: Whether it is so.
+                        description: The status of the condition.
                       reason:
                         type: string
                         maxLength: 65536
-                        description: Why, in one word.
+                        description: The reason, as one CamelCase word.
                       message:
                         type: string
                         maxLength: 65536
-                        description: Why, for people.
+                        description: A human-readable explanation.
                       lastTransitionTime:
                         type: string
                         maxLength: 65536
-                        description: Since when.
+                        description: When the status last changed.
                       observedGeneration:
                         type: integer
                         format: int64
                         minimum: 0
-                        description: Of which generation it is said.
+                        description: The generation that the condition refers to.
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - type
-                  description: What can be said of it, with reasons.
+                  description: The workload's conditions.
                 lastError:
                   type: string
                   maxLength: 65536
-                  description: What last went wrong.
+                  description: The last error.
                 lastTransitionTime:
                   type: string
                   maxLength: 65536
@@ -3649,12 +3649,12 @@ spec:
                   type: integer
                   format: int32
                   minimum: 0
-                  description: How many times it was started again.
+                  description: The number of restarts.
                 failuresInRow:
                   type: integer
                   format: int32
                   minimum: 0
-                  description: How many pods failed one after the other.
+                  description: The number of consecutive pod failures.
                 replicas:
                   type: integer
                   format: int32
@@ -3664,11 +3664,11 @@ spec:
                   type: integer
                   format: int32
                   minimum: 0
-                  description: Those of them that are ready.
+                  description: The number of ready pods.
                 selector:
                   type: string
                   maxLength: 65536
-                  description: Selects those pods.
+                  description: The label selector of those pods.
                 activeJobs:
                   type: integer
                   format: int32
@@ -3677,14 +3677,14 @@ spec:
                 lastScheduleTime:
                   type: string
                   maxLength: 65536
-                  description: When a cron job last began to run.
+                  description: When a cron job's last run started.
                 guard:
                   type: object
                   properties:
                     holder:
                       type: string
                       maxLength: 65536
-                      description: The pod that holds the lease; of a persistent set each such pod, with commas between.
+                      description: The pod that holds the lease; for a persistent set, a comma-separated list.
                     epoch:
                       type: integer
                       format: int64
@@ -3694,7 +3694,7 @@ spec:
                       type: integer
                       format: int32
                       minimum: 0
-                      description: Pods that wait at the gate.
+                      description: The number of standby pods.
                     lastFailoverTime:
                       type: string
                       maxLength: 65536
@@ -3709,8 +3709,8 @@ spec:
                       minimum: 0
                       description: From the old holder's release or last renewal to the new holder's grant, by the two nodes'
                         clocks.
-                  description: 'Of a guarded workload: who holds its lease.'
-              description: What the controller says of it.
+                  description: 'For a guarded workload: the state of its lease.'
+              description: The observed state.
       subresources:
         status: {}
       additionalPrinterColumns:
@@ -3721,15 +3721,15 @@ spec:
         - name: Healthy
           type: boolean
           jsonPath: .status.healthy
-          description: Whether it runs as wanted and is ready.
+          description: Whether it is in its desired state and ready.
         - name: Age
           type: date
           jsonPath: .metadata.creationTimestamp
-          description: Since when it is wanted.
+          description: When it was created.
         - name: Phase
           type: string
           jsonPath: .status.phase
-          description: Where it stands.
+          description: The workload's phase.
           priority: 1
         - name: Pod
           type: string
@@ -3739,7 +3739,7 @@ spec:
         - name: Restarts
           type: integer
           jsonPath: .status.restarts
-          description: How many times it was started again.
+          description: The number of restarts.
           priority: 1
         - name: Image
           type: string
@@ -3749,7 +3749,7 @@ spec:
         - name: Error
           type: string
           jsonPath: .status.lastError
-          description: What last went wrong.
+          description: The last error.
           priority: 1
         - name: Reason
           type: string

@@ -1,5 +1,5 @@
-# Generated from the Java records in resources/; do not edit. To write it anew:
-#   mvn -pl resources -am test -Dtest=DefinitionsTest -Dsurefire.failIfNoSpecifiedTests=false -Dhighlander.definitions=write
+# Generated from the Java records in resources/; do not edit. To regenerate it:
+#   mvn -pl product/resources -am test -Dtest=DefinitionsTest -Dsurefire.failIfNoSpecifiedTests=false -Dhighlander.definitions=write
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
@@ -21,7 +21,7 @@ spec:
       schema:
         openAPIV3Schema:
           type: object
-          description: What the controller remembers of a workload beyond the life of its pods.
+          description: The controller's record of a workload's runs and exits, which outlives its pods.
           properties:
             apiVersion:
               type: string
@@ -63,7 +63,7 @@ spec:
                       type: string
                       maxLength: 65536
                       description: The last scheduled time that was missed, until a run starts on time again.
-                  description: How far a cron job has come in its schedule.
+                  description: A cron job's position in its schedule.
                 lastRun:
                   type: object
                   properties:

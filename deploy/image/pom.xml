@@ -12,8 +12,8 @@
   </parent>
 
   <artifactId>highlander-image</artifactId>
-  <name>Highlander :: image</name>
-  <description>Makes the container image, without a Docker daemon. Nothing depends on it; the launcher builds it when it is asked for.</description>
+  <name>Highlander :: deploy/image</name>
+  <description>Makes the container image, the archive and the Debian package, with no other tool than a JDK. Nothing depends on it; the launcher builds it when it is asked for.</description>
 
   <dependencies>
     <dependency>
@@ -24,6 +24,14 @@
     <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.commons</groupId>
+      <artifactId>commons-compress</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
     </dependency>
   </dependencies>
 

@@ -46,7 +46,7 @@ def lease(version=None):
     metadata = {"name": REPLICA, "labels": {"shard.io/config": CONFIG}}
     if version:
         metadata["resourceVersion"] = version
-    now = datetime.datetime.now(datetime.timezone.utc).isoformat().replace("+00:00", "Z")
+    now = datetime.datetime.now(datetime.timezone.utc).isoformat(timespec="microseconds").replace("+00:00", "Z")
     return {"apiVersion": "coordination.k8s.io/v1", "kind": "Lease", "metadata": metadata,
             "spec": {"holderIdentity": REPLICA, "leaseDurationSeconds": SECONDS, "renewTime": now}}
 

@@ -4,7 +4,7 @@
 replicaCount:
 
 image:
-  # -- Where the image is. It is made by `./highlander image`.
+  # -- Where the image is. It is made by `./highlander image --product`.
   repository: k8-highlander
   # -- Empty: the chart's appVersion.
   tag: ""
@@ -12,6 +12,10 @@ image:
   digest: ""
   pullPolicy: IfNotPresent
 imagePullSecrets: []
+
+# -- Whether the chart may make the console's tokens and Raft's certificates itself. They are random, so set it to false where
+#    `helm template` must give the same output twice (Argo CD, Flux, rendered manifests); the chart then asks for Secrets of yours.
+generateSecrets: true
 
 nameOverride: ""
 fullnameOverride: ""
@@ -48,6 +52,18 @@ redis:
   # -- A Secret that has the password, in the release's namespace.
   existingSecret: ""
   existingSecretKey: redis-password
+  # -- For a redis-sentinel:// uri whose sentinels ask for credentials.
+  sentinelUsername: ""
+  # -- Kept in a Secret. Better: existingSecretSentinelKey.
+  sentinelPassword: ""
+  # -- The key of existingSecret that has the sentinels' password; may be the same as existingSecretKey.
+  existingSecretSentinelKey: ""
+  # -- For a rediss:// uri: a Secret whose ca.crt is trusted instead of the public CAs.
+  tlsSecret: ""
+  # -- Whether tls.crt and tls.key of that Secret are shown as a client certificate.
+  tlsClientCertificate: false
+  # -- How many replicas must have a write before it counts.
+  replicas: 0
 
 # -- postgres://user:password@host:5432/name?sslmode=require. Kept in a Secret. Better: database.existingSecret.
 databaseURL: ""
@@ -72,7 +88,7 @@ raft:
     clusterDomain: cluster.local
 
 leader:
-  # -- How long a lost owner may keep others waiting: seconds or a duration. Empty: 15, and 1 with raft.
+  # -- How long a lost owner may keep others waiting: seconds or a duration. Empty: 15, and 5 with raft.
   lockTTL: ""
   # -- How often the owner renews. Empty: 5, and at most a third of lockTTL.
   renewInterval: ""

@@ -65,6 +65,9 @@ spec:
               value: json
             - name: HIGHLANDER_STORAGE_TYPE
               value: raft
+            # On a busy node a pod gets no more CPU than it requests, which is too little for the default of 1 s.
+            - name: HIGHLANDER_LEADER_LOCK_TTL
+              value: 5s
             - name: HIGHLANDER_RAFT_MEMBERS
               value: dns:highlander-headless.highlander.svc:7070
             - name: HIGHLANDER_RAFT_TLS_DIR
@@ -119,7 +122,7 @@ spec:
           resources:
             # No limit on the processor: who is stopped for a tenth of a second in ten is taken for dead in three.
             requests:
-              cpu: 100m
+              cpu: 250m
               memory: 320Mi
             limits:
               memory: 512Mi

@@ -63,7 +63,7 @@ groups:
         annotations:
           summary: The store has forgotten who led
           description: >-
-            The cluster has seen a newer owner than the store knows, so nobody acts until `highlander epoch advance` has mended it.
+            The cluster has seen a newer owner than the store knows, so nobody leads for one lease. Check the store's persistence.
             See "the store has lost its data" in docs/operations.md.
       - alert: HighlanderClusterUnreachable
         expr: k8_highlander_cluster_health == 0

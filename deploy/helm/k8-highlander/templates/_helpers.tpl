@@ -86,7 +86,7 @@ controller's manifests left. Helm refuses to adopt it, so the chart leaves it in
 {{/* The Secret with what of the store's address is secret; empty if nothing is. */}}
 {{- define "k8-highlander.storeSecret" -}}
 {{- $type := include "k8-highlander.storageType" . }}
-{{- $redis := and (eq $type "redis") (or .Values.redis.uri (and .Values.redis.password (not .Values.redis.existingSecret))) }}
+{{- $redis := and (eq $type "redis") (or .Values.redis.uri .Values.redis.sentinelPassword (and .Values.redis.password (not .Values.redis.existingSecret))) }}
 {{- $database := and (eq $type "db") .Values.databaseURL (not .Values.database.existingSecret) }}
 {{- if or $redis $database }}{{ include "k8-highlander.fullname" . }}-store{{ end }}
 {{- end }}
@@ -132,6 +132,19 @@ redis:
   username: {{ . | quote }}
   {{- end }}
   db: {{ $values.redis.db }}
+  {{- with $values.redis.sentinelUsername }}
+  sentinelUsername: {{ . | quote }}
+  {{- end }}
+  {{- with $values.redis.replicas }}
+  replicas: {{ . }}
+  {{- end }}
+  {{- if $values.redis.tlsSecret }}
+  caFile: /etc/highlander/redis/ca.crt
+  {{- if $values.redis.tlsClientCertificate }}
+  certFile: /etc/highlander/redis/tls.crt
+  keyFile: /etc/highlander/redis/tls.key
+  {{- end }}
+  {{- end }}
 {{- else if eq $type "raft" }}
 raft:
   members: dns:{{ .group.name }}-raft.{{ .root.Release.Namespace }}.svc:{{ $values.raft.port }}
@@ -150,6 +163,12 @@ cluster:
 {{- $type := include "k8-highlander.storageType" . }}
 {{- $own := false }}
 {{- range include "k8-highlander.groups" . | fromYamlArray }}{{ if not .existingConfigMap }}{{ $own = true }}{{ end }}{{ end }}
+{{- if and .Values.redis.existingSecretSentinelKey (not .Values.redis.existingSecret) }}
+{{- fail "redis.existingSecretSentinelKey names a key of redis.existingSecret, which is not set" }}
+{{- end }}
+{{- if and .Values.redis.tlsClientCertificate (not .Values.redis.tlsSecret) }}
+{{- fail "redis.tlsClientCertificate needs redis.tlsSecret, a Secret with ca.crt, tls.crt and tls.key" }}
+{{- end }}
 {{- if and $own (eq $type "redis") (not .Values.redis.addr) (not .Values.redis.uri) }}
 {{- fail "storageType is redis, but nothing says where it is: --set redis.addr=HOST:PORT (or redis.uri)" }}
 {{- end }}

@@ -12,7 +12,7 @@ metadata:
     {{- end }}
   annotations:
     # Workloads are followed while running; for other settings the pods are replaced.
-    checksum/settings: {{ printf "%s%s%s%s" (include "k8-highlander.settings" .) $values.redis.password $values.redis.uri $values.databaseURL | sha256sum }}
+    checksum/settings: {{ printf "%s%s%s%s%v" (include "k8-highlander.settings" .) $values.redis.password $values.redis.uri $values.databaseURL (default "" $values.redis.sentinelPassword) | sha256sum }}
     {{- with $values.podAnnotations }}
     {{- toYaml . | nindent 4 }}
     {{- end }}
@@ -76,7 +76,7 @@ spec:
         - name: HIGHLANDER_ALL_NAMESPACES
           value: "true"
         {{- end }}
-        {{- with $values.leader.lockTTL }}
+        {{- with $values.leader.lockTTL | default (ternary "5s" "" (eq $values.storageType "raft")) }}
         - name: HIGHLANDER_LEADER_LOCK_TTL
           value: {{ . | quote }}
         {{- end }}
@@ -157,6 +157,11 @@ spec:
           readOnly: true
         {{- end }}
         {{- end }}
+        {{- if and (eq $type "redis") $values.redis.tlsSecret }}
+        - name: redis-tls
+          mountPath: /etc/highlander/redis
+          readOnly: true
+        {{- end }}
         # Libraries unpack what is native.
         - name: tmp
           mountPath: /tmp
@@ -189,6 +194,12 @@ spec:
         defaultMode: 288 # 0440
     {{- end }}
     {{- end }}
+    {{- if and (eq $type "redis") $values.redis.tlsSecret }}
+    - name: redis-tls
+      secret:
+        secretName: {{ $values.redis.tlsSecret }}
+        defaultMode: 288 # 0440
+    {{- end }}
     - name: tmp
       emptyDir:
         sizeLimit: 64Mi
@@ -216,6 +227,13 @@ spec:
     secretKeyRef:
       name: {{ default $own .Values.redis.existingSecret }}
       key: {{ ternary .Values.redis.existingSecretKey "redis-password" (ne .Values.redis.existingSecret "") }}
+{{- end }}
+{{- if and (eq $type "redis") (or .Values.redis.existingSecretSentinelKey .Values.redis.sentinelPassword) }}
+- name: HIGHLANDER_REDIS_SENTINEL_PASSWORD
+  valueFrom:
+    secretKeyRef:
+      name: {{ if .Values.redis.existingSecretSentinelKey }}{{ .Values.redis.existingSecret }}{{ else }}{{ $own }}{{ end }}
+      key: {{ default "redis-sentinel-password" .Values.redis.existingSecretSentinelKey }}
 {{- end }}
 {{- if and (eq $type "redis") .Values.redis.uri }}
 - name: HIGHLANDER_REDIS_URI

@@ -29,6 +29,9 @@ stringData:
   {{- with .Values.redis.password }}
   redis-password: {{ . | quote }}
   {{- end }}
+  {{- with .Values.redis.sentinelPassword }}
+  redis-sentinel-password: {{ . | quote }}
+  {{- end }}
   {{- with .Values.redis.uri }}
   redis-uri: {{ . | quote }}
   {{- end }}

@@ -17,6 +17,8 @@ metadata:
   {{- end }}
 spec:
   type: {{ $.Values.console.service.type }}
+  # The pages poll, and each controller shows what it has seen itself.
+  sessionAffinity: ClientIP
   selector:
     {{- include "k8-highlander.selector" $of | nindent 4 }}
   ports:

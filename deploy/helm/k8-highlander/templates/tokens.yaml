@@ -1,4 +1,7 @@
 {{- if and (include "k8-highlander.consoleReachable" .) (not .Values.console.existingSecret) }}
+{{- if eq (toString .Values.generateSecrets) "false" }}
+{{- fail "generateSecrets is false, but the console needs tokens: set console.existingSecret to a Secret with the keys read and operate, or console.bind to 127.0.0.1" }}
+{{- end }}
 {{- /* Made once: an upgrade finds them. */}}
 {{- $secret := include "k8-highlander.consoleSecret" . }}
 {{- $there := lookup "v1" "Secret" .Release.Namespace $secret }}

@@ -1,5 +1,5 @@
 # Rendered by `kubectl kustomize` from files with this digest; with -Dhighlander.deploy=write the test does it anew.
-# 93ffff5bf0f11a2cf391cfd6854099260ddcb52f748db331a1e3825899d88f84
+# 61ef06d47bba21f5e22cb538cceaf2514cd28b47e1ad26cc2e7042bf0982a864
 apiVersion: v1
 kind: Namespace
 metadata:
@@ -247,6 +247,7 @@ rules:
   - leases
   verbs:
   - get
+  - list
   - watch
   - create
   - update

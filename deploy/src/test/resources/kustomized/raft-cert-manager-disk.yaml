@@ -1,5 +1,5 @@
 # Rendered by `kubectl kustomize` from files with this digest; with -Dhighlander.deploy=write the test does it anew.
-# 93ffff5bf0f11a2cf391cfd6854099260ddcb52f748db331a1e3825899d88f84
+# 61ef06d47bba21f5e22cb538cceaf2514cd28b47e1ad26cc2e7042bf0982a864
 apiVersion: v1
 kind: Namespace
 metadata:
@@ -149,6 +149,7 @@ rules:
   - leases
   verbs:
   - get
+  - list
   - watch
   - create
   - update
@@ -387,6 +388,8 @@ spec:
           value: json
         - name: HIGHLANDER_STORAGE_TYPE
           value: raft
+        - name: HIGHLANDER_LEADER_LOCK_TTL
+          value: 5s
         - name: HIGHLANDER_RAFT_MEMBERS
           value: dns:highlander-headless.highlander.svc:7070
         - name: HIGHLANDER_RAFT_TLS_DIR
@@ -430,7 +433,7 @@ spec:
           limits:
             memory: 512Mi
           requests:
-            cpu: 100m
+            cpu: 250m
             memory: 320Mi
         securityContext:
           allowPrivilegeEscalation: false

@@ -1,18 +1,24 @@
 package dev.highlander.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
-import dev.highlander.resources.custom.CustomResources;
 import com.marcnuri.helm.Helm;
 import com.marcnuri.helm.LintResult;
 import dev.highlander.app.Version;
+import dev.highlander.app.doctor.Finding;
+import dev.highlander.app.doctor.PermissionCheck;
 import dev.highlander.resources.config.ConfigReader;
 import dev.highlander.resources.config.ConfigSources;
+import dev.highlander.resources.config.HighlanderConfig;
 import dev.highlander.resources.config.LoadedConfig;
+import dev.highlander.resources.custom.CustomResources;
 import dev.highlander.testkit.TestCluster;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
+import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.SecretKeySelector;
@@ -22,8 +28,10 @@ import io.fabric8.kubernetes.client.dsl.FieldValidateable;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -65,6 +73,36 @@ class ChartTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
+            console.existingSecret=tokens redis.addr=redis:6379 redis.password=secret
+            console.bind=127.0.0.1 storageType=raft raft.tls.existingSecret=certificates
+            """)
+    void withoutGeneratedSecretsItRendersTheSameTwice(String values) {
+        assertThat(templateWithoutGeneratedSecrets(values)).contains("kind: ServiceAccount")
+                .isEqualTo(templateWithoutGeneratedSecrets(values));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            storageType=lease                              | set console.existingSecret
+            storageType=raft console.existingSecret=tokens | set raft.tls.existingSecret
+            """)
+    void withoutGeneratedSecretsItAsksForThoseThatAreMissing(String values, String remedy) {
+        assertThatThrownBy(() -> templateWithoutGeneratedSecrets(values)).hasMessageContaining(remedy);
+    }
+
+    /** In a new cluster, where lookups find nothing, as with {@code helm template}. The library's own template command would ask the user's cluster. */
+    private static String templateWithoutGeneratedSecrets(String values) {
+        Map<String, String> all = new HashMap<>(Map.of("generateSecrets", "false"));
+        for (String value : values.split(" ", -1)) {
+            all.put(value.substring(0, value.indexOf('=')), value.substring(value.indexOf('=') + 1));
+        }
+        try (TestCluster empty = TestCluster.start()) {
+            return HelmRelease.install(empty, "same", "same", all).manifestText();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
             needs-nothing  | Deployment  | lease |
             by-redis       | Deployment  | redis | redis.addr=my-redis:6379
             redis-secret   | Deployment  | redis | redis.uri=rediss://my-redis:6380 redis.username=me redis.existingSecret=mine
@@ -89,7 +127,7 @@ class ChartTest {
         LoadedConfig loaded = loaded(release);
         // Whether TLS is spoken in front of the console is not for the chart to know.
         assertThat(loaded.warnings()).allSatisfy(
-                warning -> assertThat(warning.toString()).contains("tokens travel in plain text"));
+                warning -> assertThat(warning.toString()).contains("tokens are sent in plain text"));
         assertThat(loaded.config().storageType()).hasToString(storage);
         assertThat(loaded.config().id()).isEqualTo("pod-0");
         if (storage.equals("db")) {
@@ -114,6 +152,41 @@ class ChartTest {
                         .containsExactly("highlander-fence-x42"));
         assertThat(client.configMaps().inNamespace("teams").withName("teams-k8-highlander-team-a").get().getData()
                 .get("config.yaml")).contains("tenant: \"team-a\"", "namespace: \"team-a\"", "- image: i");
+        release.uninstall();
+    }
+
+    @Test
+    void doctorAsksForNoPermissionThatTheChartDoesNotGrant() throws Exception {
+        HelmRelease release = HelmRelease.install(cluster, "checked", "checked", Map.of());
+        KubernetesClient account = cluster
+                .client("system:serviceaccount:checked:" + template(release).getSpec().getServiceAccountName());
+        PermissionCheck check = new PermissionCheck(account, loaded(release).config());
+
+        await().atMost(Duration.ofSeconds(30)).untilAsserted(
+                () -> assertThat(check.run()).allMatch(finding -> finding.level() == Finding.Level.OK));
+        release.uninstall();
+    }
+
+    @Test
+    void sentinelCredentialsCertificatesAndReplicasReachTheController() throws Exception {
+        HelmRelease release = HelmRelease.install(cluster, "sentinel", "sentinel", parsed(
+                "redis.uri=rediss-sentinel://s:26379#main redis.sentinelUsername=watcher redis.sentinelPassword=hunter2"
+                        + " redis.tlsSecret=redis-ca redis.tlsClientCertificate=true redis.replicas=1"));
+
+        HighlanderConfig.Redis redis = loaded(release).config().redis();
+        assertThat(redis.sentinelUsername()).isEqualTo("watcher");
+        assertThat(redis.sentinelPassword().reveal()).isEqualTo("hunter2");
+        assertThat(redis.replicas()).isOne();
+        assertThat(config(release).getData().get("config.yaml")).doesNotContain("hunter2");
+        PodSpec pod = template(release).getSpec();
+        assertThat(pod.getVolumes()).filteredOn(volume -> volume.getName().equals("redis-tls"))
+                .extracting(volume -> volume.getSecret().getSecretName()).containsExactly("redis-ca");
+        Path mount = pod.getContainers().getFirst().getVolumeMounts().stream()
+                .filter(volume -> volume.getName().equals("redis-tls")).map(volume -> Path.of(volume.getMountPath()))
+                .findFirst().orElseThrow();
+        assertThat(redis.caFile()).contains(mount.resolve("ca.crt"));
+        assertThat(redis.certFile()).contains(mount.resolve("tls.crt"));
+        assertThat(redis.keyFile()).contains(mount.resolve("tls.key"));
         release.uninstall();
     }
 

@@ -54,12 +54,14 @@ class LeastPrivilegeTest {
             "get " + GROUP + "/workloadrecords", "update " + GROUP + "/workloadrecords",
             "delete " + GROUP + "/workloadrecords",
             // asked for a guarded workload, or needed to grant it to its agent
+            "list coordination.k8s.io/leases",
             "get coordination.k8s.io/leases", "watch coordination.k8s.io/leases", "create coordination.k8s.io/leases",
             "update coordination.k8s.io/leases", "patch coordination.k8s.io/leases",
             "create serviceaccounts", "create secrets", "create rbac.authorization.k8s.io/roles",
             "update rbac.authorization.k8s.io/roles", "create rbac.authorization.k8s.io/rolebindings",
             // asked by older controllers, during an upgrade or a rollback
             "update services", "update apps/deployments", "update apps/statefulsets", "update batch/cronjobs",
+            "get events",
             // asked of nobody: it is what OwnerReferencesPermissionEnforcement wants of who blocks a deletion
             "update " + GROUP + "/workloadprocesses/finalizers", "update " + GROUP + "/workloadcronjobs/finalizers",
             "update " + GROUP + "/workloadservices/finalizers", "update " + GROUP + "/workloadpersistents/finalizers",

@@ -41,6 +41,8 @@ class SchemaTest {
     @CsvSource(delimiter = '|', textBlock = """
             {redis: {adr: 'my-redis:6379'}}                                  | adr
             {redis: {addr: my-redis}}                                        | redis/addr
+            {redis: {addr: 'r:6379', tlsClientCertificate: true}}            | needs redis.tlsSecret
+            {redis: {addr: 'r:6379', existingSecretSentinelKey: k}}          | redis.existingSecret, which is not set
             {storageType: etcd}                                              | storageType
             {storageType: redis}                                             | --set redis.addr=HOST:PORT
             {storageType: db}                                                | --set databaseURL=postgres://

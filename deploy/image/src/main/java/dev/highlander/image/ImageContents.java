@@ -80,10 +80,10 @@ final class ImageContents {
     /**
      * The small files that hold it together.
      *
-     * @param files the folder of what is written as it is
      * @param whole whether there is no base image that has some of them
      */
-    static FileEntriesLayer files(Path files, boolean whole) throws IOException {
+    static FileEntriesLayer files(Checkout checkout, Edition edition, boolean whole) throws IOException {
+        Path files = checkout.home().resolve("deploy/image/files");
         FileEntriesLayer.Builder layer = FileEntriesLayer.builder().setName("files");
         for (Path file : Folders.files(files)) {
             String place = "/" + files.relativize(file);
@@ -91,6 +91,10 @@ final class ImageContents {
             if (whole || place.contains("highlander")) {
                 add(layer, file, place, command ? PROGRAM : FILE);
             }
+        }
+        add(layer, edition.options(checkout), "/opt/highlander/options", FILE);
+        for (String name : List.of("LICENSE", "NOTICE")) {
+            add(layer, checkout.home().resolve(name), "/opt/highlander/" + name, FILE);
         }
         if (whole) {
             layer.addEntry(Files.createTempDirectory("highlander-image"), AbsoluteUnixPath.get("/tmp"),

@@ -13,7 +13,8 @@ final class JavaRuntime {
      */
     private static final List<String> MODULES = List.of("java.base", "java.instrument", "java.logging",
             "java.management", "java.naming", "java.net.http", "java.security.jgss", "java.security.sasl", "java.sql",
-            "java.xml", "jdk.crypto.ec", "jdk.jfr", "jdk.management", "jdk.naming.dns", "jdk.net", "jdk.unsupported",
+            "java.xml", "jdk.crypto.ec", "jdk.httpserver", "jdk.jfr", "jdk.management", "jdk.naming.dns", "jdk.net",
+            "jdk.unsupported",
             "jdk.zipfs");
 
     private JavaRuntime() {}
@@ -26,7 +27,8 @@ final class JavaRuntime {
      * @return the runtime's home
      */
     static Path link(Path jdk, Path folder) throws IOException, InterruptedException {
-        Path home = folder.resolve("java-" + Runtime.version() + "-" + Integer.toHexString(MODULES.hashCode()));
+        Path home = folder
+                .resolve("java-" + Runtime.version() + "-" + Integer.toHexString(MODULES.hashCode()) + "-cds");
         if (!Files.exists(home.resolve("release"))) {
             Path unfinished = Files.createDirectories(folder).resolve(home.getFileName() + ".part");
             Folders.delete(unfinished);
@@ -34,9 +36,32 @@ final class JavaRuntime {
                     "--output", unfinished.toString(), "--no-header-files", "--no-man-pages",
                     "--strip-java-debug-attributes",
                     "--compress", "zip-0"));
+            archiveClasses(unfinished);
             Folders.delete(home);
             Files.move(unfinished, home);
         }
         return home;
+    }
+
+    /**
+     * Gives a runtime a default CDS archive with the JDK's classes for HTTPS, by which a guard's agent takes a fifth less memory and a quarter less time to
+     * start. A controller has other object headers, and ignores it.
+     */
+    private static void archiveClasses(Path home) throws IOException, InterruptedException {
+        Path work = Files.createDirectories(home.resolve("training"));
+        String keys = work.resolve("keys").toString();
+        Path classes = work.resolve("classes");
+        String java = home.resolve("bin/java").toString();
+        Commands.run(List.of(home.resolve("bin/keytool").toString(), "-genkeypair", "-keyalg", "RSA", "-keysize",
+                "2048",
+                "-dname", "CN=training", "-ext", "san=ip:127.0.0.1", "-alias", HttpsTraining.ALIAS, "-storetype", "JKS",
+                "-keystore", keys, "-storepass", HttpsTraining.PASSWORD, "-keypass", HttpsTraining.PASSWORD));
+        Commands.run(List.of(java, "-XX:TieredStopAtLevel=1", "-XX:DumpLoadedClassList=" + classes, "-cp",
+                System.getProperty("java.class.path"), HttpsTraining.class.getName(), keys));
+        Files.write(classes,
+                Files.readAllLines(classes).stream().filter(line -> !line.contains("highlander")).toList());
+        Commands.run(
+                List.of(java, "-Xshare:dump", "-XX:+UseSerialGC", "-Xmx128m", "-XX:SharedClassListFile=" + classes));
+        Folders.delete(work);
     }
 }

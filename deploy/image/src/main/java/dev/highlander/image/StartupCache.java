@@ -1,8 +1,13 @@
 package dev.highlander.image;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
@@ -13,48 +18,123 @@ import java.util.stream.Collectors;
  * matter.
  */
 final class StartupCache {
-    private StartupCache() {}
+    private static final String MAIN = "dev.highlander.app.Main";
+    private static final Duration TIMEOUT = Duration.ofMinutes(10);
+
+    private final Checkout checkout;
+    private final Path java;
+    private final Consumer<String> warnings;
 
     /**
-     * Makes it, unless it is there already: starts a whole cluster for a moment.
+     * For images of a checkout.
      *
      * @param java the linked runtime
-     * @param jars the folder of the libraries
-     * @param home the folder of the sources
-     * @param warnings told if the cache is incomplete
+     * @param warnings told if a cache is incomplete
      */
-    static Path make(Path java, Path jars, Path home, Consumer<String> warnings)
-            throws IOException, InterruptedException {
-        StringBuilder made = new StringBuilder(java.toString());
-        for (Path jar : Folders.files(jars)) {
-            made.append('\n').append(jar.getFileName()).append(' ').append(Files.getLastModifiedTime(jar));
+    StartupCache(Checkout checkout, Path java, Consumer<String> warnings) {
+        this.checkout = checkout;
+        this.java = java;
+        this.warnings = warnings;
+    }
+
+    /** Makes the cache of an image, unless it is there already. Either kind starts a whole cluster for a moment. */
+    Path make(Edition edition) throws IOException, InterruptedException {
+        StringBuilder inputs = new StringBuilder(java + Files.readString(edition.options(checkout)));
+        for (Path jar : Folders.files(edition.jars(checkout))) {
+            inputs.append('\n').append(jar.getFileName()).append(' ').append(Files.getLastModifiedTime(jar));
         }
-        Path target = home.resolve("deploy/image/target");
-        Path cache = target.resolve("startup-" + Integer.toHexString(made.toString().hashCode()) + ".aot");
+        Path cache = checkout.work().resolve("startup-" + Integer.toHexString(inputs.toString().hashCode()) + ".aot");
         if (!Files.exists(cache)) {
-            Path unfinished = target.resolve("startup.aot");
-            Path data = target.resolve("training");
-            Path log = target.resolve("training.log");
+            Path unfinished = checkout.work().resolve("startup.aot");
+            Path data = checkout.work().resolve("training");
+            Path log = checkout.work().resolve("training.log");
             Folders.delete(data);
             Files.deleteIfExists(unfinished);
-            int code = new ProcessBuilder(java.resolve("bin/java").toString(), "-XX:AOTCacheOutput=" + unfinished,
-                    "@" + home.resolve("deploy/image/files/opt/highlander/options"), "-cp", classPath(jars, jars),
-                    "dev.highlander.app.Main", "up", "--data-dir", data.toString(), "--train", "--port", "0",
-                    "--api-port", "0", "--config", home.resolve("examples/quickstart.yaml").toString())
-                    .redirectErrorStream(true).redirectOutput(log.toFile()).start().waitFor();
-            if (!Files.exists(unfinished)) {
-                throw new IOException("the training run made no start-up cache (exit code " + code + "); see " + log
-                        + ", or pass --small to do without");
-            }
-            if (code != 0) {
-                // On a busy machine a step of the training times out. The JVM still writes a valid cache of what ran until then.
-                warnings.accept(
-                        "the training run ended early (see " + log + "), so starts may be slower than they could be");
-            }
+            String recording = "-XX:AOTCacheOutput=" + unfinished;
+            int code = switch (edition) {
+                case FULL -> start(edition, List.of(recording), log, "up", "--data-dir", data.toString(), "--train",
+                        "--api-port", "0").waitFor();
+                case PRODUCT -> trainController(recording, data, log);
+            };
+            check(unfinished, code, log, warnings);
             Folders.delete(data);
             Files.move(unfinished, cache);
         }
         return cache;
+    }
+
+    /** Runs the product's controller, until it leads and its first pod runs, against a cluster in another process. */
+    private int trainController(String recording, Path data, Path log) throws IOException, InterruptedException {
+        Path clusterLog = checkout.work().resolve("training-cluster.log");
+        Process cluster = start(Edition.FULL, List.of("-XX:TieredStopAtLevel=1"), clusterLog, "up", "--data-dir",
+                data.toString(), "--controllers", "0", "--runtime", "simulated", "--api-port", "0");
+        try {
+            await(cluster, clusterLog, "Ctrl-C");
+            Process controller = start(Edition.PRODUCT, List.of(recording), log, "controller", "--storage-type",
+                    "lease", "--kubeconfig", data.resolve("kubeconfig").toString());
+            try {
+                await(controller, log, "heartbeat");
+            } finally {
+                stop(controller);
+            }
+            return controller.exitValue();
+        } finally {
+            stop(cluster);
+        }
+    }
+
+    private Process start(Edition edition, List<String> javaOptions, Path log, String... arguments)
+            throws IOException {
+        Path jars = edition.jars(checkout);
+        List<String> command = new ArrayList<>(
+                List.of(java.resolve("bin/java").toString(), "@" + edition.options(checkout)));
+        command.addAll(javaOptions);
+        command.addAll(List.of("-cp", classPath(jars, jars), MAIN));
+        command.addAll(List.of(arguments));
+        command.addAll(
+                List.of("--port", "0", "--config", checkout.home().resolve("examples/quickstart.yaml").toString()));
+        return isolated(command).redirectErrorStream(true).redirectOutput(log.toFile()).start();
+    }
+
+    private static void await(Process process, Path log, String text) throws IOException, InterruptedException {
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
+        while (!Files.readString(log, StandardCharsets.ISO_8859_1).contains(text)) {
+            if (process.waitFor(200, TimeUnit.MILLISECONDS) || System.nanoTime() - deadline > 0) {
+                throw new IOException("the training run did not get as far as \"" + text + "\"; see " + log
+                        + ", or pass --small to do without");
+            }
+        }
+    }
+
+    private static void stop(Process process) throws InterruptedException {
+        process.destroy();
+        if (!process.waitFor(TIMEOUT)) {
+            process.destroyForcibly().waitFor();
+        }
+    }
+
+    /** A process without the builder's {@code HIGHLANDER_} variables, which could point a training run at a real store. */
+    static ProcessBuilder isolated(List<String> command) {
+        ProcessBuilder builder = new ProcessBuilder(command);
+        builder.environment().keySet().removeIf(name -> name.startsWith("HIGHLANDER_"));
+        return builder;
+    }
+
+    /**
+     * Judges a training run by its exit code and what it has left.
+     *
+     * @throws IOException if there is no cache
+     */
+    static void check(Path cache, int code, Path log, Consumer<String> warnings) throws IOException {
+        if (!Files.exists(cache)) {
+            throw new IOException("the training run made no start-up cache (exit code " + code + "); see " + log
+                    + ", or pass --small to do without");
+        }
+        if (code != 0) {
+            // On a busy machine a step of the training times out. The JVM still writes a valid cache of what ran until then.
+            warnings.accept(
+                    "the training run ended early (see " + log + "), so starts may be slower than they could be");
+        }
     }
 
     /**

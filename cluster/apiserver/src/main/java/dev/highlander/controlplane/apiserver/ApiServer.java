@@ -1,0 +1,149 @@
+package dev.highlander.controlplane.apiserver;
+
+import dev.highlander.controlplane.apiserver.access.Authorizer;
+import dev.highlander.controlplane.apiserver.access.Authorizers;
+import dev.highlander.controlplane.apiserver.access.NodeAuthorizer;
+import dev.highlander.controlplane.apiserver.access.RoleAuthorizer;
+import dev.highlander.controlplane.apiserver.admission.review.PolicyStatus;
+import dev.highlander.controlplane.apiserver.aggregation.AvailabilityKeeper;
+import dev.highlander.controlplane.apiserver.aggregation.RemoteApis;
+import dev.highlander.controlplane.apiserver.certificates.RequestSigner;
+import dev.highlander.controlplane.apiserver.cluster.StoreReader;
+import dev.highlander.controlplane.apiserver.endpoint.Endpoints;
+import dev.highlander.controlplane.apiserver.health.HealthChecks;
+import dev.highlander.controlplane.apiserver.http.Handler;
+import dev.highlander.controlplane.apiserver.identity.ServiceAccountTokens;
+import dev.highlander.controlplane.apiserver.kinds.Registry;
+import dev.highlander.controlplane.apiserver.kinds.builtin.BuiltInKinds;
+import dev.highlander.controlplane.apiserver.kinds.custom.CustomKinds;
+import dev.highlander.controlplane.apiserver.kinds.custom.DefinitionStrategy;
+import dev.highlander.controlplane.apiserver.kinds.custom.LiveRegistry;
+import dev.highlander.controlplane.apiserver.metrics.RequestMetrics;
+import dev.highlander.controlplane.apiserver.metrics.StoreMetrics;
+import dev.highlander.controlplane.apiserver.objects.Consistency;
+import dev.highlander.controlplane.apiserver.objects.ObjectVerbs;
+import dev.highlander.controlplane.apiserver.objects.StorageQuota;
+import dev.highlander.controlplane.apiserver.options.ApiServerOptions;
+import dev.highlander.controlplane.apiserver.remote.Reviewers;
+import dev.highlander.controlplane.apiserver.remote.ServiceResolver;
+import dev.highlander.controlplane.apiserver.schema.BuiltInSchemas;
+import dev.highlander.controlplane.apiserver.usage.UsageKinds;
+import dev.highlander.controlplane.store.Store;
+import dev.highlander.controlplane.store.StoreException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Kubernetes' API over a store, without a transport: give its {@link #handler()} to an
+ * {@link dev.highlander.controlplane.apiserver.http.HttpServer}, or call it from within the JVM.
+ */
+public final class ApiServer implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ApiServer.class);
+
+    private final Handler handler;
+    private final HealthChecks health;
+    private final Registry registry;
+
+    private final List<AutoCloseable> parts;
+    private final Supplier<AutoCloseable> policies;
+
+    private ApiServer(Handler handler, HealthChecks health, Registry registry, List<AutoCloseable> parts,
+            Supplier<AutoCloseable> policies) {
+        this.policies = policies;
+        this.handler = handler;
+        this.health = health;
+        this.registry = registry;
+        this.parts = parts;
+    }
+
+    /** Puts an API server before a store. */
+    public static ApiServer over(Store store, ApiServerOptions options) {
+        BuiltInSchemas schemas = BuiltInKinds.schemas();
+        LiveRegistry registry = new LiveRegistry(
+                DefinitionStrategy.installIn(BuiltInKinds.load(schemas::schema), schemas));
+        StoreReader cluster = new StoreReader(store);
+        RoleAuthorizer roles = new RoleAuthorizer(store);
+        Authorizer authorizer = new Authorizers(List.of(options.authorizer(), new NodeAuthorizer(cluster), roles));
+        ServiceResolver resolver = new ServiceResolver(cluster, options.random());
+        Reviewers reviewers = new Reviewers(resolver);
+        AdmissionChains admission = AdmissionChains.over(store, cluster, options.random(), authorizer,
+                options.services(), reviewers, options.serviceAccountAdmission());
+        ObjectVerbs own = new ObjectVerbs(store, admission.server(), options.clock(), options.random(), (_, _) -> {});
+        DefinitionKeeper definitions = DefinitionKeeper.start(store, registry,
+                new CustomKinds(schemas, definition -> VersionConverters.of(definition, reviewers)), own,
+                options.clock());
+        StorageQuota quota = new StorageQuota(store, options.storageQuota());
+        quota.register(options.metrics());
+        ObjectVerbs verbs = new ObjectVerbs(store, quota, admission.clients(), options.clock(), options.random(),
+                definitions::settle);
+        Bootstrap.run(Bootstrap.ALWAYS, registry, own);
+        Bootstrap.run(Bootstrap.ROLES, registry, own);
+        if (options.nodes().tellsUsage()) {
+            registry.put(UsageKinds.GROUP, UsageKinds.all(schemas));
+            Bootstrap.run(Bootstrap.WITH_METRICS, registry, own);
+        }
+        HealthChecks health = new HealthChecks();
+        health.addLive("ping", () -> null);
+        health.addReady("store", () -> {
+            StoreException failure = store.statistics().writes().failure();
+            return failure == null ? null : String.valueOf(failure.getMessage());
+        });
+        StoreMetrics.register(options.metrics(), store, registry);
+        ServiceAccountTokens tokens = new ServiceAccountTokens(options.signing(), options.clock(), cluster);
+        RemoteApis others = RemoteApis.renewing(store, resolver, options.proxyCredential());
+        AvailabilityKeeper available = new AvailabilityKeeper(registry, others, own, options.clock());
+        if (options.proxy() != null) {
+            options.proxy().publish(registry, own);
+        }
+        Handler handler = Endpoints.wire(registry, verbs, cluster, health, tokens, authorizer, roles,
+                new Consistency(store), options,
+                new RequestMetrics(options.metrics(), options.time()), others, available);
+        List<AutoCloseable> parts = new ArrayList<>(List.of(available.start(store), definitions, reviewers, others));
+        if (options.authority() != null) {
+            parts.add(RequestSigner.follow(store, registry, own, options.authority(), options.clock()));
+        }
+        definitions.settle();
+        return new ApiServer(handler, health, registry, List.copyOf(parts),
+                () -> PolicyStatus.follow(store, registry, own));
+    }
+
+    /** What answers requests. */
+    public Handler handler() {
+        return handler;
+    }
+
+    /** Stops what goes on by itself, and ends connections to others; the store stays its owner's. Idempotent. */
+    @Override
+    public void close() {
+        for (AutoCloseable part : parts) {
+            try {
+                part.close();
+            } catch (Exception e) {
+                // The others are closed all the same.
+                LOG.warn("event=part-not-closed-cleanly part={}", part.getClass().getSimpleName(), e);
+            }
+        }
+    }
+
+    /**
+     * Begins to say in the status of admission policies what cannot be right in them; in Kubernetes the controller manager does that.
+     *
+     * @return ends it when closed
+     */
+    public AutoCloseable checkPolicies() {
+        return policies.get();
+    }
+
+    /** The checks behind liveness and readiness; others may add theirs. */
+    public HealthChecks health() {
+        return health;
+    }
+
+    /** The kinds that are served. */
+    public Registry registry() {
+        return registry;
+    }
+}

@@ -1,0 +1,95 @@
+package dev.highlander.controlplane.apiserver;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.highlander.controlplane.apiserver.identity.User;
+import dev.highlander.controlplane.apiserver.json.Json;
+import dev.highlander.controlplane.apiserver.json.Metadata;
+import dev.highlander.controlplane.apiserver.kinds.Kind;
+import dev.highlander.controlplane.apiserver.kinds.Registry;
+import dev.highlander.controlplane.apiserver.objects.ObjectVerbs;
+import dev.highlander.controlplane.apiserver.objects.WriteRequest;
+import dev.highlander.controlplane.apiserver.request.WriteOptions;
+import dev.highlander.controlplane.apiserver.status.StatusException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+
+/**
+ * Makes what every cluster has from its first moment, where it is not there yet: namespaces, priority classes, and the roles that users of
+ * Kubernetes bind by name. What it is stands in files beside this class.
+ */
+final class Bootstrap {
+    /** What every cluster has. */
+    static final String ALWAYS = "bootstrap.json";
+    /** Kubernetes' default roles and bindings; they need the namespaces of {@link #ALWAYS}. */
+    static final String ROLES = "bootstrap-roles.json";
+
+    /** What a cluster has besides whose nodes tell what they use. */
+    static final String WITH_METRICS = "bootstrap-metrics.json";
+
+    private static final User SELF = new User("system:apiserver", "", List.of(User.MASTERS, User.AUTHENTICATED),
+            Map.of());
+
+    private Bootstrap() {}
+
+    /** All at once: each write waits for the disk, and they need nothing of each other. */
+    static void run(String file, Registry registry, ObjectVerbs verbs) {
+        Registry.Snapshot kinds = registry.snapshot();
+        try (ExecutorService together = Executors.newVirtualThreadPerTaskExecutor()) {
+            List<Future<?>> made = new ArrayList<>();
+            for (JsonNode row : rows(file)) {
+                Kind kind = kinds.find(row.path("group").asText(), row.path("version").asText(),
+                        row.path("resource").asText());
+                if (kind == null) {
+                    throw new IllegalStateException("the registry has no " + row.path("resource").asText());
+                }
+                for (JsonNode object : row.path("objects")) {
+                    for (String shared : List.of("labels", "annotations")) {
+                        if (row.get(shared) instanceof ObjectNode all) {
+                            object.withObject("/metadata/" + shared).setAll(all);
+                        }
+                    }
+                    made.add(together.submit(() -> createIfMissing(kinds, verbs, kind, (ObjectNode) object)));
+                }
+            }
+            for (Future<?> one : made) {
+                one.get();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("interrupted while making what every cluster has", e);
+        } catch (ExecutionException e) {
+            throw new IllegalStateException("cannot create the default namespaces and objects", e.getCause());
+        }
+    }
+
+    private static JsonNode rows(String name) {
+        try (InputStream file = Bootstrap.class.getResourceAsStream(name)) {
+            return Json.mapper().readTree(Objects.requireNonNull(file, name));
+        } catch (IOException e) {
+            throw new UncheckedIOException(name, e);
+        }
+    }
+
+    private static void createIfMissing(Registry.Snapshot registry, ObjectVerbs verbs, Kind kind, ObjectNode object) {
+        WriteOptions options = WriteOptions.by("kube-apiserver");
+        object.put("kind", kind.names().kind()).put("apiVersion", kind.groupVersion().toString());
+        try {
+            verbs.create(new WriteRequest(registry, kind, Metadata.of(object).namespace(), "", "", SELF, options,
+                    new ArrayList<>()), object);
+        } catch (StatusException e) {
+            if (e.status().code() != 409) {
+                throw e;
+            }
+        }
+    }
+}

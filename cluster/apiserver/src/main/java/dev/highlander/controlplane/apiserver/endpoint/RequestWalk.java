@@ -1,0 +1,189 @@
+package dev.highlander.controlplane.apiserver.endpoint;
+
+import dev.highlander.controlplane.apiserver.access.Attributes;
+import dev.highlander.controlplane.apiserver.access.Authorizer;
+import dev.highlander.controlplane.apiserver.access.Decision;
+import dev.highlander.controlplane.apiserver.access.Impersonation;
+import dev.highlander.controlplane.apiserver.access.LeaseFence;
+import dev.highlander.controlplane.apiserver.access.Refusals;
+import dev.highlander.controlplane.apiserver.access.ShardFence;
+import dev.highlander.controlplane.apiserver.aggregation.RemoteApis;
+import dev.highlander.controlplane.apiserver.fairness.BodyBudget;
+import dev.highlander.controlplane.apiserver.fairness.FlowControl;
+import dev.highlander.controlplane.apiserver.http.Exchange;
+import dev.highlander.controlplane.apiserver.http.Handler;
+import dev.highlander.controlplane.apiserver.identity.Authenticator;
+import dev.highlander.controlplane.apiserver.identity.User;
+import dev.highlander.controlplane.apiserver.kinds.Registry;
+import dev.highlander.controlplane.apiserver.metrics.RequestMetrics;
+import dev.highlander.controlplane.apiserver.objects.Consistency;
+import dev.highlander.controlplane.apiserver.objects.Uids;
+import dev.highlander.controlplane.apiserver.present.ObjectPresenter;
+import dev.highlander.controlplane.apiserver.present.Representation;
+import dev.highlander.controlplane.apiserver.present.Representation.Form;
+import dev.highlander.controlplane.apiserver.present.StatusDocument;
+import dev.highlander.controlplane.apiserver.request.RequestInfo;
+import dev.highlander.controlplane.apiserver.request.RequestReader;
+import dev.highlander.controlplane.apiserver.status.ApiStatus;
+import dev.highlander.controlplane.apiserver.status.StatusException;
+import java.io.IOException;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The one handler of the API server: identify → read → wait for a turn → authorize → answer. */
+public final class RequestWalk implements Handler {
+    private static final Logger log = LoggerFactory.getLogger(RequestWalk.class);
+
+    private static final int REQUEST_TIMEOUT = 408;
+
+    private final Registry registry;
+    private final Authenticator authenticator;
+    private final FlowControl flow;
+    private final BodyBudget bodies;
+    private final Authorizer authorizer;
+    private final Impersonation impersonation;
+    private final LeaseFence fence;
+    private final ShardFence shards;
+    private final Consistency consistency;
+    private final ResourceEndpoint resources;
+    private final PathEndpoint paths;
+    private final RequestMetrics metrics;
+    private final TimeLimit limit;
+    private final RemoteApis others;
+    private final Uids auditIds = new Uids();
+
+    RequestWalk(Registry registry, Authenticator authenticator, FlowControl flow, BodyBudget bodies,
+            Authorizer authorizer,
+            LeaseFence fence, ShardFence shards, Consistency consistency, ResourceEndpoint resources,
+            PathEndpoint paths,
+            RequestMetrics metrics, TimeLimit limit, RemoteApis others) {
+        this.registry = registry;
+        this.authenticator = authenticator;
+        this.flow = flow;
+        this.bodies = bodies;
+        this.authorizer = authorizer;
+        this.impersonation = new Impersonation(authorizer);
+        this.fence = fence;
+        this.shards = shards;
+        this.consistency = consistency;
+        this.resources = resources;
+        this.paths = paths;
+        this.metrics = metrics;
+        this.limit = limit;
+        this.others = others;
+    }
+
+    @Override
+    public void handle(Exchange exchange) throws IOException {
+        Answer answer = new Answer(exchange, auditIds.next());
+        RequestMetrics.Timer timer = metrics.begin();
+        try {
+            walk(exchange, answer, timer);
+        } catch (StatusException e) {
+            refuse(e.status(), exchange, answer);
+        } catch (RuntimeException e) {
+            log.error("request failed method={} path={}", exchange.method(), exchange.rawPath(), e);
+            refuse(ApiStatus.internal("internal error; see the server's log").status(),
+                    exchange,
+                    answer);
+        } finally {
+            timer.end(answer.status());
+        }
+    }
+
+    private void walk(Exchange exchange, Answer answer, RequestMetrics.Timer timer) throws IOException {
+        User asking = authenticator.authenticate(exchange);
+        Registry.Snapshot snapshot = registry.snapshot();
+        RequestInfo request = elsewhere(RequestReader.read(exchange, snapshot), snapshot);
+        timer.request(request);
+        User user = impersonation.of(asking, exchange);
+        Runnable leave = flow.enter(asking, exchange.peer().address(), request);
+        try (BodyBudget.Share share = bodies.share()) {
+            exchange.meterBody(share);
+            consistency.await(request);
+            authorize(user, request);
+            fence.check(exchange, request);
+            shards.check(exchange, request);
+            answer(request, snapshot, user, exchange, answer);
+        } finally {
+            leave.run();
+        }
+    }
+
+    /** What this server has nothing for may be another's. */
+    private RequestInfo elsewhere(RequestInfo request, Registry.Snapshot snapshot) {
+        return request instanceof RequestInfo.NonResource path && others.serves(path.path(), snapshot)
+                ? RequestInfo.Remote.of(path)
+                : request;
+    }
+
+    private void answer(RequestInfo request, Registry.Snapshot snapshot, User user, Exchange exchange, Answer answer)
+            throws IOException {
+        if (request.isLongRunning()) {
+            carryOut(request, snapshot, user, exchange, answer);
+            return;
+        }
+        TimeLimit.Running running = limit.begin();
+        try {
+            carryOut(request, snapshot, user, exchange, answer);
+        } catch (IOException | RuntimeException e) {
+            if (running.end() && !answer.isSent()) {
+                throw ApiStatus.timeout("request did not complete within requested timeout - context deadline exceeded",
+                        0);
+            }
+            throw e;
+        } finally {
+            running.end();
+        }
+    }
+
+    private void carryOut(RequestInfo request, Registry.Snapshot snapshot, User user, Exchange exchange, Answer answer)
+            throws IOException {
+        switch (request) {
+            case RequestInfo.Resource resource -> resources.handle(resource, snapshot, user, exchange, answer);
+            case RequestInfo.Remote remote -> {
+                try {
+                    others.forward(remote.path(), user, exchange);
+                    answer.passedOn();
+                } catch (IOException e) {
+                    answer.passedOn();
+                    throw e;
+                }
+            }
+            case RequestInfo.NonResource path -> paths.handle(path, snapshot, exchange, answer);
+        }
+    }
+
+    private void authorize(User user, RequestInfo request) {
+        Attributes attributes = Attributes.of(request);
+        Decision decision = authorizer.authorize(user, attributes);
+        if (!decision.allowed()) {
+            throw Refusals.forbidden(user, attributes, decision);
+        }
+    }
+
+    private static void refuse(ApiStatus status, Exchange exchange, Answer answer)
+            throws IOException {
+        if (answer.isSent()) {
+            // The head is on its way already: all that is left is to break off, which the transport does.
+            throw new IOException("the answer was broken off: " + status.message());
+        }
+        if (status.details() != null && status.details().retryAfterSeconds() > 0) {
+            answer.header("Retry-After", Integer.toString(status.details().retryAfterSeconds()));
+        }
+        if (status.code() == REQUEST_TIMEOUT) {
+            // What of the request is still under way must not be taken for the next one.
+            answer.header("Connection", "close");
+        }
+        Representation representation;
+        try {
+            representation = Representation.choose(exchange.headers("Accept"), false, Set.of(Form.OBJECT, Form.METADATA,
+                    Form.TABLE, Form.DISCOVERY_V2, Form.DISCOVERY_V2BETA1));
+        } catch (StatusException e) {
+            representation = Representation.JSON;
+        }
+        answer.send(status.code(), representation.encoding().mediaType(),
+                ObjectPresenter.bytes(StatusDocument.failure(status), representation));
+    }
+}

@@ -1,0 +1,163 @@
+package dev.highlander.controlplane.apiserver.kinds.rules;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.highlander.controlplane.apiserver.schema.FieldPath;
+import dev.highlander.controlplane.apiserver.schema.NameFormats;
+import dev.highlander.controlplane.apiserver.schema.Problems;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/** What a write to the status of a built-in kind must be like. */
+final class StatusRules {
+    private static final FieldPath STATUS = FieldPath.of("status");
+
+    private StatusRules() {}
+
+    /** Reports what is wrong with the changed status of an object of a built-in kind. */
+    static void check(ObjectNode updated, ObjectNode old, Problems problems) {
+        switch (Tree.text(updated, "kind")) {
+            case "Deployment", "ReplicaSet", "StatefulSet", "DaemonSet", "ReplicationController" ->
+                counts(updated, old, problems);
+            case "Job", "HorizontalPodAutoscaler" -> notNegative(updated, problems);
+            case "PodDisruptionBudget" -> budget(updated, problems);
+            case "ValidatingAdmissionPolicy" -> conditions(updated, problems);
+            case "FlowSchema", "PriorityLevelConfiguration" -> {
+                conditionTypes(updated, problems);
+                Check.each(updated.path("status"), "conditions", STATUS,
+                        (condition, path) -> Check.required(condition, "type", path, problems));
+            }
+            case "APIService", "CertificateSigningRequest" -> Check.each(updated.path("status"), "conditions", STATUS,
+                    (condition, path) -> Check.oneOf(condition, "status", path, problems,
+                            List.of("False", "True", "Unknown")));
+            case "Service", "Ingress" -> loadBalancer(updated, problems);
+            case "Node" -> node(updated, problems);
+            case "ResourceQuota", "PersistentVolumeClaim" -> amounts(updated, problems);
+            default -> {
+                // Any status will do.
+            }
+        }
+    }
+
+    /** No count is negative, no subset of the replicas is larger than its set, and collisions are not forgotten. */
+    static void counts(ObjectNode updated, ObjectNode old, Problems problems) {
+        ObjectNode status = Tree.view(updated, "status");
+        status.fieldNames().forEachRemaining(field -> Check.notNegative(status, field, STATUS, problems));
+        for (String part : List.of("fullyLabeledReplicas", "updatedReplicas", "currentReplicas", "readyReplicas",
+                "availableReplicas")) {
+            notAbove(status, part, "replicas", problems);
+        }
+        notAbove(status, "availableReplicas", "readyReplicas", problems);
+        JsonNode collisions = old.path("status").path("collisionCount");
+        Check.invalidIf(collisions.isNumber() && status.path("collisionCount").asLong(-1) < collisions.asLong(), status,
+                "collisionCount", STATUS, problems, "cannot be decremented");
+    }
+
+    private static void notAbove(ObjectNode status, String part, String whole, Problems problems) {
+        Check.invalidIf(status.has(part) && Tree.number(status, part) > Tree.number(status, whole), status, part,
+                STATUS, problems,
+                "cannot be greater than status." + whole);
+    }
+
+    /** No count is negative, and conditions have the standard form. */
+    static void budget(ObjectNode updated, Problems problems) {
+        notNegative(updated, problems);
+        conditions(updated, problems);
+    }
+
+    static void notNegative(ObjectNode updated, Problems problems) {
+        ObjectNode status = Tree.view(updated, "status");
+        status.fieldNames().forEachRemaining(field -> {
+            if (!field.equals("observedGeneration") && !field.equals("currentCPUUtilizationPercentage")) {
+                Check.notNegative(status, field, STATUS, problems);
+            }
+        });
+    }
+
+    /** Conditions of the standard form, {@code meta/v1 Condition}. */
+    static void conditions(ObjectNode updated, Problems problems) {
+        conditionTypes(updated, problems);
+        Check.each(updated.path("status"), "conditions", STATUS, (condition, path) -> {
+            Check.format(Tree.text(condition, "type"), path.field("type"), problems, NameFormats::qualifiedName);
+            Check.oneOfIfGiven(condition, "status", path, problems, List.of("False", "True", "Unknown"));
+            Check.notNegative(condition, "observedGeneration", path, problems);
+            Check.required(condition, "lastTransitionTime", path, problems);
+            if (Check.required(condition, "reason", path, problems)
+                    && Check.atMostBytes(condition, "reason", 1024, path, problems)) {
+                Check.invalidIf(!Tree.text(condition, "reason").matches("[A-Za-z]([A-Za-z0-9_,:]*[A-Za-z0-9_])?"),
+                        condition,
+                        "reason", path, problems,
+                        "must start with a letter, and consist of letters, digits, '_', ',' or ':'");
+            }
+        });
+    }
+
+    /** Each condition has a type of its own. */
+    static void conditionTypes(ObjectNode updated, Problems problems) {
+        Set<String> types = new HashSet<>();
+        Check.each(updated.path("status"), "conditions", STATUS, (condition, path) -> {
+            if (!types.add(Tree.text(condition, "type"))) {
+                problems.duplicate(path.field("type"), condition.path("type"));
+            }
+        });
+    }
+
+    static void pod(ObjectNode status, ObjectNode before, Problems problems) {
+        Check.each(status, "conditions", STATUS, (condition, path) -> Check.format(Tree.text(condition, "type"),
+                path.field("Type"), problems, NameFormats::qualifiedName));
+        for (String list : List.of("podIPs", "hostIPs")) {
+            Check.each(status, list, STATUS,
+                    (address, path) -> IpRules.address(Tree.text(address, "ip"), path, problems));
+            IpRules.onePerFamily(Tree.list(status, list).findValuesAsText("ip"), status.path(list), STATUS.field(list),
+                    problems);
+        }
+        JsonNode first = status.path("hostIPs").path(0);
+        Check.invalidIf(first.isObject() && !Tree.text(first, "ip").equals(Tree.text(status, "hostIP")), first, "ip",
+                STATUS.field("hostIPs").index(0), problems, "must be equal to `hostIP`");
+        Check.unchanged(status, before, "qosClass", STATUS, problems);
+    }
+
+    static void loadBalancer(ObjectNode updated, Problems problems) {
+        boolean service = updated.path("kind").asText().equals("Service");
+        JsonNode balancer = updated.path("status").path("loadBalancer");
+        FieldPath at = STATUS.field("loadBalancer");
+        if (service && !updated.at("/spec/type").asText().equals("LoadBalancer")) {
+            Check.absent(balancer, "ingress", at, problems, "may only be used when `spec.type` is 'LoadBalancer'");
+            return;
+        }
+        Check.each(balancer, "ingress", at, (ingress, path) -> {
+            if (ingress.has("ip")) {
+                IpRules.address(Tree.text(ingress, "ip"), path.field("ip"), problems);
+                Check.oneOfIfGiven(ingress, "ipMode", path, problems, List.of("Proxy", "VIP"));
+            } else {
+                Check.absent(ingress, "ipMode", path, problems, "may not be specified when `ip` is not set");
+            }
+            Check.formatIfGiven(ingress, "hostname", path, problems, NameFormats::dnsSubdomain);
+            Check.invalidIf(IpRules.isAddress(Tree.text(ingress, "hostname")), ingress, "hostname", path, problems,
+                    "must be a DNS name, not an IP address");
+        });
+    }
+
+    static void node(ObjectNode updated, Problems problems) {
+        CoreRules.node(updated, problems);
+        Set<JsonNode> addresses = new HashSet<>();
+        Check.each(updated.path("status"), "addresses", STATUS, (address, path) -> {
+            if (!addresses.add(address)) {
+                problems.duplicate(path, address);
+            }
+        });
+    }
+
+    /** The amounts of a quota or a claim. */
+    static void amounts(ObjectNode updated, Problems problems) {
+        for (String list : List.of("hard", "used", "capacity", "allocatedResources")) {
+            Tree.view(updated.path("status"), list).forEachEntry((name, amount) -> {
+                if (!list.equals("capacity")) {
+                    ResourceRules.resourceName(name, STATUS.field(list).key(name), problems);
+                }
+                ResourceRules.amount(name, amount, STATUS.field(list).key(name), problems);
+            });
+        }
+    }
+}

@@ -1,0 +1,80 @@
+package dev.highlander.controlplane.apiserver.objects;
+
+import dev.highlander.controlplane.apiserver.status.ApiStatus;
+import dev.highlander.controlplane.store.Change;
+import dev.highlander.controlplane.store.Document;
+import dev.highlander.controlplane.store.Entry;
+import dev.highlander.controlplane.store.Key;
+import dev.highlander.controlplane.store.Outcome;
+import dev.highlander.controlplane.store.Store;
+import dev.highlander.controlplane.store.StoreException;
+import java.util.concurrent.ExecutionException;
+
+/** Hands changes to the store and waits for what becomes of them. */
+final class Commits {
+    /** etcd's default limit for a request, which users know as the limit for an object. */
+    static final int MAX_OBJECT_BYTES = 1_572_864;
+
+    private final Store store;
+    private final StorageQuota quota;
+
+    Commits(Store store) {
+        this(store, new StorageQuota(store, StorageQuota.NONE));
+    }
+
+    Commits(Store store, StorageQuota quota) {
+        this.store = store;
+        this.quota = quota;
+    }
+
+    /** Creates an object within the storage quota; otherwise as {@link #commit}. */
+    Outcome create(WriteRequest request, Key key, Document document) {
+        // A name that is taken is a conflict, also in a full store.
+        if (document.size() <= MAX_OBJECT_BYTES && store.view().get(key) == null) {
+            quota.check(request, null, document, false);
+        }
+        return commit(Change.create(key, document));
+    }
+
+    /** Replaces an object within the storage quota; otherwise as {@link #commit}. */
+    Outcome update(WriteRequest request, Entry current, Document document, boolean deleting) {
+        if (document.size() <= MAX_OBJECT_BYTES) {
+            quota.check(request, current, document, deleting);
+        }
+        return commit(Change.update(current.key(), current.modified(), document));
+    }
+
+    Store store() {
+        return store;
+    }
+
+    /**
+     * Applies a change and waits until it is durable or has been refused.
+     *
+     * @throws dev.highlander.controlplane.apiserver.status.StatusException 413 for objects that are too large, 503 if the store has
+     *     failed, 504 if it does not answer or the waiting thread is interrupted; then the change may or may not come to be
+     */
+    Outcome commit(Change change) {
+        if (change.next() != null && change.next().size() > MAX_OBJECT_BYTES) {
+            throw new ApiStatus(413, "RequestEntityTooLarge",
+                    "Request entity too large: the object is " + change.next().size()
+                            + " bytes, the limit of the store is " + MAX_OBJECT_BYTES,
+                    null).exception();
+        }
+        try {
+            return store.commit(change).get();
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof StoreException failure) {
+                if (failure.isUndecided()) {
+                    // Without a word on when to try again: clients would repeat it by themselves, and might do it twice.
+                    throw ApiStatus.timeout("the store has not responded: " + failure.getMessage(), 0);
+                }
+                throw ApiStatus.serviceUnavailable("the store cannot take writes: " + failure.getMessage(), 1);
+            }
+            throw new IllegalStateException("committing " + change.key() + " failed", e.getCause());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw ApiStatus.timeout("the store has not taken the write in time; it may still do so", 1);
+        }
+    }
+}

@@ -1,0 +1,118 @@
+package dev.highlander.controlplane.apiserver.proxy;
+
+import dev.highlander.controlplane.apiserver.http.Duplex;
+import dev.highlander.controlplane.apiserver.http.Exchange;
+import dev.highlander.controlplane.apiserver.http.SocketDuplex;
+import dev.highlander.controlplane.apiserver.streams.Relay;
+import java.io.BufferedInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import javax.net.ssl.SNIHostName;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
+
+/** Requests that want to speak something else than HTTP: the upstream is asked, and if it agrees the two are left alone. */
+final class UpgradeProxy {
+    private static final int CONNECT_MILLIS = 10_000;
+    private static final int HEAD_BYTES = 64 << 10;
+    private static final int SWITCHING = 101;
+
+    private UpgradeProxy() {}
+
+    /** The head of an answer. */
+    private record Head(int status, Map<String, String> headers) {}
+
+    static void forward(Upstream upstream, String path, Exchange exchange, Map<String, List<String>> headers,
+            SSLContext security, String serverName) throws IOException {
+        Socket socket = connect(upstream, security, serverName);
+        try {
+            InputStream input = new BufferedInputStream(socket.getInputStream());
+            socket.getOutputStream().write(request(upstream, path, exchange, headers));
+            Head head = head(input);
+            String protocol = head.headers().getOrDefault("upgrade", "");
+            if (head.status() != SWITCHING || protocol.isEmpty()) {
+                exchange.respond(head.status() == SWITCHING ? 502 : head.status(), Map.of(), new byte[0]);
+                return;
+            }
+            head.headers().remove("upgrade");
+            head.headers().remove("connection");
+            Duplex client = exchange.change(protocol, head.headers());
+            Relay.run(client, new SocketDuplex(socket, input));
+        } finally {
+            socket.close();
+        }
+    }
+
+    private static Socket connect(Upstream upstream, SSLContext security, String serverName) {
+        Socket socket = new Socket();
+        try {
+            socket.connect(new InetSocketAddress(upstream.address(), upstream.port()), CONNECT_MILLIS);
+            if (!upstream.scheme().equals("https")) {
+                return socket;
+            }
+            SSLSocket secured = (SSLSocket) security.getSocketFactory().createSocket(socket,
+                    upstream.address().getHostAddress(), upstream.port(), true);
+            if (!serverName.isEmpty()) {
+                SSLParameters parameters = secured.getSSLParameters();
+                parameters.setServerNames(List.of(new SNIHostName(serverName)));
+                parameters.setEndpointIdentificationAlgorithm("HTTPS");
+                secured.setSSLParameters(parameters);
+            }
+            return secured;
+        } catch (IOException e) {
+            throw HttpProxy.unreachable(upstream, e);
+        }
+    }
+
+    private static byte[] request(Upstream upstream, String path, Exchange exchange,
+            Map<String, List<String>> headers) {
+        StringBuilder request = new StringBuilder(exchange.method()).append(' ').append(path.isEmpty() ? "/" : path);
+        if (!exchange.rawQuery().isEmpty()) {
+            request.append('?').append(exchange.rawQuery());
+        }
+        request.append(" HTTP/1.1\r\nHost: ").append(upstream.authority())
+                .append("\r\nConnection: Upgrade\r\nUpgrade: ")
+                .append(exchange.header("Upgrade")).append("\r\n");
+        headers.forEach((name, values) -> values
+                .forEach(value -> request.append(name).append(": ").append(value).append("\r\n")));
+        return request.append("\r\n").toString().getBytes(StandardCharsets.ISO_8859_1);
+    }
+
+    private static Head head(InputStream input) throws IOException {
+        String[] status = line(input).split(" ", 3);
+        Map<String, String> headers = new LinkedHashMap<>();
+        for (String line = line(input); !line.isEmpty(); line = line(input)) {
+            int colon = line.indexOf(':');
+            if (colon > 0) {
+                headers.merge(line.substring(0, colon).toLowerCase(Locale.ROOT),
+                        line.substring(colon + 1).strip(), (one, other) -> one + ", " + other);
+            }
+        }
+        try {
+            return new Head(Integer.parseInt(status[1]), headers);
+        } catch (NumberFormatException | ArrayIndexOutOfBoundsException e) {
+            throw new IOException("the backend does not speak HTTP", e);
+        }
+    }
+
+    private static String line(InputStream input) throws IOException {
+        ByteArrayOutputStream line = new ByteArrayOutputStream();
+        for (int b = input.read(); b != '\n'; b = input.read()) {
+            if (b < 0 || line.size() > HEAD_BYTES) {
+                throw new EOFException("the answer's head has no end");
+            }
+            line.write(b);
+        }
+        return line.toString(StandardCharsets.ISO_8859_1).strip();
+    }
+}

@@ -1,0 +1,178 @@
+package dev.highlander.controlplane.apiserver.remote;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.highlander.controlplane.apiserver.json.Json;
+import dev.highlander.controlplane.apiserver.remote.RemoteClients.Trust;
+import dev.highlander.controlplane.apiserver.remote.ServiceResolver.Address;
+import dev.highlander.controlplane.apiserver.schema.DocumentException;
+import dev.highlander.controlplane.apiserver.schema.RawDocuments;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.URI;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpTimeoutException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import javax.net.ssl.SSLException;
+
+/**
+ * Sends reviews to webhooks and reads their answers, over connections that are kept. Thread-safe.
+ *
+ * <p>A service's webhook is asked at the address of one of its endpoints, and must show a certificate for {@code NAME.NAMESPACE.svc}.
+ */
+public final class Reviewers implements AutoCloseable {
+    private static final int HTTPS = 443;
+    private static final long LONGEST = 16L << 20;
+    private static final int SHOWN = 200;
+
+    private final ServiceResolver services;
+    private final RemoteClients clients = new RemoteClients(null);
+
+    /** Finds webhooks behind services by {@code services}. */
+    public Reviewers(ServiceResolver services) {
+        this.services = services;
+    }
+
+    /**
+     * Where a review goes.
+     *
+     * @param uri whom to ask
+     * @param shown the address as people know it
+     * @param trust whom to believe
+     */
+    private record Target(URI uri, String shown, Trust trust) {}
+
+    /**
+     * Asks a webhook.
+     *
+     * @param config its {@code clientConfig}
+     * @param review the review with its request
+     * @param timeout how long it may take altogether
+     * @return the review with its response
+     * @throws RemoteFailedException if it cannot be asked, says no, or answers something else
+     */
+    public ObjectNode ask(JsonNode config, ObjectNode review, Duration timeout) throws RemoteFailedException {
+        String query = "timeout=" + timeout.toSeconds() + "s";
+        Target target = target(config, query);
+        HttpRequest request = HttpRequest.newBuilder(target.uri).timeout(timeout)
+                .header("Content-Type", "application/json").header("Accept", "application/json, */*")
+                .header("User-Agent", "kube-apiserver-admission")
+                .POST(HttpRequest.BodyPublishers.ofByteArray(Json.bytes(review))).build();
+        HttpResponse<byte[]> response = send(request, target);
+        if (response.statusCode() < 200 || response.statusCode() > 299) {
+            throw new RemoteFailedException(refusal(response));
+        }
+        try {
+            if (RawDocuments.json(response.body()) instanceof ObjectNode answer) {
+                return answer;
+            }
+            throw new RemoteFailedException("the answer is no object");
+        } catch (DocumentException e) {
+            throw new RemoteFailedException("couldn't get version/kind; json parse error: " + e.getMessage());
+        }
+    }
+
+    private Target target(JsonNode config, String query) throws RemoteFailedException {
+        String authorities = config.path("caBundle").asText("");
+        JsonNode service = config.path("service");
+        if (!service.isObject()) {
+            String url = config.path("url").asText();
+            int path = url.indexOf('/', "https://".length());
+            url = path < 0 ? url : url.substring(0, path) + clean(url.substring(path));
+            String whole = url + (url.indexOf('?') < 0 ? "?" : "&") + query;
+            return new Target(URI.create(whole), whole, new Trust(authorities, "", false));
+        }
+        String name = service.path("name").asText();
+        String namespace = service.path("namespace").asText();
+        int port = service.path("port").asInt(HTTPS);
+        String path = service.path("path").asText("");
+        String rest = clean(path) + "?" + query;
+        String host = name + "." + namespace + ".svc";
+        String shown = "https://" + host + ":" + port + rest;
+        try {
+            Address address = services.find(namespace, name, port);
+            return new Target(URI.create("https://" + address.authority() + rest), shown,
+                    new Trust(authorities, host, false));
+        } catch (RemoteFailedException e) {
+            throw failed(shown, String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** The path as Kubernetes sends it, without empty and dot segments. Go's servers would redirect any other. */
+    private static String clean(String path) {
+        Deque<String> segments = new ArrayDeque<>();
+        for (String segment : path.split("/", -1)) {
+            if (segment.equals("..")) {
+                segments.pollLast();
+            } else if (!segment.isEmpty() && !segment.equals(".")) {
+                segments.add(segment);
+            }
+        }
+        return "/" + String.join("/", segments);
+    }
+
+    private HttpResponse<byte[]> send(HttpRequest request, Target target) throws RemoteFailedException {
+        HttpResponse.BodyHandler<byte[]> body = HttpResponse.BodyHandlers
+                .limiting(HttpResponse.BodyHandlers.ofByteArray(), LONGEST);
+        try {
+            try {
+                return clients.get(target.trust).http().send(request, body);
+            } catch (IOException e) {
+                if (!wasClosedBefore(e)) {
+                    throw e;
+                }
+                return clients.get(target.trust).http().send(request, body);
+            }
+        } catch (HttpTimeoutException e) {
+            throw failed(target.shown, "context deadline exceeded");
+        } catch (ConnectException e) {
+            throw failed(target.shown, "dial tcp " + target.uri.getAuthority() + ": connect: connection refused");
+        } catch (SSLException e) {
+            throw failed(target.shown, "tls: failed to verify certificate: " + e.getMessage());
+        } catch (IOException e) {
+            throw failed(target.shown, e.getMessage() == null ? e.getClass().getSimpleName() : e.getMessage());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw failed(target.shown, "context canceled");
+        }
+    }
+
+    /** A connection that was kept may be closed by the other end just when it is used again: nobody has read the request then. */
+    private static boolean wasClosedBefore(IOException e) {
+        return !(e instanceof HttpTimeoutException) && !(e instanceof ConnectException) && !(e instanceof SSLException)
+                && String.valueOf(e.getMessage()).contains("received no bytes");
+    }
+
+    private static RemoteFailedException failed(String shown, String why) {
+        return new RemoteFailedException("Post \"" + shown + "\": " + why);
+    }
+
+    /** As Kubernetes' clients put it. */
+    private static String refusal(HttpResponse<byte[]> response) {
+        String said = new String(response.body(), StandardCharsets.UTF_8).strip();
+        String shown = said.length() > SHOWN ? said.substring(0, SHOWN) : said;
+        return switch (response.statusCode()) {
+            case 400 -> "the server rejected our request for an unknown reason";
+            case 401 -> "the server has asked for the client to provide credentials";
+            case 403 -> "forbidden: " + shown;
+            case 404 -> "the server could not find the requested resource";
+            case 405 -> "the server does not allow this method on the requested resource";
+            case 429 -> "the server has received too many requests and has asked us to try again later";
+            case 503 -> "the server is currently unable to handle the request";
+            default -> response.statusCode() >= 500
+                    ? "an error on the server (\"" + shown + "\") has prevented the request from succeeding"
+                    : "the server responded with the status code " + response.statusCode()
+                            + " but did not return more information";
+        };
+    }
+
+    /** Ends all connections. */
+    @Override
+    public void close() {
+        clients.close();
+    }
+}

@@ -1,0 +1,168 @@
+package dev.highlander.controlplane.apiserver.streams;
+
+import static java.util.Objects.requireNonNullElse;
+
+import dev.highlander.controlplane.apiserver.http.Duplex;
+import dev.highlander.controlplane.apiserver.http.MessageDuplex;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InterruptedIOException;
+import java.net.URI;
+import java.net.URLDecoder;
+import java.net.URLEncoder;
+import java.net.http.HttpClient;
+import java.net.http.HttpHeaders;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.WebSocketHandshakeException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executors;
+import java.util.function.Function;
+import javax.net.ssl.SSLContext;
+
+/** The way to nodes on other machines, each of which has a {@link NodeDoor}. Thread-safe. */
+public final class RemoteNodes implements NodeStreams, AutoCloseable {
+    private static final Duration CONNECT = Duration.ofSeconds(10);
+    private static final int REFUSED = 409;
+    private static final int OK = 200;
+
+    private final Function<String, Optional<URI>> doors;
+    private final HttpClient client;
+
+    /**
+     * Finds nodes by their doors.
+     *
+     * @param doors where a node of that name serves its door, for example {@code https://10.0.0.7:10250}; empty if nobody knows
+     * @param identity trusts the nodes' authority, and shows the API server's own certificate
+     */
+    public RemoteNodes(Function<String, Optional<URI>> doors, SSLContext identity) {
+        this.doors = doors;
+        this.client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(CONNECT)
+                .sslContext(identity)
+                .executor(Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("node-door-", 0).factory()))
+                .build();
+    }
+
+    /** Ends all that is under way. */
+    @Override
+    public void close() {
+        client.shutdownNow();
+    }
+
+    @Override
+    public InputStream log(String node, LogRequest request) throws IOException {
+        StringBuilder query = new StringBuilder("?follow=").append(request.follow()).append("&previous=")
+                .append(request.previous()).append("&timestamps=").append(request.timestamps());
+        if (request.sinceTime() != null) {
+            query.append("&sinceTime=").append(request.sinceTime());
+        }
+        if (request.since() != null) {
+            query.append("&sinceSeconds=").append(request.since().toSeconds());
+        }
+        if (request.tailLines() >= 0) {
+            query.append("&tailLines=").append(request.tailLines());
+        }
+        if (request.limitBytes() >= 0) {
+            query.append("&limitBytes=").append(request.limitBytes());
+        }
+        URI uri = door(node, "/containerLogs/", List.of(request.namespace(), request.pod(), request.container()),
+                query.toString());
+        HttpResponse<InputStream> answer = ask(HttpRequest.newBuilder(uri).build());
+        if (answer.statusCode() != OK) {
+            answer.body().close();
+            String reason = reason(answer.headers());
+            throw answer.statusCode() == REFUSED ? new NoSuchLogException(reason) : new IOException(reason);
+        }
+        return answer.body();
+    }
+
+    private HttpResponse<InputStream> ask(HttpRequest request) throws IOException {
+        try {
+            return client.send(request, HttpResponse.BodyHandlers.ofInputStream());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw (IOException) new InterruptedIOException("interrupted while asking a node").initCause(e);
+        }
+    }
+
+    @Override
+    public Session exec(String node, Target target, List<String> command, Wanted wanted) throws IOException {
+        StringBuilder query = new StringBuilder(query(wanted));
+        command.forEach(word -> query.append("&command=").append(encode(word)));
+        return new RemoteSession(open(door(node, "/exec/", words(target), query.toString()),
+                String.valueOf(ChannelProtocol.V5.agreed())));
+    }
+
+    @Override
+    public Session attach(String node, Target target, Wanted wanted) throws IOException {
+        return new RemoteSession(open(door(node, "/attach/", words(target), query(wanted)),
+                String.valueOf(ChannelProtocol.V5.agreed())));
+    }
+
+    @Override
+    public Duplex connect(String node, String namespace, String pod, int port) throws IOException {
+        return new MessageDuplex(open(door(node, "/portForward/", List.of(namespace, pod), "?port=" + port),
+                NodeDoor.PORT_PROTOCOL), true);
+    }
+
+    @Override
+    public List<Usage> usage(String node) throws IOException {
+        HttpResponse<InputStream> answer = ask(
+                HttpRequest.newBuilder(door(node, "/usage", List.of(), "")).timeout(CONNECT).build());
+        try (InputStream body = answer.body()) {
+            if (answer.statusCode() != OK) {
+                throw new IOException(reason(answer.headers()));
+            }
+            return UsageDocument.read(body.readAllBytes());
+        }
+    }
+
+    @Override
+    public boolean tellsUsage() {
+        return true;
+    }
+
+    private ClientSocket open(URI uri, String protocol) throws IOException {
+        ClientSocket socket = new ClientSocket();
+        try {
+            var _ = client.newWebSocketBuilder().subprotocols(protocol).connectTimeout(CONNECT)
+                    .buildAsync(URI.create(uri.toString().replaceFirst("^http", "ws")), socket).join();
+            return socket;
+        } catch (CompletionException e) {
+            if (e.getCause() instanceof WebSocketHandshakeException refused) {
+                String reason = reason(refused.getResponse().headers());
+                throw refused.getResponse().statusCode() == REFUSED
+                        ? new NotRunningException(reason)
+                        : new IOException(reason);
+            }
+            throw new IOException(requireNonNullElse(e.getCause(), e).getMessage(), e);
+        }
+    }
+
+    private URI door(String node, String path, List<String> parts, String query) throws IOException {
+        URI door = doors.apply(node).orElseThrow(() -> new IOException("no address is known for node " + node));
+        return URI.create(door + path + String.join("/", parts.stream().map(RemoteNodes::encode).toList()) + query);
+    }
+
+    private static List<String> words(Target target) {
+        return List.of(target.namespace(), target.pod(), target.container());
+    }
+
+    private static String query(Wanted wanted) {
+        return "?input=" + wanted.input() + "&output=" + wanted.output() + "&error=" + wanted.error() + "&tty="
+                + wanted.terminal();
+    }
+
+    private static String encode(String word) {
+        return URLEncoder.encode(word, StandardCharsets.UTF_8).replace("+", "%20");
+    }
+
+    private static String reason(HttpHeaders headers) {
+        return URLDecoder.decode(headers.firstValue(NodeDoor.REASON).orElse("the node refuses"),
+                StandardCharsets.UTF_8);
+    }
+}

@@ -1,0 +1,126 @@
+package dev.highlander.controlplane.apiserver.streams;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.highlander.controlplane.apiserver.http.Duplex;
+import dev.highlander.controlplane.apiserver.http.HttpLimits;
+import dev.highlander.controlplane.apiserver.http.HttpServer;
+import dev.highlander.controlplane.apiserver.http.TestPki;
+import dev.highlander.controlplane.apiserver.streams.NodeStreams.LogRequest;
+import dev.highlander.controlplane.apiserver.streams.NodeStreams.NoSuchLogException;
+import dev.highlander.controlplane.apiserver.streams.NodeStreams.NotRunningException;
+import dev.highlander.controlplane.apiserver.streams.NodeStreams.Session;
+import dev.highlander.controlplane.apiserver.streams.NodeStreams.Target;
+import dev.highlander.controlplane.apiserver.streams.NodeStreams.Wanted;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** A node on another machine gives what one in the same JVM gives, over mutual TLS. */
+@Timeout(60)
+class RemoteNodesTest {
+    private static final Target WEB = new Target("default", "web", "main");
+
+    private final EchoingNode node = new EchoingNode();
+    private TestPki pki;
+    private HttpServer door;
+    private RemoteNodes nodes;
+
+    @BeforeEach
+    void open() throws Exception {
+        pki = new TestPki();
+        door = HttpServer.start(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), pki.tls(),
+                HttpLimits.defaults().withCloseTime(Duration.ofSeconds(1)),
+                new NodeDoor("node-a", node, user -> user.name().equals("kube-apiserver")));
+        nodes = nodesAs("kube-apiserver");
+    }
+
+    private RemoteNodes nodesAs(String user) throws Exception {
+        return new RemoteNodes(name -> name.equals("node-a")
+                ? Optional.of(URI.create("https://localhost:" + door.port()))
+                : Optional.empty(), pki.client(pki.authority.client(user, List.of())));
+    }
+
+    @AfterEach
+    void close() {
+        nodes.close();
+        door.close();
+    }
+
+    @Test
+    void aCommandIsSpokenToAndTellsHowItEnded() throws Exception {
+        try (Session session = nodes.exec("node-a", WEB, List.of("42", "a b&c"), new Wanted(true, true, true, false))) {
+            assertThat(session.await(Duration.ZERO)).isEmpty();
+            session.resize(80, 24);
+            session.input().write("words".getBytes(UTF_8));
+            assertThat(session.output().readNBytes(5)).asString(UTF_8).isEqualTo("WORDS");
+            session.input().close();
+            assertThat(session.error().readAllBytes()).asString(UTF_8).isEqualTo("80x24 over");
+            assertThat(session.await(Duration.ofSeconds(30))).contains(42);
+        }
+    }
+
+    @Test
+    void aSessionThatIsClosedEndsItsCommand() throws Exception {
+        Session session = nodes.attach("node-a", WEB, new Wanted(true, true, false, false));
+        session.close();
+        assertThat(node.abandoned.get(30, TimeUnit.SECONDS)).isTrue();
+    }
+
+    @Test
+    void aPortIsAConnectionWhoseDirectionsEndApart() throws Exception {
+        byte[] much = "x".repeat(300_000).getBytes(UTF_8);
+        try (Duplex connection = nodes.connect("node-a", "default", "web", 8080)) {
+            connection.output().write(much);
+            connection.output().close();
+            assertThat(connection.input().readAllBytes()).hasSize(much.length);
+        }
+    }
+
+    @Test
+    void logsComeWithTheirOptions() throws Exception {
+        Instant since = Instant.parse("2026-01-02T03:04:05Z");
+        try (InputStream log = nodes.log("node-a",
+                new LogRequest("default", "web", "main", false, false, false, since, null, 7, -1))) {
+            assertThat(log.readAllBytes()).asString(UTF_8).isEqualTo("node-a 7 " + since);
+        }
+    }
+
+    @Test
+    void whatContainersUseComesAsItWasCounted() throws Exception {
+        assertThat(nodes.usage("node-a")).isEqualTo(node.usage("node-a"));
+    }
+
+    @Test
+    void whatTheNodeRefusesIsToldInItsWords() {
+        assertThatThrownBy(() -> nodes.exec("node-a", new Target("default", "ended", "main"), List.of("0"),
+                new Wanted(false, true, true, false))).isInstanceOf(NotRunningException.class)
+                .hasMessage("container \"main\" is not running");
+        assertThatThrownBy(() -> nodes.log("node-a",
+                new LogRequest("default", "web", "main", false, true, false, null, null, -1, -1)))
+                .isInstanceOf(NoSuchLogException.class).hasMessageContaining("previous terminated container");
+        assertThatThrownBy(() -> nodes.connect("node-b", "default", "web", 80)).isInstanceOf(IOException.class)
+                .hasMessageContaining("no address is known for node node-b");
+    }
+
+    @Test
+    void onlyTheApiServerMayComeIn() throws Exception {
+        try (RemoteNodes others = nodesAs("system:node:node-b")) {
+            assertThatThrownBy(() -> others.exec("node-a", WEB, List.of("0"), new Wanted(false, true, true, false)))
+                    .isInstanceOf(IOException.class).hasMessageContaining("system:node:node-b may not use this node");
+        }
+    }
+}

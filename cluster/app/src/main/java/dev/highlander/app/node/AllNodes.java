@@ -1,0 +1,129 @@
+package dev.highlander.app.node;
+
+import dev.highlander.controlplane.apiserver.http.Duplex;
+import dev.highlander.controlplane.apiserver.http.pki.ClientContext;
+import dev.highlander.controlplane.apiserver.http.pki.ClusterPki;
+import dev.highlander.controlplane.apiserver.http.pki.Credential;
+import dev.highlander.controlplane.apiserver.http.pki.PkiException;
+import dev.highlander.controlplane.apiserver.streams.NodeStreams;
+import dev.highlander.controlplane.apiserver.streams.RemoteNodes;
+import dev.highlander.controlplane.node.fleet.SimulatedFleet;
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.NodeAddress;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The way from an API server to all nodes: those of its own process, and those that serve a door elsewhere. */
+public final class AllNodes implements NodeStreams, AutoCloseable {
+    /** As whom API servers come to a node's door. */
+    public static final String API_SERVER = "kube-apiserver";
+
+    private final LocalNodes local;
+    private final ClusterPki pki;
+    private final AtomicReference<@Nullable KubernetesClient> cluster = new AtomicReference<>();
+    private final AtomicReference<@Nullable SimulatedFleet> simulated = new AtomicReference<>();
+    /** Guarded by this. Made when it is first needed: most clusters have no node elsewhere, and a start should not wait for it. */
+    private @Nullable Supplier<Credential> credential;
+    private @Nullable Credential shown;
+    /** One for each certificate, the current one last; streams that an earlier one opened go on. */
+    private final List<RemoteNodes> remotes = new ArrayList<>();
+
+    /**
+     * Those of this process at first; {@link #findBy} tells where the others are.
+     *
+     * @param local the nodes of this process
+     * @param pki makes the certificate that the others ask for
+     */
+    public AllNodes(LocalNodes local, ClusterPki pki) {
+        this.local = local;
+        this.pki = pki;
+    }
+
+    /** Looks nodes up by a client, which stays the caller's. */
+    public void findBy(KubernetesClient client) {
+        cluster.set(client);
+    }
+
+    /** Responds for these nodes from now on; the fleet stays the caller's. */
+    public void add(SimulatedFleet fleet) {
+        simulated.set(fleet);
+    }
+
+    /** Where a node says that its door is. */
+    private Optional<URI> door(String name) {
+        KubernetesClient client = cluster.get();
+        Node node = client == null ? null : client.nodes().withName(name).get();
+        if (node == null || node.getStatus() == null || node.getStatus().getDaemonEndpoints() == null
+                || node.getStatus().getDaemonEndpoints().getKubeletEndpoint() == null) {
+            return Optional.empty();
+        }
+        int port = node.getStatus().getDaemonEndpoints().getKubeletEndpoint().getPort();
+        // The address that the node was given comes last, after its pods' gateway.
+        return node.getStatus().getAddresses().reversed().stream()
+                .filter(address -> address.getType().equals("InternalIP")).map(NodeAddress::getAddress).findFirst()
+                .map(address -> URI.create("https://" + address + ":" + port));
+    }
+
+    private NodeStreams of(String node) throws PkiException {
+        SimulatedFleet fleet = simulated.get();
+        if (fleet != null && fleet.has(node)) {
+            return new SimulatedNodes(simulated::get);
+        }
+        return local.has(node) ? local : elsewhere();
+    }
+
+    private synchronized RemoteNodes elsewhere() throws PkiException {
+        if (credential == null) {
+            credential = pki.renewedClient("kube-apiserver", API_SERVER, List.of());
+        }
+        Credential current = credential.get();
+        if (!current.equals(shown)) {
+            remotes.add(new RemoteNodes(this::door, ClientContext.of(pki.authority().certificate(), current)));
+            shown = current;
+        }
+        return remotes.getLast();
+    }
+
+    @Override
+    public InputStream log(String node, LogRequest request) throws IOException {
+        return of(node).log(node, request);
+    }
+
+    @Override
+    public Session exec(String node, Target target, List<String> command, Wanted wanted) throws IOException {
+        return of(node).exec(node, target, command, wanted);
+    }
+
+    @Override
+    public Session attach(String node, Target target, Wanted wanted) throws IOException {
+        return of(node).attach(node, target, wanted);
+    }
+
+    @Override
+    public Duplex connect(String node, String namespace, String pod, int port) throws IOException {
+        return of(node).connect(node, namespace, pod, port);
+    }
+
+    @Override
+    public List<Usage> usage(String node) throws IOException {
+        return of(node).usage(node);
+    }
+
+    @Override
+    public boolean tellsUsage() {
+        return true;
+    }
+
+    @Override
+    public synchronized void close() {
+        remotes.forEach(RemoteNodes::close);
+    }
+}

@@ -1,0 +1,64 @@
+package dev.highlander.app.node;
+
+import dev.highlander.app.guard.CrossClusterAgent;
+import dev.highlander.controlplane.node.runtime.process.ProcessRuntime;
+import dev.highlander.guard.agent.PodAgent;
+import dev.highlander.guard.gate.GateTools;
+import java.io.File;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Supplies {@code highlander-guard} to pods that are processes; other runtimes take it from Highlander's image. */
+final class GuardProgram {
+    /** As in the image, whose file {@code guard-options} says why. */
+    private static final String JVM_OPTIONS = "-Xms4m -Xmx24m -Xmn2m -Xss256k -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=16m -XX:-UsePerfData"
+            + " -XX:TrimNativeHeapInterval=10000 -XX:+ExitOnOutOfMemoryError -Xlog:disable -Xlog:all=error:stderr -Dslf4j.internal.verbosity=ERROR";
+    private static final String WITH_STORE = "-Xmx48m -Xss512k -XX:ReservedCodeCacheSize=32m --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow";
+    private static final int HTTPS_PORT = 443;
+    private static final Pattern NEEDED = Pattern
+            .compile("highlander-guard|highlander-ownership-core|jackson-core|slf4j-api");
+
+    private GuardProgram() {}
+
+    /**
+     * Writes the program.
+     *
+     * @param apiServer where agents reach it directly. Its Service is forwarded by one node's process for the whole machine, so freezing that would stop
+     *     the guarded programs of every node.
+     */
+    static void install(Path nodeDirectory, Optional<URI> apiServer) throws IOException {
+        String direct = apiServer.map(server -> " KUBERNETES_SERVICE_HOST="
+                + GateTools.quote(server.getHost().replace("[", "").replace("]", "")) + " KUBERNETES_SERVICE_PORT="
+                + (server.getPort() < 0 ? HTTPS_PORT : server.getPort())).orElse("");
+        String java = GateTools.quote(Path.of(System.getProperty("java.home"), "bin", "java").toString()) + " "
+                + JVM_OPTIONS;
+        Path folder = Files.createDirectories(ProcessRuntime.programs(nodeDirectory));
+        Path next = Files.writeString(folder.resolve("next"), """
+                #!/bin/sh
+                export MALLOC_ARENA_MAX=1%7$s
+                [ -z "$GUARD_STORE" ] || exec %1$s %2$s -cp %3$s %4$s
+                exec %1$s -cp %5$s %6$s --local "$@"
+                """.formatted(java, WITH_STORE, classPath(_ -> true), CrossClusterAgent.class.getName(),
+                classPath(entry -> Files.isDirectory(entry)
+                        || NEEDED.matcher(String.valueOf(entry.getFileName())).find()),
+                PodAgent.class.getName(), direct));
+        Files.move(Files.setPosixFilePermissions(next, PosixFilePermissions.fromString("rwxr-xr-x")),
+                folder.resolve("highlander-guard"), StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    private static String classPath(Predicate<Path> needed) {
+        return GateTools
+                .quote(Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1)).map(Path::of)
+                        .filter(needed).map(entry -> entry.toAbsolutePath().toString())
+                        .collect(Collectors.joining(File.pathSeparator)));
+    }
+}

@@ -1,0 +1,54 @@
+package dev.highlander.app.node;
+
+import dev.highlander.app.UserError;
+import dev.highlander.controlplane.node.network.ServiceRange;
+import dev.highlander.controlplane.node.runtime.AddressRange;
+import dev.highlander.controlplane.node.runtime.process.ProcessRuntime;
+import java.io.IOException;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** Whether pods that are processes get networks of their own, and with which addresses. */
+public final class PodRangeOption {
+    /** The kubelet's name for it. */
+    public static final String NAME = "--pod-cidr";
+
+    @Option(names = NAME, paramLabel = "RANGE", description = "Give each pod of the process runtime its own network namespace, with an address in this CIDR, such as 10.244.0.0/16. Needs root. Default: pods share the host's network.")
+    @Nullable
+    String range;
+
+    /** For picocli, which fills it. */
+    public PodRangeOption() {}
+
+    /**
+     * The runtime to open: pods have the range that was given, if any.
+     *
+     * @throws UserError if it is no range, is in use, is of no use to that runtime, or the machine refuses
+     */
+    public RuntimeChoice choose(RuntimeKind kind, ServiceRange services) throws InterruptedException {
+        if (kind == RuntimeKind.PROCESS) {
+            // Before anything starts: with --nodes the runtime is opened in other processes.
+            OperatingSystem.current().requireProcessRuntime();
+        }
+        if (range == null) {
+            return RuntimeChoice.of(kind);
+        }
+        try {
+            AddressRange pods = AddressRange.parse(range);
+            if (pods.overlaps(services.addresses())) {
+                throw new UserError(NAME + " " + range + ": expected a range apart from that of services, " + services);
+            }
+            if (kind != RuntimeKind.PROCESS) {
+                throw new UserError(NAME + " " + range
+                        + ": expected --runtime process with it; other runtimes choose addresses themselves");
+            }
+            ProcessRuntime.check(pods);
+            return new RuntimeChoice(kind, Optional.of(pods));
+        } catch (IllegalArgumentException e) {
+            throw new UserError(NAME + " " + e.getMessage());
+        } catch (IOException e) {
+            throw new UserError(NAME + " " + range + ": " + e.getMessage());
+        }
+    }
+}

@@ -1,0 +1,164 @@
+package dev.highlander.app.node;
+
+import dev.highlander.app.UserError;
+import dev.highlander.controlplane.node.runtime.AddressRange;
+import dev.highlander.controlplane.node.runtime.ContainerRuntime;
+import dev.highlander.controlplane.node.runtime.ObservedPod;
+import dev.highlander.controlplane.node.runtime.PodFolders;
+import dev.highlander.controlplane.node.runtime.docker.DockerRuntime;
+import dev.highlander.controlplane.node.runtime.process.ProcessRuntime;
+import dev.highlander.controlplane.node.runtime.simulated.SimulatedRuntime;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Opens the runtime of a node.
+ *
+ * <p>What a runtime has started goes on when its agent ends, and another runtime knows nothing of it: the same pod could run twice. So a
+ * node's directory remembers its runtime, and who wants another has the old one's containers ended first.
+ */
+public final class Runtimes {
+    private static final Logger log = LoggerFactory.getLogger(Runtimes.class);
+    private static final String MEMORY = "runtime";
+
+    private final Path directory;
+    private final Map<String, String> environment;
+    private final InstantSource clock;
+    private final Optional<URI> apiServer;
+
+    /**
+     * For one node.
+     *
+     * @param directory   the node's
+     * @param environment variables of this process, of which {@code DOCKER_HOST} matters
+     * @param clock       wall time
+     */
+    public Runtimes(Path directory, Map<String, String> environment, InstantSource clock) {
+        this(directory, environment, clock, Optional.empty());
+    }
+
+    /** For a node in a process of its own, which reaches the API server at this address. */
+    public Runtimes(Path directory, Map<String, String> environment, InstantSource clock, Optional<URI> apiServer) {
+        this.apiServer = apiServer;
+        this.directory = directory;
+        this.environment = environment;
+        this.clock = clock;
+    }
+
+    /**
+     * Opens it; the caller closes it.
+     *
+     * @throws UserError if the kind is not to be had on this machine
+     * @throws IOException if the directory cannot be used
+     */
+    public ContainerRuntime open(RuntimeChoice wanted) throws IOException, InterruptedException {
+        Optional<RuntimeKind> before = remembered();
+        RuntimeKind kind = wanted.kind() != RuntimeKind.AUTO ? wanted.kind() : before.orElseGet(this::best);
+        if (before.isPresent() && before.get() != kind) {
+            end(before.get());
+        }
+        ContainerRuntime runtime = start(kind, wanted.podRange());
+        Files.createDirectories(directory);
+        Files.writeString(directory.resolve(MEMORY), name(kind) + "\n", StandardCharsets.US_ASCII);
+        return runtime;
+    }
+
+    /** Ends every container that the node has left running, and forgets its pods: for a node that is to be no more. */
+    public void endAll() throws IOException, InterruptedException {
+        Optional<RuntimeKind> before = remembered();
+        if (before.isPresent() && !PodFolders.names(directory.resolve("pods")).isEmpty()) {
+            end(before.get());
+        }
+    }
+
+    private RuntimeKind best() {
+        try {
+            Optional<Path> engine = engine();
+            if (engine.isPresent()) {
+                DockerRuntime.open(directory, engine.get()).close();
+                return RuntimeKind.DOCKER;
+            }
+        } catch (IOException e) {
+            log.info("no Docker engine can be used, so containers are processes: {}", e.getMessage());
+        }
+        return RuntimeKind.PROCESS;
+    }
+
+    private ContainerRuntime start(RuntimeKind kind, Optional<AddressRange> podRange)
+            throws IOException, InterruptedException {
+        return switch (kind) {
+            case PROCESS, AUTO -> processes(podRange);
+            case SIMULATED -> new SimulatedRuntime(clock);
+            case DOCKER -> {
+                Path engine = engine().orElseThrow(() -> new UserError(
+                        "--runtime docker: there is no Docker engine on this machine; DOCKER_HOST may name its socket, as in "
+                                + "unix:///var/run/docker.sock"));
+                try {
+                    yield DockerRuntime.open(directory, engine);
+                } catch (IOException e) {
+                    throw new UserError("--runtime docker: " + e.getMessage());
+                }
+            }
+        };
+    }
+
+    private void end(RuntimeKind old) throws IOException, InterruptedException {
+        if (old == RuntimeKind.DOCKER && engine().isEmpty()) {
+            throw new UserError(
+                    "this node's pods were run by Docker, whose engine does not respond; start it, so that they can be stopped, or delete "
+                            + directory.resolve(MEMORY)
+                            + " if none of them can still run");
+        }
+        try (ContainerRuntime runtime = start(old, Optional.empty())) {
+            for (ObservedPod pod : runtime.list()) {
+                log.info("pod {}/{} is ended: runtime {} runs its node no more", pod.record().namespace(),
+                        pod.record().name(), name(old));
+                runtime.remove(pod.record().uid());
+            }
+        }
+    }
+
+    private Optional<RuntimeKind> remembered() throws IOException {
+        Path memory = directory.resolve(MEMORY);
+        if (Files.exists(memory)) {
+            String name = Files.readString(memory, StandardCharsets.US_ASCII).strip().toUpperCase(Locale.ROOT);
+            return Optional.of(RuntimeKind.valueOf(name));
+        }
+        // Before there was a choice there were processes.
+        return Files.exists(directory.resolve("pods")) ? Optional.of(RuntimeKind.PROCESS) : Optional.empty();
+    }
+
+    private Optional<Path> engine() {
+        return DockerRuntime.socket(environment.getOrDefault("DOCKER_HOST", ""));
+    }
+
+    private static String name(RuntimeKind kind) {
+        return kind.name().toLowerCase(Locale.ROOT);
+    }
+
+    private ContainerRuntime processes(Optional<AddressRange> podRange) throws IOException, InterruptedException {
+        OperatingSystem.current().requireProcessRuntime();
+        GuardProgram.install(directory, apiServer.filter(_ -> podRange.isEmpty()));
+        return ProcessRuntime.open(directory, clock, podRange, dataDirectory());
+    }
+
+    /** The outermost data directory that this node's lies in; each has a lock file. */
+    private Path dataDirectory() {
+        Path found = directory;
+        for (Path outer = directory.toAbsolutePath().getParent(); outer != null; outer = outer.getParent()) {
+            if (Files.exists(outer.resolve("up.lock"))) {
+                found = outer;
+            }
+        }
+        return found;
+    }
+}

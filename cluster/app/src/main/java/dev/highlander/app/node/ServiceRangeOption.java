@@ -1,0 +1,30 @@
+package dev.highlander.app.node;
+
+import dev.highlander.app.UserError;
+import dev.highlander.controlplane.node.network.ServiceRange;
+import picocli.CommandLine.Option;
+
+/** Which addresses a cluster's services have; all its parts must be told the same. */
+public final class ServiceRangeOption {
+    /** Kubernetes' name for it. */
+    public static final String NAME = "--service-cluster-ip-range";
+
+    @Option(names = NAME, paramLabel = "RANGE", defaultValue = "10.96.0.0/16", description = "The CIDR of service IPs. It must be the same for all components of a cluster, and differ between clusters on one machine. Default: 10.96.0.0/16.")
+    String range = "10.96.0.0/16";
+
+    /** For picocli, which fills it. */
+    public ServiceRangeOption() {}
+
+    /**
+     * What was given.
+     *
+     * @throws UserError if it is no range
+     */
+    public ServiceRange range() {
+        try {
+            return ServiceRange.parse(range);
+        } catch (IllegalArgumentException e) {
+            throw new UserError(NAME + " " + e.getMessage());
+        }
+    }
+}

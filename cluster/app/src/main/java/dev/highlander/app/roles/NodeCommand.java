@@ -1,0 +1,180 @@
+package dev.highlander.app.roles;
+
+import dev.highlander.app.Configuration;
+import dev.highlander.app.UserError;
+import dev.highlander.app.Version;
+import dev.highlander.app.lifecycle.Closing;
+import dev.highlander.app.lifecycle.Foreground;
+import dev.highlander.app.lifecycle.Output;
+import dev.highlander.app.node.AllNodes;
+import dev.highlander.app.node.LocalNodes;
+import dev.highlander.app.node.PodRangeOption;
+import dev.highlander.app.node.RuntimeChoice;
+import dev.highlander.app.node.RuntimeKind;
+import dev.highlander.app.node.Runtimes;
+import dev.highlander.app.node.ServiceRangeOption;
+import dev.highlander.controlplane.apiserver.http.HttpLimits;
+import dev.highlander.controlplane.apiserver.http.HttpServer;
+import dev.highlander.controlplane.apiserver.http.Tls;
+import dev.highlander.controlplane.apiserver.identity.Authenticator;
+import dev.highlander.controlplane.apiserver.streams.NodeDoor;
+import dev.highlander.controlplane.controllers.volume.LocalVolumes;
+import dev.highlander.controlplane.node.NodeAgent;
+import dev.highlander.controlplane.node.NodeOptions;
+import dev.highlander.controlplane.node.ShutdownGrace;
+import dev.highlander.controlplane.node.network.ServiceNetwork;
+import dev.highlander.controlplane.node.pressure.Thresholds;
+import dev.highlander.controlplane.node.runtime.ContainerRuntime;
+import dev.highlander.ownership.time.SystemTime;
+import io.fabric8.kubernetes.client.Config;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import java.io.IOException;
+import java.net.BindException;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** Makes this machine, or a folder of it, a node of a cluster whose API server runs elsewhere. */
+@Command(name = "node", mixinStandardHelpOptions = true, description = {
+    "Runs the node agent (kubelet) against a separate API server.",
+    "Ctrl-C stops its containers gracefully; after kill -9 the next start adopts them."}, footer = {"",
+        "Examples:",
+        "  highlander kubeconfig node:w1 --address 10.0.0.7 --out w1.kubeconfig     on the API server's machine",
+        "  highlander node --kubeconfig w1.kubeconfig --address 10.0.0.7            on the node"})
+public final class NodeCommand implements Callable<Integer> {
+    private static final String USER = "system:node:";
+
+    @Mixin
+    ConnectionOptions connection = new ConnectionOptions();
+
+    @Option(names = "--address", paramLabel = "ADDRESS", defaultValue = "127.0.0.1", description = "The address at which API servers reach this node. Default: 127.0.0.1.")
+    String address = "127.0.0.1";
+
+    @Option(names = "--port", paramLabel = "PORT", defaultValue = "10250", description = "The port for logs, exec and port-forward; 0 picks a free one. Default: 10250.")
+    int port;
+
+    @Option(names = "--data-dir", paramLabel = "DIR", description = "The node's data directory. Default: ~/.highlander-node-NAME.")
+    @Nullable
+    Path dataDirectory;
+
+    @Option(names = "--runtime", paramLabel = "KIND", defaultValue = "AUTO", description = "The container runtime: ${COMPLETION-CANDIDATES}. Default: docker if an engine responds, else process.")
+    RuntimeKind runtime = RuntimeKind.AUTO;
+
+    @Option(names = "--pod-manifest-path", paramLabel = "DIR", description = "A directory of static pod manifests.")
+    @Nullable
+    Path manifests;
+
+    @Option(names = "--eviction-hard", paramLabel = "LIMITS", defaultValue = "memory.available<100Mi,nodefs.available<10%", description = "The memory and disk thresholds below which pods are evicted. Default: memory.available<100Mi,nodefs.available<10%%.")
+    String eviction = "";
+
+    @Option(names = "--shutdown-grace-period", paramLabel = "SECONDS", defaultValue = "45", description = "The time for all pods to terminate when the node shuts down. Default: 45.")
+    int shutdownSeconds;
+
+    @Option(names = "--shutdown-grace-period-critical-pods", paramLabel = "SECONDS", defaultValue = "10", description = "The part of that time reserved for critical pods, which terminate last. Default: 10.")
+    int criticalSeconds;
+
+    @Mixin
+    ServiceRangeOption serviceRange = new ServiceRangeOption();
+
+    @Mixin
+    PodRangeOption podRange = new PodRangeOption();
+
+    @Spec
+    CommandSpec spec;
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        if (connection.kubeconfig == null) {
+            throw new UserError("--kubeconfig is missing; expected one of a node, made by \"highlander kubeconfig node:"
+                    + Configuration.hostName() + "\"");
+        }
+        Path kubeconfig = connection.kubeconfig;
+        Config config = connection.config();
+        ShutdownGrace grace = grace();
+        Thresholds thresholds = thresholds();
+        RuntimeChoice choice = podRange.choose(runtime, serviceRange.range());
+        Output output = new Output(spec.commandLine().getOut());
+        return Foreground.run(stop -> {
+            InstantSource clock = InstantSource.system();
+            try (Closing closing = new Closing()) {
+                SystemTime time = closing.add("time", new SystemTime("node-timer"));
+                KubernetesClient client = closing.add("client", ConnectionOptions.connect(config));
+                Tls tls = NodeCertificate.read(config, kubeconfig);
+                String name = name(tls.chain().getFirst());
+                Path directory = dataDirectory != null
+                        ? dataDirectory
+                        : Path.of(System.getProperty("user.home"), ".highlander-node-" + name);
+                Files.createDirectories(directory);
+                LocalNodes self = new LocalNodes(clock);
+                HttpServer door = closing.add("door", door(tls, name, self));
+                closing.add("certificate", NodeCertificate.follow(kubeconfig, tls, door, time));
+                ServiceNetwork services = closing.add("services",
+                        ServiceNetwork.start(client, name, serviceRange.range(), clock, time));
+                ContainerRuntime containers = closing.add("runtime",
+                        new Runtimes(directory, System.getenv(), clock,
+                                Optional.of(URI.create(client.getConfiguration().getMasterUrl()))).open(choice));
+                NodeOptions options = new NodeOptions(name, address, directory,
+                        "v1.32.0+highlander-" + Version.text(), Map.of(), NodeOptions.DEFAULT_PODS).with(services)
+                        .withDoor(door.port()).evictingAt(thresholds);
+                NodeAgent agent = closing.add("node", NodeAgent.start(client, containers,
+                        manifests == null ? options : options.withManifests(manifests), clock, time));
+                self.add(name, agent);
+                closing.add("volumes", LocalVolumes.start(client, name, directory.resolve("volumes"), time, clock));
+                output.line("Highlander " + Version.text() + ": node " + name + " (" + containers.version() + ") of "
+                        + client.getMasterUrl() + ", door " + address + ":" + door.port());
+                stop.await();
+                output.line("stopping: the containers are given their time to finish");
+                agent.drain(grace);
+            }
+        });
+    }
+
+    private ShutdownGrace grace() {
+        try {
+            return new ShutdownGrace(Duration.ofSeconds(shutdownSeconds), Duration.ofSeconds(criticalSeconds));
+        } catch (IllegalArgumentException e) {
+            throw new UserError("--shutdown-grace-period: " + e.getMessage());
+        }
+    }
+
+    private Thresholds thresholds() {
+        try {
+            return Thresholds.parse(eviction);
+        } catch (IllegalArgumentException e) {
+            throw new UserError("--eviction-hard " + e.getMessage());
+        }
+    }
+
+    /** Who the certificate says it is: a node may be no other. */
+    private static String name(X509Certificate certificate) {
+        String user = Authenticator.subject(certificate).name();
+        if (!user.startsWith(USER)) {
+            throw new UserError("--kubeconfig: it belongs to user '" + user + "'; expected one of a node, made by "
+                    + "\"highlander kubeconfig node:" + Configuration.hostName() + "\"");
+        }
+        return user.substring(USER.length());
+    }
+
+    private HttpServer door(Tls tls, String name, LocalNodes self) throws IOException {
+        try {
+            return HttpServer.start(new InetSocketAddress(address, port), tls, HttpLimits.defaults(),
+                    new NodeDoor(name, self, user -> user.name().equals(AllNodes.API_SERVER)));
+        } catch (BindException e) {
+            throw new UserError("port " + port + " of " + address + " cannot be had (" + e.getMessage()
+                    + "); choose another with --port, or an address of this machine with --address");
+        }
+    }
+}

@@ -1,0 +1,30 @@
+package dev.highlander.app.roles;
+
+import dev.highlander.app.lifecycle.Output;
+import dev.highlander.controlplane.scheduler.Scheduler;
+import java.io.IOException;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
+
+/** Runs a scheduler by itself. */
+@Command(name = "scheduler", mixinStandardHelpOptions = true, description = {
+    "Runs the scheduler against a separate API server.",
+    "Of several instances, one leads and the others are standbys."}, footer = {"", "Examples:",
+        "  highlander scheduler --kubeconfig scheduler.kubeconfig",
+        "  highlander scheduler --kubeconfig scheduler.kubeconfig --id standby-1"})
+public final class SchedulerCommand implements Callable<Integer> {
+    @Mixin
+    PartOptions options = new PartOptions();
+
+    @Spec
+    CommandSpec spec;
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        return options.run("kube-scheduler", new Output(spec.commandLine().getOut()),
+                (client, time, clock) -> Scheduler.start(client, Scheduler.Settings.DEFAULT, time, clock));
+    }
+}

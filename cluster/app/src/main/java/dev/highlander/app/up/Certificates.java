@@ -1,0 +1,77 @@
+package dev.highlander.app.up;
+
+import dev.highlander.controlplane.apiserver.http.HttpServer;
+import dev.highlander.controlplane.apiserver.http.pki.ClusterPki;
+import dev.highlander.controlplane.apiserver.http.pki.Credential;
+import dev.highlander.controlplane.apiserver.http.pki.Kubeconfig;
+import dev.highlander.ownership.time.TimeSource;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Renews the API server's certificates, as a server and as a client, and the administrator's in the kubeconfig, in their last month. */
+final class Certificates implements AutoCloseable {
+    private final ClusterPki pki;
+    private final HttpServer server;
+    private final Path kubeconfig;
+    private final Renewals renewals;
+    /** Only used by one renewal at a time. */
+    private @Nullable Credential administrator;
+
+    private Certificates(ClusterPki pki, HttpServer server, Path kubeconfig, TimeSource time) {
+        this.pki = pki;
+        this.server = server;
+        this.kubeconfig = kubeconfig;
+        this.renewals = new Renewals(time);
+    }
+
+    /**
+     * Writes the kubeconfig, exports when each certificate ends, and renews from now on.
+     *
+     * @param server shows the certificate of {@code pki}
+     * @throws IOException if the kubeconfig cannot be written
+     */
+    static Certificates keep(ClusterPki pki, HttpServer server, Path kubeconfig, PrometheusRegistry metrics,
+            TimeSource time) throws IOException {
+        Certificates certificates = new Certificates(pki, server, kubeconfig, time);
+
+        CertificateMetrics.register(metrics, pki::expiries);
+        certificates.renewals.add(certificates::renew);
+        return certificates;
+    }
+
+    private void renew() throws IOException {
+        if (administrator == null) {
+            writeKubeconfig();
+        } else if (pki.authorityLasts()) {
+            Credential shown = pki.server();
+            try {
+                pki.renew();
+            } finally {
+                if (!pki.server().equals(shown)) {
+                    server.renew(pki.tls());
+                }
+            }
+            writeKubeconfig();
+        }
+    }
+
+    /** Unless it holds the certificate that is in use. */
+    private void writeKubeconfig() throws IOException {
+        Credential current = pki.client("admin", "highlander-admin", List.of("system:masters"));
+        if (administrator != null && administrator.certificate().equals(current.certificate())) {
+            return;
+        }
+        new Kubeconfig(URI.create("https://127.0.0.1:" + server.port()), pki.authority().certificate(), current)
+                .write(kubeconfig);
+        administrator = current;
+    }
+
+    @Override
+    public void close() {
+        renewals.close();
+    }
+}

@@ -1,0 +1,238 @@
+package dev.highlander.app.up;
+
+import dev.highlander.app.Main;
+import dev.highlander.app.lifecycle.Output;
+import dev.highlander.app.lifecycle.Supervised;
+import dev.highlander.ownership.time.TimeSource;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Commands of Highlander in processes of their own that are kept running: one that ends without having been told to is started again, as
+ * a StatefulSet or systemd would do it, so that killing one can be tried as often as anybody likes.
+ *
+ * <p>None of them outlives this process ({@link Supervised}). What they say of themselves is passed on, all else goes to a file for each.
+ */
+final class ChildProcesses implements AutoCloseable {
+    private static final String ERROR = "highlander: ";
+    private static final int MISTAKE = 2;
+    /** One that lives for so long has started well. */
+    private static final Duration LASTING = Duration.ofSeconds(20);
+    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(30);
+
+    private final TimeSource time;
+    private final Output output;
+    private final List<Member> members;
+    private volatile boolean closing;
+
+    private ChildProcesses(TimeSource time, Output output, List<Member> members) {
+        this.time = time;
+        this.output = output;
+        this.members = members;
+    }
+
+    /**
+     * A command to keep running.
+     *
+     * @param id its name, by which it speaks of itself
+     * @param place what it is, or where it answers; for a person
+     * @param arguments the command with its options
+     * @param vital whether nothing goes on without it: a mistake that keeps it from starting is {@link #mistake told}, not tried again
+     * @param pause how long after its end it is started again
+     * @param toEnd how long it may take to end when it is told to
+     */
+    record Part(String id, String place, List<String> arguments, boolean vital, Duration pause, Duration toEnd) {}
+
+    /** A part and its process. */
+    private static final class Member {
+        final Part part;
+        final PartLog log;
+        // Guarded by this: all below.
+        private @Nullable Process process;
+        private long startedAt;
+        private int starts;
+        private int failures;
+        private String mistake = "";
+
+        Member(Part part, PartLog log) {
+            this.part = part;
+            this.log = log;
+        }
+    }
+
+    /**
+     * Starts them, all at once.
+     *
+     * @param logs the folder for what they log
+     * @throws IOException if a process can't be started
+     */
+    static ChildProcesses start(List<Part> parts, Path logs, TimeSource time, Output output) throws IOException {
+        Files.createDirectories(logs);
+        List<Member> members = new ArrayList<>();
+        for (Part part : parts) {
+            members.add(new Member(part, PartLog.open(logs.resolve(part.id() + ".log"))));
+        }
+        ChildProcesses processes = new ChildProcesses(time, output, members);
+        try {
+            for (Member member : members) {
+                processes.start(member);
+            }
+        } catch (IOException e) {
+            processes.close();
+            throw e;
+        }
+        return processes;
+    }
+
+    /** A line for each: its id, its process and its place. */
+    List<String> table() {
+        return members.stream().map(member -> {
+            synchronized (member) {
+                return "%-22s process %-8s %s".formatted(member.part.id(),
+                        member.process == null ? "-" : Long.toString(member.process.pid()), member.part.place());
+            }
+        }).toList();
+    }
+
+    /** The lines of {@link #table} as one text, each below the first. */
+    static String aligned(List<String> table) {
+        return table.stream().collect(Collectors.joining("\n               "));
+    }
+
+    /** What a vital one says must be mended before it can run; empty if there is no such thing. */
+    Optional<String> mistake() {
+        return members.stream().map(member -> {
+            synchronized (member) {
+                return member.mistake;
+            }
+        }).filter(text -> !text.isEmpty()).findFirst();
+    }
+
+    private void start(Member member) throws IOException {
+        synchronized (member) {
+            if (closing) {
+                return;
+            }
+            List<String> line = new ArrayList<>();
+            line.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+            line.addAll(InheritedFlags.get());
+            line.addAll(List.of(Supervised.OPTION, "-cp", System.getProperty("java.class.path"), Main.class.getName()));
+            line.addAll(member.part.arguments());
+            Process process = new ProcessBuilder(line).redirectErrorStream(true).start();
+            member.process = process;
+            member.starts++;
+            member.startedAt = time.nanos();
+            Thread.ofVirtual().name("hear-" + member.part.id()).start(() -> hear(member, process));
+        }
+    }
+
+    private void hear(Member member, Process process) {
+        String id = member.part.id();
+        String error = "";
+        try (BufferedReader said = new BufferedReader(
+                new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8))) {
+            for (String line = said.readLine(); line != null; line = said.readLine()) {
+                member.log.write(line);
+                if (line.startsWith(ERROR)) {
+                    error = line.substring(ERROR.length());
+                } else if (line.contains("  " + id + " ")) {
+                    output.line(line);
+                }
+            }
+        } catch (IOException e) {
+            member.log.write("cannot read its output: " + e);
+        }
+        if (!closing) {
+            ended(member, process, error);
+        }
+    }
+
+    private void ended(Member member, Process process, String error) {
+        boolean mistaken = process.onExit().join().exitValue() == MISTAKE;
+        Duration pause;
+        synchronized (member) {
+            boolean lasted = time.since(member.startedAt).compareTo(LASTING) >= 0;
+            member.failures = lasted ? 0 : member.failures + 1;
+            if (mistaken && member.part.vital() && member.starts == 1) {
+                member.mistake = error;
+                return;
+            }
+            pause = pause(member.part.pause(), member.failures);
+        }
+        output.line(member.part.id() + " (process " + process.pid() + ") has ended"
+                + (error.isEmpty() ? "" : ": " + error) + "; it is started again "
+                + (pause.isZero() ? "at once" : "in " + pause.toSeconds() + " s"));
+        time.after(pause, () -> Thread.ofVirtual().start(() -> again(member)));
+    }
+
+    /** At first the part's own pause, then twice as long each time it has not lasted, up to half a minute. */
+    static Duration pause(Duration own, int failures) {
+        if (failures <= 1) {
+            return own;
+        }
+        Duration longer = Duration.ofSeconds(1L << Math.min(failures - 2, 5));
+        Duration least = longer.compareTo(own) < 0 ? own : longer;
+        return least.compareTo(LONGEST_PAUSE) < 0 ? least : LONGEST_PAUSE;
+    }
+
+    private void again(Member member) {
+        try {
+            start(member);
+            synchronized (member) {
+                if (member.process != null && !closing) {
+                    output.line(member.part.id() + " is process " + member.process.pid());
+                }
+            }
+        } catch (IOException e) {
+            output.line(member.part.id() + " can't be started again: " + e.getMessage());
+        }
+    }
+
+    /** Ends them, all at once: each hands over what it leads while there is somebody left. Idempotent. */
+    @Override
+    public void close() {
+        closing = true;
+        List<Member> ending = new ArrayList<>();
+        for (Member member : members) {
+            synchronized (member) {
+                if (member.process != null) {
+                    // Process.destroy would close its input, too, which tells it that we are gone.
+                    member.process.toHandle().destroy();
+                    ending.add(member);
+                }
+            }
+        }
+        for (Member member : ending) {
+            end(member);
+        }
+    }
+
+    private static void end(Member member) {
+        Process process;
+        synchronized (member) {
+            process = member.process;
+        }
+        if (process == null) {
+            return;
+        }
+        try {
+            if (!process.waitFor(member.part.toEnd().toMillis(), TimeUnit.MILLISECONDS)) {
+                process.destroyForcibly();
+            }
+        } catch (InterruptedException e) {
+            process.destroyForcibly();
+            Thread.currentThread().interrupt();
+        }
+    }
+}

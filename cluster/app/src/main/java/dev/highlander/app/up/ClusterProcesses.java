@@ -1,0 +1,229 @@
+package dev.highlander.app.up;
+
+import dev.highlander.app.UserError;
+import dev.highlander.app.Version;
+import dev.highlander.app.connection.KubernetesClients;
+import dev.highlander.app.lifecycle.Closing;
+import dev.highlander.app.lifecycle.Output;
+import dev.highlander.app.node.RuntimeChoice;
+import dev.highlander.app.node.ServiceRangeOption;
+import dev.highlander.app.roles.Access;
+import dev.highlander.app.up.ChildProcesses.Part;
+import dev.highlander.controlplane.apiserver.http.pki.ClusterPki;
+import dev.highlander.controlplane.node.network.ServiceRange;
+import dev.highlander.controlplane.node.pressure.Thresholds;
+import dev.highlander.ownership.time.SystemTime;
+import dev.highlander.reconcile.connection.Kubeconfigs;
+import dev.highlander.resources.config.HighlanderConfig;
+import io.fabric8.kubernetes.client.Config;
+import io.fabric8.kubernetes.client.ConfigBuilder;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientBuilder;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * The whole cluster with a process for each part, all on this machine: the API server, schedulers and controller managers with standbys,
+ * nodes with certificates of their own, and the singleton controllers. For {@code up --nodes N}.
+ *
+ * <p>They are the commands that anybody could start by hand ({@code highlander apiserver}, {@code scheduler}, …), and meet at the API.
+ */
+final class ClusterProcesses implements AutoCloseable {
+    private static final Duration START = Duration.ofMinutes(5);
+    private static final long BETWEEN_LOOKS_MILLIS = 100;
+    /** There is only one, and all others wait for it. */
+    private static final Duration API_PAUSE = Duration.ZERO;
+    /** Shorter than any lease or patience of the cluster: nobody shall take a node for dead that comes back. */
+    private static final Duration PAUSE = Duration.ofSeconds(1);
+    private static final Duration TO_END = Duration.ofSeconds(15);
+    /** A node gives its containers 45 s. */
+    private static final Duration NODE_TO_END = Duration.ofSeconds(60);
+
+    private final Closing closing;
+    private final Output output;
+    private final Path home;
+    private final String server;
+    private final List<String> table;
+
+    private ClusterProcesses(Closing closing, Output output, Path home, String server, List<String> table) {
+        this.closing = closing;
+        this.output = output;
+        this.home = home;
+        this.server = server;
+        this.table = table;
+    }
+
+    /**
+     * What the cluster is like.
+     *
+     * @param apiPort the port of the API server on loopback; 0 for any that is free
+     * @param nodes how many nodes
+     * @param controllers how many singleton controllers; there are as many schedulers and controller managers, but at least one
+     * @param runtime what runs the containers
+     * @param services the addresses of services
+     * @param storageQuota the limit on the size of all objects, in bytes
+     */
+    record Size(int apiPort, int nodes, int controllers, RuntimeChoice runtime, ServiceRange services,
+            long storageQuota) {}
+
+    /**
+     * Starts everything, and returns when all processes have been started.
+     *
+     * @param file where the configuration was read; empty if nowhere
+     * @param own this process's directory
+     * @param home where the cluster is kept; its API server's directory
+     * @throws UserError if something must be mended first
+     */
+    static ClusterProcesses start(Size size, HighlanderConfig config, Optional<Path> file, DataDirectory own, Path home,
+            Output output) throws IOException, InterruptedException {
+        Closing closing = new Closing();
+        try {
+            SystemTime time = closing.add("time", new SystemTime("processes-timer"));
+            return new Start(size, closing, time, closing.add("renewals", new Renewals(time)), own, home, output)
+                    .run(config, file);
+        } catch (IOException | InterruptedException | RuntimeException e) {
+            closing.close();
+            throw e;
+        }
+    }
+
+    /** What a start needs at each of its steps. */
+    private record Start(Size size, Closing closing, SystemTime time, Renewals renewals, DataDirectory own, Path home,
+            Output output) {
+        ClusterProcesses run(HighlanderConfig config, Optional<Path> file) throws IOException, InterruptedException {
+            int port = size.apiPort == 0 ? FreePorts.find(1).getFirst() : size.apiPort;
+            URI server = URI.create("https://127.0.0.1:" + port);
+            List<String> table = new ArrayList<>();
+            ChildProcesses api = keep("API server", table, List.of(new Part("apiserver", server + "/",
+                    List.of("apiserver", "--data-dir", home.toString(), "--api-port", Integer.toString(port),
+                            ServiceRangeOption.NAME, size.services.toString(), StorageQuotaOption.NAME,
+                            Long.toString(size.storageQuota)),
+                    true, API_PAUSE, TO_END)));
+            Path kubeconfig = home.resolve("kubeconfig");
+            await(api, server, kubeconfig);
+
+            ClusterPki pki = ClusterPki.open(home.resolve("pki"), List.of(), InstantSource.system());
+            int standing = Math.max(1, size.controllers);
+            List<Part> parts = new ArrayList<>();
+            parts.addAll(elected("scheduler", standing, pki, server, List.of()));
+            parts.addAll(elected("controller-manager", standing, pki, server,
+                    List.of(ServiceRangeOption.NAME, size.services.toString())));
+            keep("schedulers and controllers", table, parts);
+            FormerNodes.end(home, own.path(),
+                    IntStream.rangeClosed(1, size.nodes).mapToObj(FormerNodes::name).collect(Collectors.toSet()),
+                    () -> KubernetesClients.open(Kubeconfigs.read(kubeconfig)));
+            keep("nodes", table, nodes(pki, server));
+            keep("singleton controllers", table, new ControllerParts(config, file, kubeconfig).of(size.controllers,
+                    home.resolve("raft"), renewals, InstantSource.system()));
+            return new ClusterProcesses(closing, output, home, server.toString(), table);
+        }
+
+        private ChildProcesses keep(String what, List<String> table, List<Part> parts) throws IOException {
+            ChildProcesses processes = closing.add(what,
+                    ChildProcesses.start(parts, own.resolve("logs"), time, output));
+            table.addAll(processes.table());
+            return processes;
+        }
+
+        /** The first answer may take a while: the API server reads all objects first. */
+        private void await(ChildProcesses api, URI server, Path kubeconfig) throws InterruptedException {
+            long began = time.nanos();
+            while (!answers(server, kubeconfig)) {
+                Optional<String> mistake = api.mistake();
+                if (mistake.isPresent()) {
+                    throw new UserError(mistake.get());
+                }
+                if (time.since(began).compareTo(START) > 0) {
+                    throw new UserError("the API server has not responded within " + START.toMinutes() + " min; "
+                            + own.resolve("logs").resolve("apiserver.log") + " may have the cause");
+                }
+                boolean _ = new CountDownLatch(1).await(BETWEEN_LOOKS_MILLIS, TimeUnit.MILLISECONDS);
+            }
+        }
+
+        private List<Part> elected(String role, int count, ClusterPki pki, URI server, List<String> more)
+                throws IOException {
+            Path kubeconfig = own.resolve(role + ".kubeconfig");
+            renewals.add(new ComponentKubeconfig(Access.of(role, List.of()), pki, server, kubeconfig));
+            List<Part> parts = new ArrayList<>();
+            for (int i = 1; i <= count; i++) {
+                String id = role + "-" + i;
+                List<String> arguments = new ArrayList<>(List.of(role, "--id", id, "--kubeconfig",
+                        kubeconfig.toString()));
+                arguments.addAll(more);
+                parts.add(new Part(id, "one of them acts", arguments, false, PAUSE, TO_END));
+            }
+            return parts;
+        }
+
+        private List<Part> nodes(ClusterPki pki, URI server) throws IOException {
+            List<Part> parts = new ArrayList<>();
+            for (int i = 1; i <= size.nodes; i++) {
+                String name = FormerNodes.name(i);
+                Path kubeconfig = own.resolve(name + ".kubeconfig");
+                renewals.add(new ComponentKubeconfig(Access.of("node:" + name, List.of()), pki, server, kubeconfig));
+                List<String> words = new ArrayList<>(List.of("node", "--kubeconfig", kubeconfig.toString(), "--port",
+                        "0", "--data-dir", own.resolve(name).toString(), ServiceRangeOption.NAME,
+                        size.services.toString(), "--eviction-hard", Thresholds.OF_A_DESKTOP.toString()));
+                words.addAll(size.runtime.arguments());
+                parts.add(new Part(name, "runs pods", words, false, PAUSE, NODE_TO_END));
+            }
+            return parts;
+        }
+    }
+
+    private static boolean answers(URI server, Path kubeconfig) {
+        if (!Files.exists(kubeconfig)) {
+            return false;
+        }
+        Config config = new ConfigBuilder(Config.fromKubeconfig(kubeconfig.toFile())).withRequestRetryBackoffLimit(0)
+                .build();
+        if (!config.getMasterUrl().startsWith(server.toString())) {
+            return false; // of an earlier run
+        }
+        try (KubernetesClient client = new KubernetesClientBuilder().withConfig(config).build()) {
+            return client.getKubernetesVersion() != null;
+        } catch (KubernetesClientException e) {
+            return false;
+        }
+    }
+
+    /** Says what runs where, and what to try. */
+    void announce() {
+        List<String> commands = new ArrayList<>(Hints.ofThisProcess().kubectl(home.resolve("kubeconfig")));
+        commands.add("# kill -9 any of the processes: it is restarted, and nothing is lost");
+        output.line("""
+                Highlander %s: a cluster with a process for each part
+
+                  processes    %s
+                  API server   %s  (Kubernetes 1.32)
+                  kubeconfig   %s
+                  data         %s
+
+                Try, in another terminal in this directory:
+                %s
+                Ctrl-C stops everything. What happens:
+                """.formatted(Version.text(), ChildProcesses.aligned(table), server, home.resolve("kubeconfig"), home,
+                String.join("\n", commands).indent(2)));
+    }
+
+    /** Ends all processes: singletons' controllers first, then the nodes with what they run, the API server last. Idempotent. */
+    @Override
+    public void close() {
+        output.line("stopping: the containers are given their time to finish");
+        closing.close();
+        output.line("stopped");
+    }
+}

@@ -1,0 +1,127 @@
+package dev.highlander.app.up;
+
+import dev.highlander.app.console.ConsoleEntrance;
+import dev.highlander.app.up.ChildProcesses.Part;
+import dev.highlander.controlplane.apiserver.http.pki.ClusterPki;
+import dev.highlander.resources.config.HighlanderConfig;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * The singleton controllers of {@code up --controllers N} as processes of their own. Three and more agree by Raft on who acts. Two could not
+ * outvote each other, so that the end of one would stop both: they agree by a Lease in the cluster.
+ */
+final class ControllerParts {
+    /** Long enough to see that another has taken over. */
+    private static final Duration PAUSE = Duration.ofSeconds(3);
+    private static final Duration TO_END = Duration.ofSeconds(15);
+    private static final int MAJORITY_OF_MORE = 3;
+
+    private final HighlanderConfig config;
+    private final Optional<Path> file;
+    private final Path kubeconfig;
+
+    /**
+     * Controllers that all do the same.
+     *
+     * @param config what they read, of which tenant and console matter here: the first one's console has the port, the others the next ones
+     * @param file where they read it; none for what is built in
+     * @param kubeconfig the way to the cluster
+     */
+    ControllerParts(HighlanderConfig config, Optional<Path> file, Path kubeconfig) {
+        this.config = config;
+        this.file = file;
+        this.kubeconfig = kubeconfig;
+    }
+
+    /**
+     * What to start.
+     *
+     * @param count how many
+     * @param folder where they keep what they must remember, and their certificates for each other
+     * @param renewals keeps those certificates valid
+     * @throws IOException if a file can't be written
+     */
+    List<Part> of(int count, Path folder, Renewals renewals, InstantSource clock) throws IOException {
+        List<Integer> consoles = config.port() == 0
+                ? FreePorts.find(count)
+                : IntStream.range(config.port(), config.port() + count).boxed().toList();
+        if (count >= MAJORITY_OF_MORE) {
+            return byRaft(consoles, folder, renewals, clock);
+        }
+        List<Part> parts = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            parts.add(part(i, consoles.get(i), List.of("--storage-type", "lease")));
+        }
+        return parts;
+    }
+
+    private List<Part> byRaft(List<Integer> consoles, Path folder, Renewals renewals, InstantSource clock)
+            throws IOException {
+        int count = consoles.size();
+        ClusterPki pki = ClusterPki.open(folder.resolve("pki"), List.of(), clock);
+        List<Integer> ports = ports(folder.resolve("ports"), count);
+        String peers = IntStream.range(0, count).mapToObj(i -> id(i) + "=127.0.0.1:" + ports.get(i))
+                .collect(Collectors.joining(","));
+        List<Part> parts = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            Path own = folder.resolve(id(i));
+            String id = id(i);
+            renewals.add(() -> pki.peer(own.resolve("tls"), id, List.of("127.0.0.1")));
+            parts.add(part(i, consoles.get(i),
+                    List.of("--storage-type", "raft", "--raft-members", peers, "--raft-bind", "127.0.0.1",
+                            "--raft-tls-dir", own.resolve("tls").toString(), "--raft-data-dir",
+                            own.resolve("log").toString())));
+        }
+        // What "highlander raft" reads when it is told nothing else.
+        renewals.add(() -> pki.peer(folder.resolve("admin"), "admin", List.of("127.0.0.1")));
+        Files.writeString(folder.resolve("raft.yaml"), """
+                tenant: %s
+                storageType: raft
+                raft:
+                  members: "%s"
+                  tlsDir: "%s"
+                """.formatted(config.tenant(), peers, folder.resolve("admin")));
+        return parts;
+    }
+
+    private static String id(int index) {
+        return "controller-" + (index + 1);
+    }
+
+    private Part part(int index, int port, List<String> ownership) {
+        List<String> arguments = new ArrayList<>(List.of("controller", "--id", id(index), "--tenant", config.tenant(),
+                "--namespace", config.namespace(), "--port", Integer.toString(port), "--kubeconfig",
+                kubeconfig.toString(), "--all-namespaces=true"));
+        if (!config.prune()) {
+            arguments.add("--prune=false");
+        }
+        arguments.addAll(ownership);
+        arguments.addAll(ConsoleEntrance.flags(config.console()));
+        file.ifPresent(path -> arguments.addAll(List.of("--config", path.toString())));
+        return new Part(id(index), ConsoleEntrance.url(config.console(), port), arguments, false, PAUSE, TO_END);
+    }
+
+    /** The log of each knows the others by their ports, so these stay as they are. */
+    private static List<Integer> ports(Path file, int count) throws IOException {
+        if (Files.exists(file)) {
+            List<Integer> kept = Files.readAllLines(file).stream().map(Integer::valueOf).toList();
+            if (kept.size() == count) {
+                return kept;
+            }
+            throw new IOException(file + ": the data directory was made for --controllers " + kept.size()
+                    + ", not " + count + "; choose another with --data-dir");
+        }
+        List<Integer> ports = FreePorts.find(count);
+        Files.write(file, ports.stream().map(String::valueOf).toList());
+        return ports;
+    }
+}

@@ -1,0 +1,318 @@
+package dev.highlander.app.up;
+
+import dev.highlander.app.Configuration;
+import dev.highlander.app.HeapLimit;
+import dev.highlander.app.Main;
+import dev.highlander.app.UserError;
+import dev.highlander.app.Version;
+import dev.highlander.app.controller.Definitions;
+import dev.highlander.app.lifecycle.Aside;
+import dev.highlander.app.lifecycle.Closing;
+import dev.highlander.app.node.AllNodes;
+import dev.highlander.app.node.LocalNodes;
+import dev.highlander.app.node.Runtimes;
+import dev.highlander.app.roles.ElectedPart;
+import dev.highlander.app.roles.ShardMetrics;
+import dev.highlander.controlplane.apiserver.ApiServer;
+import dev.highlander.controlplane.apiserver.access.GroupAuthorizer;
+import dev.highlander.controlplane.apiserver.aggregation.FrontProxy;
+import dev.highlander.controlplane.apiserver.health.HealthChecks;
+import dev.highlander.controlplane.apiserver.http.Exchange.TrustedUser;
+import dev.highlander.controlplane.apiserver.http.HttpLimits;
+import dev.highlander.controlplane.apiserver.http.HttpServer;
+import dev.highlander.controlplane.apiserver.http.pki.ClusterPki;
+import dev.highlander.controlplane.apiserver.http.pki.Credential;
+import dev.highlander.controlplane.apiserver.http.pki.Pem;
+import dev.highlander.controlplane.apiserver.kinds.rules.ServiceAddresses;
+import dev.highlander.controlplane.apiserver.metrics.StoreMetrics;
+import dev.highlander.controlplane.apiserver.options.ApiServerOptions;
+import dev.highlander.controlplane.apiserver.streams.NodeStreams;
+import dev.highlander.controlplane.client.LocalClients;
+import dev.highlander.controlplane.controllers.Controllers;
+import dev.highlander.controlplane.controllers.defaults.ApiServiceController;
+import dev.highlander.controlplane.controllers.volume.LocalVolumes;
+import dev.highlander.controlplane.node.fleet.SimulatedFleet;
+import dev.highlander.controlplane.node.network.ServiceRange;
+import dev.highlander.controlplane.node.runtime.ContainerRuntime;
+import dev.highlander.controlplane.scheduler.Scheduler;
+import dev.highlander.controlplane.store.Store;
+import dev.highlander.controlplane.store.StoreException;
+import dev.highlander.controlplane.store.StoreOptions;
+import dev.highlander.ownership.time.TimeSource;
+import dev.highlander.reconcile.informer.DeferredReaders;
+import dev.highlander.resources.custom.CustomResources;
+import dev.highlander.resources.shard.ShardNames;
+import dev.highlander.sharding.manager.ManagerSettings;
+import dev.highlander.sharding.manager.ShardManager;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.io.IOException;
+import java.net.BindException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.Future;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A Kubernetes cluster in this JVM: store, API server, controllers, scheduler and nodes. */
+final class EmbeddedCluster implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(EmbeddedCluster.class);
+    /** Of the heap, for the changes and documents that watches and old views may still ask for. */
+    private static final int PART_FOR_THE_PAST = 12;
+    /** Of the heap, for the bodies of requests in flight. */
+    private static final int PART_FOR_REQUESTS = 8;
+
+    private static final Duration DRAIN = Duration.ofSeconds(45);
+    /** The garbage collector follows every resource there is, which takes a while that the first pods need not wait for. */
+    private static final Duration COLLECTING = Duration.ofSeconds(1);
+
+    /** Workers are processes of this build. */
+    private static final ManagerSettings SHARDS = new ManagerSettings("highlander", workerCommand(),
+            ManagerSettings.DEFAULT.gathering());
+
+    private final Closing closing;
+    private final Store store;
+    private final LocalClients clients;
+    private final HttpServer server;
+    private final Nodes nodes;
+    private final Path kubeconfig;
+    private final Parts parts;
+    private final PrometheusRegistry metrics;
+
+    private EmbeddedCluster(Closing closing, Store store, LocalClients clients, HttpServer server, Nodes nodes,
+            Path kubeconfig, Parts parts, PrometheusRegistry metrics) {
+        this.closing = closing;
+        this.store = store;
+        this.clients = clients;
+        this.server = server;
+        this.nodes = nodes;
+        this.kubeconfig = kubeconfig;
+        this.parts = parts;
+        this.metrics = metrics;
+    }
+
+    /**
+     * Starts everything. What was started is closed again if something cannot be.
+     *
+     * @param directory where everything is kept
+     * @param options what it is like
+     * @throws UserError if the port is taken or the directory cannot be used
+     */
+    static EmbeddedCluster start(DataDirectory directory, ClusterOptions options, TimeSource time, InstantSource clock)
+            throws IOException, InterruptedException {
+        Closing closing = new Closing();
+        try {
+            return start(closing, directory, options, time, clock);
+        } catch (StoreException e) {
+            closing.close();
+            throw new UserError(e.getMessage() == null ? e.toString() : e.getMessage());
+        } catch (IOException | InterruptedException | RuntimeException e) {
+            closing.close();
+            throw e;
+        }
+    }
+
+    private static List<String> workerCommand() {
+        List<String> command = new ArrayList<>();
+        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.addAll(InheritedFlags.get());
+        // A worker holds little but names.
+        command.addAll(
+                List.of("-Xms16m", "-Xmx192m", "-cp", System.getProperty("java.class.path"), Main.class.getName(),
+                        "shards", "worker"));
+        return command;
+    }
+
+    /** What is kept of the past takes its part of a usual heap and not more: objects of the present need the rest. */
+    static StoreOptions storeOptions(long heap) {
+        StoreOptions defaults = StoreOptions.defaults();
+        long part = Math.min(heap, HeapLimit.USUAL) / PART_FOR_THE_PAST;
+        return defaults.keeping(defaults.keepEvents(), Math.min(defaults.keepBytes(), part), defaults.keepFor());
+    }
+
+    /** Two cores can share the work of a start: what does not need each other is done side by side. */
+    private static EmbeddedCluster start(Closing closing, DataDirectory directory, ClusterOptions options,
+            TimeSource time, InstantSource clock) throws IOException, InterruptedException {
+        try (Aside aside = new Aside()) {
+            Future<ContainerRuntime> runtime = aside.begin(
+                    () -> closing.add("runtime",
+                            new Runtimes(directory.resolve("node"), System.getenv(), clock)
+                                    .open(options.containers())));
+            Future<ClusterPki> keys = aside
+                    .begin(() -> ClusterPki.open(directory.resolve("pki"), List.of(options.services().apiServer()),
+                            clock));
+            PrometheusRegistry metrics = new PrometheusRegistry();
+            StoreOptions limits = storeOptions(Runtime.getRuntime().maxMemory()).observedBy(new StoreMetrics(metrics));
+            Store store = closing.add("store", options.storage().open(directory, limits));
+            LocalNodes reachable = new LocalNodes(clock);
+            ClusterPki pki = Aside.of(keys);
+            AllNodes ways = closing.add("ways to nodes", new AllNodes(reachable, pki));
+            ApiServer api = closing.add("API server", ApiServer.over(store,
+                    options(pki, options.services(), ways, metrics, time, clock)
+                            .withStorageQuota(options.storageQuota())));
+            closing.add("policy status", api.checkPolicies());
+
+            // A taken port is found before anything is run.
+            HttpServer server = closing.add("https",
+                    listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), options.apiPort()), pki, api));
+            Path kubeconfig = directory.resolve("kubeconfig");
+            closing.add("certificates", Certificates.keep(pki, server, kubeconfig, metrics, time));
+
+            LocalClients clients = new LocalClients(api.handler(), DeferredReaders.serialization());
+            ways.findBy(component(closing, clients, "system:apiserver"));
+            // Before the many who follow something: all wait for these, and would have them wait for a processor.
+            try (KubernetesClient client = clients.client(component("system:highlander"))) {
+                Definitions.install(client, CustomResources.GROUP);
+            }
+            String nodeName = nodeName(directory, options.storage());
+            Parts parts = new Parts(closing, api.health(), clients, options.storage().isShared(), nodeName, time,
+                    clock);
+            parts.add("kube-scheduler",
+                    client -> Scheduler.start(client, Scheduler.Settings.DEFAULT, time, clock));
+
+            Nodes nodes = closing.add("nodes", Nodes.start(options.simulation(), options.services(), nodeName,
+                    user -> component(closing, clients, user), Aside.of(runtime), directory.resolve("node"), clock,
+                    time));
+            nodes.agent().ifPresent(agent -> reachable.add(nodes.name(), agent));
+            if (nodes.agent().isPresent()) {
+                closing.add("volumes", LocalVolumes.start(component(closing, clients, "system:local-volumes"),
+                        nodes.name(), options.storage().volumes(directory), time, clock));
+            } else if (nodes instanceof Nodes.Fleet(SimulatedFleet fleet, int _)) {
+                ways.add(fleet);
+                closing.add("volumes", LocalVolumes.start(component(closing, clients, "system:local-volumes"),
+                        nodes.name(), fleet::has, options.storage().volumes(directory), time, clock));
+            }
+            Controllers.Options settings = Controllers.Options.DEFAULT
+                    .withRootCa(Pem.encode(pki.authority().certificate())).withCollectingAfter(COLLECTING)
+                    .withApiServer(new ApiServiceController.Place(nodeName, "127.0.0.1", server.port(),
+                            options.services().apiServer()));
+            parts.add("kube-controller-manager", client -> Controllers.start(client, settings, time, clock));
+            return new EmbeddedCluster(closing, store, clients, server, nodes, kubeconfig, parts, metrics);
+        }
+    }
+
+    /**
+     * The parts that one cluster may have at work only once: where other processes have them, too, they are elected.
+     *
+     * @param shared whether there may be others
+     * @param id this process among them
+     */
+    private record Parts(Closing closing, HealthChecks health, LocalClients clients, boolean shared, String id,
+            TimeSource time,
+            InstantSource clock) {
+        void add(String name, Function<KubernetesClient, AutoCloseable> part) {
+            KubernetesClient client = component(closing, clients, "system:" + name);
+            if (!shared) {
+                health.addPart(name);
+            }
+            closing.add(name, shared
+                    ? ElectedPart.start(name, id, client,
+                            headers -> clients.client(component("system:" + name), headers),
+                            part, time, clock, LOG::info)
+                    : part.apply(client));
+        }
+    }
+
+    /** The host's name; with something behind it where another process on this host may be another node of the same cluster. */
+    private static String nodeName(DataDirectory directory, Storage storage) throws IOException {
+        if (!storage.isShared()) {
+            return Configuration.hostName();
+        }
+        Path file = directory.resolve("node-name");
+        if (!Files.exists(file)) {
+            Files.writeString(file, Configuration.hostName() + "-" + UUID.randomUUID().toString().substring(0, 5));
+        }
+        return Files.readString(file).strip();
+    }
+
+    static ApiServerOptions options(ClusterPki pki, ServiceRange services, NodeStreams nodes,
+            PrometheusRegistry metrics,
+            TimeSource time, InstantSource clock) throws IOException {
+        Supplier<Credential> proxy = pki.renewedClient(FrontProxy.NAME, FrontProxy.NAME, List.of());
+        return ApiServerOptions.defaults(time)
+                .withClock(clock)
+                .withSigning(pki.serviceAccountKey())
+                .withBodyBytes(Math.clamp(Runtime.getRuntime().maxMemory() / PART_FOR_REQUESTS, 4 << 20, 1 << 30))
+                .withServices(ServiceAddresses.USUAL.from(services.addresses().base(), services.addresses().size()))
+                .withNodes(nodes)
+                .withMetrics(metrics)
+                .withProxy(new FrontProxy(proxy.get(), pki.authority().certificate()), proxy)
+                .withAuthority(pki.authority())
+                .withVersion(Version.text());
+    }
+
+    static HttpServer listen(InetSocketAddress address, ClusterPki pki, ApiServer api) throws IOException {
+        try {
+            return HttpServer.start(address, pki.tls(), HttpLimits.defaults(), api.handler());
+        } catch (BindException e) {
+            throw new UserError(
+                    "port " + address.getPort() + " is taken; choose another for the API server with --api-port");
+        }
+    }
+
+    private static KubernetesClient component(Closing closing, LocalClients clients, String user) {
+        return closing.add("client of " + user, clients.client(component(user)));
+    }
+
+    /** A client with all rights, for a part of the control plane; the caller closes it. */
+    static KubernetesClient client(LocalClients clients, String user) {
+        return clients.client(component(user));
+    }
+
+    private static TrustedUser component(String user) {
+        return new TrustedUser(user, List.of(GroupAuthorizer.COMPONENTS));
+    }
+
+    /** Begins to look after shards, for which the first pods of workloads need not wait. */
+    void startShards() throws IOException, InterruptedException {
+        try (KubernetesClient client = client("system:highlander")) {
+            Definitions.install(client, ShardNames.GROUP);
+        }
+        ShardMetrics shards = new ShardMetrics(metrics);
+        parts.add("shard-manager", client -> ShardManager.start(client, SHARDS, shards, parts.time(), parts.clock()));
+    }
+
+    /** A client with all rights; the caller closes it. */
+    KubernetesClient client(String user) {
+        return clients.client(component(user));
+    }
+
+    /** Why the cluster no longer accepts changes; empty if it does. Answers from memory. */
+    Optional<String> trouble() {
+        return Optional.ofNullable(store.statistics().writes().failure()).map(StoreException::getMessage);
+    }
+
+    /** Where the API server listens. */
+    String address() {
+        return "https://127.0.0.1:" + server.port();
+    }
+
+    /** What nodes it has, in a few words. */
+    String nodes() {
+        return nodes.toString();
+    }
+
+    Path kubeconfig() {
+        return kubeconfig;
+    }
+
+    /** Ends the node's processes within their grace; the pods stay bound, and run again after the next start. */
+    void drain() throws InterruptedException {
+        nodes.drain(DRAIN);
+    }
+
+    @Override
+    public void close() {
+        closing.close();
+    }
+}

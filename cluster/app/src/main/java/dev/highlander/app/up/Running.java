@@ -1,0 +1,204 @@
+package dev.highlander.app.up;
+
+import dev.highlander.app.Configuration;
+import dev.highlander.app.Version;
+import dev.highlander.app.controller.OwnershipStore;
+import dev.highlander.app.controller.OwnershipStores;
+import dev.highlander.app.controller.RunningController;
+import dev.highlander.app.controller.SingletonController;
+import dev.highlander.app.lifecycle.Closing;
+import dev.highlander.app.lifecycle.Output;
+import dev.highlander.ownership.fence.FileFence;
+import dev.highlander.ownership.time.SystemTime;
+import dev.highlander.ownership.time.TimeSource;
+import dev.highlander.resources.config.HighlanderConfig;
+import dev.highlander.resources.config.LoadedConfig;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.ServiceLoader;
+import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/** Everything that {@code up} has started. */
+final class Running implements AutoCloseable {
+    private static final Duration FIRST_PODS = Duration.ofSeconds(30);
+    /** How much later at most the rest may begin so that the first pods run sooner. */
+    private static final Duration HEAD_START = Duration.ofMillis(700);
+
+    private final Closing closing;
+    private final TimeSource time;
+    private final HighlanderConfig config;
+    private final DataDirectory directory;
+    private final EmbeddedCluster cluster;
+    private final Optional<RunningController> controller;
+    private final Optional<ChildProcesses> processes;
+    private final Optional<Path> file;
+    private final Output output;
+    private final CountDownLatch firstPods;
+
+    private Running(Closing closing, TimeSource time, HighlanderConfig config, DataDirectory directory,
+            EmbeddedCluster cluster,
+            Optional<RunningController> controller, Optional<ChildProcesses> processes, Optional<Path> file,
+            Output output, CountDownLatch firstPods) {
+        this.closing = closing;
+        this.time = time;
+        this.config = config;
+        this.directory = directory;
+        this.cluster = cluster;
+        this.controller = controller;
+        this.processes = processes;
+        this.file = file;
+        this.output = output;
+        this.firstPods = firstPods;
+    }
+
+    /**
+     * Starts everything.
+     *
+     * @param file where the configuration was read; empty if nowhere
+     * @param options what the cluster is like
+     * @param controllers how many controllers look after the cluster: none, one in this process, or several in their own
+     */
+    static Running start(HighlanderConfig config, Optional<Path> file, DataDirectory directory, ClusterOptions options,
+            int controllers, Output output) throws IOException, InterruptedException {
+        Closing closing = new Closing();
+        try {
+            return start(closing, config, file, directory, options, controllers, output);
+        } catch (IOException | InterruptedException | RuntimeException e) {
+            closing.close();
+            throw e;
+        }
+    }
+
+    private static Running start(Closing closing, HighlanderConfig config, Optional<Path> file,
+            DataDirectory directory, ClusterOptions options, int controllers,
+            Output output)
+            throws IOException, InterruptedException {
+        SystemTime time = closing.add("time", new SystemTime("up-timer"));
+        InstantSource clock = InstantSource.system();
+        // Unless objects are shared, the data directory's lock makes sure that no other process acts here: epochs may simply go on.
+        // They are read before the cluster's start has every processor busy.
+        Optional<OwnershipStore> own = options.storage().isShared() || controllers != 1
+                ? Optional.empty()
+                : Optional.of(closing.add("ownership",
+                        OwnershipStores.inProcess(SingletonController.lease(config.tenant()),
+                                FileFence.open(directory.resolve("epoch")), time)));
+        EmbeddedCluster cluster = closing.add("cluster",
+                EmbeddedCluster.start(directory, options, time, clock));
+        KubernetesClient client = closing.add("client", cluster.client("system:highlander"));
+
+        if (!options.storage().isShared()) {
+            FormerNodes.end(directory.path(), directory.resolve(FormerNodes.PARTS), Set.of(Configuration.hostName()),
+                    () -> cluster.client("system:highlander"));
+        }
+        CountDownLatch firstPods = new CountDownLatch(1);
+        Optional<RunningController> controller = Optional.empty();
+        Optional<ChildProcesses> processes = Optional.empty();
+        if (controllers > 1) {
+            processes = Optional.of(closing.add("controllers", ChildProcesses.start(
+                    new ControllerParts(config, file, cluster.kubeconfig()).of(controllers, directory.resolve("raft"),
+                            closing.add("renewals", new Renewals(time)), clock),
+                    directory.resolve("logs"), time, output)));
+        } else if (controllers == 1) {
+            OwnershipStore store = own.orElseGet(
+                    () -> closing.add("ownership", OwnershipStores.inCluster(config, client, time, clock)));
+            controller = Optional.of(closing.add("controller", RunningController.start(
+                    new RunningController.Place(client, true, store, cluster::trouble), config, time, clock, event -> {
+                        output.event(event);
+                        if (event.reason().equals("Started")) {
+                            firstPods.countDown();
+                        }
+                    }, _ -> {})));
+        }
+        if (controller.isPresent() && !config.workloads().isEmpty()) {
+            // A start has every processor busy: what somebody waits for comes first.
+            boolean _ = firstPods.await(HEAD_START.toMillis(), TimeUnit.MILLISECONDS);
+        }
+        cluster.startShards();
+        return new Running(closing, time, config, directory, cluster, controller, processes, file, output, firstPods);
+    }
+
+    /**
+     * Follows the file from which the configuration is. Controllers in processes of their own do so by themselves.
+     *
+     * @param again reads it again; throws {@link dev.highlander.app.UserError} if it can't be used
+     */
+    void follow(LoadedConfig loaded, Supplier<LoadedConfig> again) {
+        InstantSource clock = InstantSource.system();
+        controller.ifPresent(running -> running.follow(loaded, again, time, clock,
+                said -> output.leadership(clock.instant(), said)));
+    }
+
+    /** Says what runs where, and what to try. */
+    void announce() {
+        Optional<String> console = controller.map(RunningController::consoleUrl);
+        Hints hints = Hints.ofThisProcess();
+        List<String> commands = new ArrayList<>(hints.kubectl(cluster.kubeconfig()));
+        commands.addAll(console.map(url -> hints.console(url, config))
+                .orElseGet(() -> List.of(processes.isPresent()
+                        ? "# kill -9 the process that leads, and see another take over"
+                        : hints.controller(file, cluster.kubeconfig()))));
+        String banner = """
+                Highlander %s: a cluster in one process, and its singletons
+
+                  console      %s
+                  API server   %s  (Kubernetes 1.32)
+                  kubeconfig   %s
+                  nodes        %s
+                  data         %s%s
+                  workloads    %s
+
+                Try, in another terminal in this directory:
+                %s
+                Ctrl-C stops everything. What happens:
+                """.formatted(Version.text(),
+                console.or(() -> processes.map(running -> ChildProcesses.aligned(running.table())))
+                        .orElse("none, as there is no controller"),
+                cluster.address(),
+                cluster.kubeconfig(), cluster.nodes(),
+                directory.path(),
+                directory.isTemporary() ? "  (gone when this ends)" : "", workloads(),
+                String.join("\n", commands).indent(2));
+        output.release(() -> output.line(banner));
+    }
+
+    private String workloads() {
+        return controller.isEmpty() && processes.isEmpty()
+                ? "none, as there is no controller"
+                : config.workloads().size() + " from " + file.map(Path::toString).orElse("no file");
+    }
+
+    /** Waits until the first container runs, then puts the cluster through each {@link TrainingLoad}. */
+    void exercise() throws IOException, InterruptedException {
+        if (!firstPods.await(FIRST_PODS.toSeconds(), TimeUnit.SECONDS)) {
+            output.line("no container has started within " + FIRST_PODS.toSeconds() + " s");
+        }
+        try (KubernetesClient nodes = cluster.client("system:simulated-nodes")) {
+            for (TrainingLoad load : ServiceLoader.load(TrainingLoad.class)) {
+                load.run(cluster.kubeconfig(), nodes, Nodes.VERSION, output);
+            }
+        }
+    }
+
+    /** Ends the workloads' processes, each within its grace, before anything else is closed. */
+    void stop() throws InterruptedException {
+        output.line("stopping: the workloads' processes are given their time to finish");
+        controller.ifPresent(RunningController::close);
+        processes.ifPresent(ChildProcesses::close);
+        cluster.drain();
+    }
+
+    @Override
+    public void close() {
+        closing.close();
+        output.line("stopped");
+    }
+}

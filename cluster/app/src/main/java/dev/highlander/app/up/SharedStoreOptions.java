@@ -1,0 +1,87 @@
+package dev.highlander.app.up;
+
+import dev.highlander.app.UserError;
+import dev.highlander.controlplane.store.postgres.PostgresStoreConfig;
+import dev.highlander.ownership.postgres.PostgresUrl;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/**
+ * The options that name a database which several processes share. Whole addresses may come from the environment, too
+ * ({@code HIGHLANDER_STORE}, {@code HIGHLANDER_EVENTS}), as others see command lines.
+ */
+final class SharedStoreOptions {
+    static final String STORE = "HIGHLANDER_STORE";
+    private static final String PASSWORD = "HIGHLANDER_STORE_PASSWORD";
+    static final String ACCEPT_LOSS = "--accept-lost-changes";
+    private static final String EVENTS = "HIGHLANDER_EVENTS";
+
+    @Option(names = "--store", paramLabel = "URL", description = "Store objects in this PostgreSQL database, which other API servers may share: postgres://user:password@host:5432/name?sslmode=require, or host=… dbname=… as for psql. Environment: HIGHLANDER_STORE, HIGHLANDER_STORE_PASSWORD.")
+    @Nullable
+    String store;
+
+    @Option(names = "--store-password-file", paramLabel = "FILE", description = "The file with the database's password.")
+    @Nullable
+    Path passwordFile;
+
+    @Option(names = "--events", paramLabel = "URL", description = "A Redis whose streams notify the API servers of changes: redis://user:password@host:6379/0. All servers need the same one. Environment: HIGHLANDER_EVENTS. Default: PostgreSQL's NOTIFY.")
+    @Nullable
+    String events;
+
+    @Option(names = ACCEPT_LOSS, description = "Start even though the database has lost changes that this server had seen, and accept their loss.")
+    boolean acceptLoss;
+
+    /**
+     * The database that was named; empty if none was.
+     *
+     * @param environment of this process
+     * @throws UserError if what was given makes no sense; without secrets
+     */
+    Optional<PostgresStoreConfig> config(Map<String, String> environment) {
+        String url = store != null ? store : environment.getOrDefault(STORE, "");
+        String redis = events != null ? events : environment.getOrDefault(EVENTS, "");
+        if (url.isEmpty()) {
+            if (!redis.isEmpty() || passwordFile != null) {
+                throw new UserError((passwordFile != null ? "--store-password-file" : "--events")
+                        + " requires a shared database; set --store");
+            }
+            return Optional.empty();
+        }
+        try {
+            PostgresStoreConfig.Builder builder = builder("--store", url, passwordFile, environment);
+            builder.acceptLoss(acceptLoss);
+            if (!redis.isEmpty()) {
+                builder.events(redis);
+            }
+            return Optional.of(builder.build());
+        } catch (IllegalArgumentException e) {
+            throw new UserError(String.valueOf(e.getMessage()).replaceFirst("^events", "--events"));
+        }
+    }
+
+    /**
+     * The settings for a connection string.
+     *
+     * @param option what gave it, for messages
+     * @throws UserError if it makes no sense; without secrets
+     */
+    static PostgresStoreConfig.Builder builder(String option, String url, @Nullable Path passwordFile,
+            Map<String, String> environment) {
+        try {
+            PostgresUrl database = PostgresUrl.parse(url, environment);
+            return PostgresStoreConfig.builder(database.jdbcUrl()).properties(database.properties())
+                    .password(environment.getOrDefault(PASSWORD, ""))
+                    .password(passwordFile == null ? "" : Files.readString(passwordFile).strip());
+        } catch (IllegalArgumentException e) {
+            throw new UserError(String.valueOf(e.getMessage()).replaceFirst("^databaseURL", option));
+        } catch (IOException e) {
+            throw new UserError(
+                    "--store-password-file " + passwordFile + ": cannot be read; expected a file with the password");
+        }
+    }
+}

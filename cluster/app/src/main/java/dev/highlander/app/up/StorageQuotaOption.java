@@ -1,0 +1,40 @@
+package dev.highlander.app.up;
+
+import dev.highlander.app.UserError;
+import dev.highlander.controlplane.apiserver.schema.Quantity;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** How much an API server may store. */
+final class StorageQuotaOption {
+    static final String NAME = "--storage-quota";
+
+    /** What a server needs of its heap without any object. */
+    private static final long BASE = 64L << 20;
+    private static final long SMALLEST = 1L << 20;
+
+    @Option(names = NAME, paramLabel = "SIZE", description = "The maximum total size of objects, such as 500Mi; beyond it, writes that add data are rejected. Default: a third of the heap above 64Mi.")
+    @Nullable
+    String quota;
+
+    /**
+     * The quota in bytes.
+     *
+     * @throws UserError if what was given makes no sense
+     */
+    long bytes() {
+        if (quota == null) {
+            return Math.max(8 * SMALLEST, (Runtime.getRuntime().maxMemory() - BASE) / 3);
+        }
+        String expected = NAME + " " + quota + ": expected a size of at least 1Mi, such as 500Mi or 2Gi";
+        try {
+            long bytes = Quantity.parse(quota).value();
+            if (bytes < SMALLEST) {
+                throw new UserError(expected);
+            }
+            return bytes;
+        } catch (IllegalArgumentException | ArithmeticException e) {
+            throw new UserError(expected);
+        }
+    }
+}

@@ -1,0 +1,242 @@
+package dev.highlander.app.up;
+
+import dev.highlander.app.ConfigOptions;
+import dev.highlander.app.UserError;
+import dev.highlander.app.lifecycle.Foreground;
+import dev.highlander.app.lifecycle.Output;
+import dev.highlander.app.node.PodRangeOption;
+import dev.highlander.app.node.RuntimeChoice;
+import dev.highlander.app.node.RuntimeKind;
+import dev.highlander.app.node.ServiceRangeOption;
+import dev.highlander.controlplane.node.fleet.Simulation;
+import dev.highlander.controlplane.node.network.ServiceRange;
+import dev.highlander.controlplane.store.postgres.PostgresStoreConfig;
+import dev.highlander.resources.config.LoadedConfig;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CountDownLatch;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** Starts a cluster and its singletons, and stays until it is told to stop. */
+@Command(name = "up", mixinStandardHelpOptions = true, description = {
+    "Starts the embedded cluster and a singleton controller in this process.",
+    "Stays in the foreground; Ctrl-C stops it and everything that it runs."}, footer = {"", "Examples:",
+        "  highlander up                                  the quick start, with its data in ~/.highlander",
+        "  highlander up --config my.yaml --port 9090     your own workloads, the console on another port",
+        "  highlander up --ephemeral                      keeps no data",
+        "  highlander up --pod-cidr 10.244.0.0/16         a network for each pod, as root",
+        "  highlander up --simulated-nodes 1000           a large cluster, for trying operators",
+        "  highlander up --nodes 3 --controllers 2        each component in its own process",
+        "  highlander up --store postgres://me@db/cluster  objects in PostgreSQL: one cluster on many machines",
+        "", "Exit code 0 after a clean stop, 1 if something failed, 2 for a usage or configuration error."})
+public final class UpCommand implements Callable<Integer> {
+    @Option(names = "--config", paramLabel = "FILE", description = "The configuration file. Default: examples/quickstart.yaml.")
+    @Nullable
+    Path config;
+
+    @Option(names = "--data-dir", paramLabel = "DIR", description = "The data directory. Default: ~/.highlander.")
+    @Nullable
+    Path dataDirectory;
+
+    @Option(names = "--api-port", paramLabel = "PORT", defaultValue = "6443", description = "The API server's port on loopback. Default: 6443; 0 picks a free one.")
+    int apiPort;
+
+    @Option(names = "--ephemeral", description = "Keep everything in memory and a temporary directory.")
+    boolean ephemeral;
+
+    @Option(names = "--runtime", paramLabel = "KIND", description = "The container runtime: process, docker, simulated, or auto (docker if a local engine responds, else process). Default: process for the quick start, auto for your own configuration.")
+    @Nullable
+    RuntimeKind runtime;
+
+    private static final int MOST_CONTROLLERS = 7;
+    private static final int MOST_NODES = 20;
+
+    @Option(names = "--nodes", paramLabel = "N", defaultValue = "0", description = "Run each component as a separate process, with this many nodes on this machine. With --controllers, scheduler and controller manager get standbys too. Default: 0, all in this process.")
+    int nodes;
+
+    @Option(names = "--controllers", paramLabel = "N", defaultValue = "1", description = "The number of singleton controllers: 1 runs in this process; 2 to 7 run as separate processes, and elect a leader by a Lease (2) or by Raft; 0 is for starting them yourself with \"highlander controller\". Default: 1.")
+    int controllers;
+
+    @Option(names = "--simulated-nodes", paramLabel = "N|FILE", description = "Use simulated nodes, which run no containers, instead of this machine: their number, or a file that describes them.")
+    String simulatedNodes = "0";
+
+    @Option(names = "--simulated-jobs", paramLabel = "TIME", description = "On simulated nodes, pods of Jobs and Helm hooks succeed after this time, such as 2s or 1s..5s. Default: they run until deleted.")
+    @Nullable
+    String simulatedJobs;
+
+    @Option(names = "--require-token", description = "Require a token for the console; it is written to the data directory. Without it, every local process has access, including pods.")
+    boolean requireToken;
+
+    @Option(names = "--train", hidden = true, description = "Exit after a round of requests; used to train the start-up cache.")
+    boolean train;
+
+    @Mixin
+    SharedStoreOptions sharedStore = new SharedStoreOptions();
+
+    @Mixin
+    StorageQuotaOption quota = new StorageQuotaOption();
+
+    @Mixin
+    ServiceRangeOption serviceRange = new ServiceRangeOption();
+
+    @Mixin
+    PodRangeOption podRange = new PodRangeOption();
+
+    @Mixin
+    ConfigOptions options = new ConfigOptions();
+
+    @Spec
+    CommandSpec spec;
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        if (apiPort < 0 || apiPort > 65535) {
+            throw new UserError(
+                    "--api-port " + apiPort + ": expected a port from 1 to 65535, or 0 for any that is free");
+        }
+        if (controllers < 0 || controllers > MOST_CONTROLLERS) {
+            throw new UserError("--controllers " + controllers + ": expected 0 to " + MOST_CONTROLLERS);
+        }
+        if (nodes < 0 || nodes > MOST_NODES) {
+            throw new UserError("--nodes " + nodes + ": expected 0 to " + MOST_NODES);
+        }
+        Optional<PostgresStoreConfig> shared = sharedStore.config(System.getenv());
+        if (shared.isPresent() && (ephemeral || controllers > 1)) {
+            throw new UserError(ephemeral
+                    ? "--ephemeral keeps nothing, so --store conflicts with it; give one of them"
+                    : "--controllers " + controllers
+                            + " agree among themselves, and would not know of others on the same --store; "
+                            + "start more with \"highlander up --store\", or with \"highlander controller --storage-type lease\"");
+        }
+        Storage storage = shared.<Storage>map(Storage.Shared::new)
+                .orElseGet(() -> ephemeral ? new Storage.Memory() : new Storage.Journal());
+        if (ephemeral && dataDirectory != null) {
+            throw new UserError(
+                    "--ephemeral keeps nothing, so --data-dir " + dataDirectory
+                            + " conflicts with it; give one of them");
+        }
+        Simulation simulation = SimulationFile.withJobs(SimulationFile.read("--simulated-nodes", simulatedNodes),
+                simulatedJobs);
+        if (nodes > 0 && (shared.isPresent() || !simulatedNodes.equals("0"))) {
+            throw new UserError(shared.isPresent()
+                    ? "--nodes starts an API server over this machine's directory; over --store, start the parts by themselves, "
+                            + "beginning with \"highlander apiserver --store\""
+                    : "--nodes are real and --simulated-nodes are not; give one of them");
+        }
+        ServiceRange services = serviceRange.range();
+        RuntimeChoice containers = podRange.choose(runtimeKind(), services);
+        boolean quickstartOnly = config == null && shared.isEmpty()
+                && (ephemeral || QuickstartMarker.holdsNothingElse(directory()));
+        Map<String, String> defaults = config == null && !quickstartOnly ? Map.of("--prune", "false") : Map.of();
+        LoadedConfig loaded = options.load(configFile(), defaults);
+        Output output = new Output(spec.commandLine().getOut());
+        loaded.warnings().forEach(warning -> output.line(warning.toString()));
+        if (!defaults.isEmpty() && !loaded.config().prune()) {
+            output.line("no --config: workloads of another file that ran here are left as they are; "
+                    + "give that file to run them, or --prune to remove them");
+        }
+        boolean withToken = requireToken && !loaded.config().console().guarded();
+
+        return Foreground.run(stop -> {
+            output.hold(); // the banner comes before any event
+            try {
+                if (nodes > 0) {
+                    runProcesses(defaults, withToken, quickstartOnly, containers, output, stop);
+                    return;
+                }
+                try (DataDirectory directory = ephemeral
+                        ? DataDirectory.temporary()
+                        : take(directory(), quickstartOnly)) {
+                    Map<String, String> flags = withToken ? ConsoleToken.addTo(defaults, directory) : defaults;
+                    LoadedConfig chosen = withToken ? options.load(configFile(), flags) : loaded;
+                    try (Running running = Running.start(chosen.config(), chosen.file(), directory,
+                            new ClusterOptions(apiPort, storage, simulation, containers, services, quota.bytes()),
+                            controllers, output)) {
+                        running.follow(chosen, () -> options.load(configFile(), flags));
+                        serve(running, stop);
+                    }
+                }
+            } finally {
+                output.release(() -> {});
+            }
+        });
+    }
+
+    private void serve(Running running, CountDownLatch stop) throws IOException, InterruptedException {
+        running.announce();
+        try {
+            if (train) {
+                running.exercise();
+            } else {
+                stop.await();
+            }
+        } finally {
+            running.stop(); // also after an exercise that failed: its pods would run on, and nobody know of them
+        }
+    }
+
+    /** This process has a directory of its own, as the API server locks the cluster's. */
+    private void runProcesses(Map<String, String> defaults, boolean withToken, boolean quickstartOnly,
+            RuntimeChoice containers, Output output,
+            CountDownLatch stop)
+            throws IOException, InterruptedException {
+        try (DataDirectory own = ephemeral
+                ? DataDirectory.temporary()
+                : take(directory().resolve(FormerNodes.PARTS), quickstartOnly)) {
+            LoadedConfig loaded = options.load(configFile(), withToken ? ConsoleToken.addTo(defaults, own) : defaults);
+            loaded.config().console().operateTokens()
+                    .ifPresent(file -> output.line("the consoles need a token from " + file));
+            Path home = ephemeral ? own.resolve("cluster") : directory().toRealPath();
+            try (ClusterProcesses processes = ClusterProcesses.start(
+                    new ClusterProcesses.Size(apiPort, nodes, controllers, containers, serviceRange.range(),
+                            quota.bytes()),
+                    loaded.config(),
+                    loaded.file(), own, home, output)) {
+                output.release(processes::announce);
+                stop.await();
+            }
+        }
+    }
+
+    private DataDirectory take(Path path, boolean quickstartOnly) throws IOException {
+        DataDirectory taken = DataDirectory.take(path);
+        try {
+            QuickstartMarker.set(directory(), quickstartOnly);
+        } catch (IOException e) {
+            taken.close();
+            throw e;
+        }
+        return taken;
+    }
+
+    /** The quick start needs nothing that is not on this machine already. */
+    private RuntimeKind runtimeKind() {
+        return runtime != null ? runtime : config == null || train ? RuntimeKind.PROCESS : RuntimeKind.AUTO;
+    }
+
+    private Path configFile() {
+        if (config != null) {
+            return config;
+        }
+        // The launcher says where Highlander lives; without it the current directory is searched.
+        Path home = Path.of(System.getProperty("highlander.home", "."));
+        Path quickstart = home.resolve("examples/quickstart.yaml");
+        if (!Files.exists(quickstart)) {
+            throw new UserError("there is no " + quickstart + "; name the workloads with --config FILE");
+        }
+        return quickstart;
+    }
+
+    private Path directory() {
+        return dataDirectory != null ? dataDirectory : Path.of(System.getProperty("user.home"), ".highlander");
+    }
+}

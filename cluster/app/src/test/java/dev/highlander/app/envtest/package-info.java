@@ -1,0 +1,4 @@
+@NullMarked
+package dev.highlander.app.envtest;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,155 @@
+package dev.highlander.app.up;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.highlander.app.Main;
+import dev.highlander.guard.lease.LeaseRecord;
+import dev.highlander.guard.lease.RemoteLeaseObject;
+import dev.highlander.workloads.guard.ClientApi;
+import io.fabric8.kubernetes.api.model.discovery.v1.Endpoint;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Real agents and gates around real processes: in pods of {@code up}, and by {@code highlander lock}. */
+@Timeout(600)
+class GuardTest {
+    @TempDir
+    Path folder;
+
+    @Test
+    void aServiceFollowsTheHolderThroughASwitchoverAndAnUpdate() throws Exception {
+        String service = "workloads: {services: [{name: s, image: none, guard: {leaseDuration: 60s, standbys: 1}, ports: [{name: web, containerPort: 80}],"
+                + " env: {VERSION: %s}, script: {commands: ['echo $VERSION $HIGHLANDER_EPOCH >>" + folder
+                + "/starts', 'sleep 1000']}}]}";
+        try (RunningWorld world = RunningWorld.start(folder, service.formatted("old"))) {
+            String first = holder(world, 1);
+            assertThat(Main.commandLine().execute("switchover", "s", "--port",
+                    Integer.toString(world.console().getPort()))).isZero();
+            assertThat(holder(world, 2)).isNotEqualTo(first);
+            assertThat(world.workload("s").at("/details/lastFailoverCause").asText()).isEqualTo("switchover");
+            eventually().untilAsserted(() -> {
+                JsonNode timeline = world.workload("default/s/detail").path("timeline");
+                assertThat(timeline.path("verdict").asText()).isEqualTo("no-overlap");
+                assertThat(timeline.findValuesAsText("type")).containsExactly("held", "gap", "held");
+                assertThat(timeline.findValuesAsText("epoch")).containsExactly("2", "null", "1");
+                assertThat(timeline.at("/entries/2/pod").asText()).isEqualTo(first);
+                assertThat(timeline.at("/entries/2/reason").asText()).isEqualTo("switchover");
+            });
+
+            Files.writeString(folder.resolve("config.yaml"), service.formatted("new"));
+            eventually().until(() -> starts().getLast().startsWith("new"));
+            assertThat(starts()).startsWith("old 1", "old 2");
+
+            Files.writeString(folder.resolve("config.yaml"), "workloads: {}");
+            eventually().until(() -> world.kubectl().secrets().inNamespace("default").list().getItems().isEmpty());
+            assertThat(world.kubectl().leases().inNamespace("default").withName("guard.service.s").get())
+                    .as("the last epoch is kept").isNotNull();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"p-pod", "p-pod-2"})
+    void aStandbyDoesNotRepeatWhatTheHolderHasCompleted(String holder) throws Exception {
+        try (RunningWorld world = RunningWorld.start(folder,
+                ("workloads: {processes: [{name: p, image: none, guard: {leaseDuration: 60s, standbys: 1},"
+                        + " script: {commands: ['echo $HIGHLANDER_EPOCH >>%1$s/starts', 'until [ -e %1$s/finish ]; do sleep 0.1; done']}}]}")
+                        .formatted(folder))) {
+            eventually().until(() -> world.workload("p").path("healthy").asBoolean()
+                    && world.workload("p").at("/details/standbys").asInt() == 1);
+            boolean first = world.workload("p").at("/details/holder").asText().equals(holder);
+            if (!first) {
+                assertThat(Main.commandLine().execute("switchover", "p", "--port",
+                        Integer.toString(world.console().getPort()))).isZero();
+                eventually().until(() -> starts().size() == 2
+                        && world.workload("p").at("/details/standbys").asInt() == 1);
+            }
+            Files.createFile(folder.resolve("finish"));
+            eventually().until(() -> world.workload("p").path("phase").asText().equals("Completed")
+                    && world.kubectl().pods().inNamespace("default").list().getItems().stream()
+                            .allMatch(pod -> pod.getStatus().getPhase().equals("Succeeded")));
+            assertThat(starts()).isEqualTo(first ? List.of("1") : List.of("1", "2"));
+        }
+    }
+
+    @Test
+    void lockPassesOnSignalsAndCodesAndAKilledHolderIsFollowedWithoutOverlap() throws Exception {
+        Sleeper sleeper = new Sleeper();
+        List<Process> started = new ArrayList<>();
+        try (RunningWorld world = RunningWorld.start(folder, "workloads: {}")) {
+            assertThat(new RemoteLeaseObject(new ClientApi(world.kubectl(), Duration.ofMinutes(1)), "default",
+                    "guard.lock.job").write(LeaseRecord.fresh())).isPresent();
+            Process first = lock(world, started, "--", "sh", "-c",
+                    "echo \"$0 $HIGHLANDER_EPOCH\" >>starts; trap '' TERM; sleep " + sleeper.seconds() + "; true",
+                    "@starts");
+            eventually().failFast(() -> !first.isAlive()).until(() -> sleeper.processes().size() == 1);
+            assertThat(lock(world, started, "--no-wait", "--", "true").waitFor()).isEqualTo(75);
+
+            Process second = lock(world, started, "--hold-at-least", "1h", "--", "sh", "-c",
+                    "trap 'exit 7' TERM; echo second $HIGHLANDER_EPOCH >>starts; while :; do sleep 0.1; done");
+            first.destroyForcibly();
+            eventually().until(() -> starts().size() == 2);
+            assertThat(sleeper.processes()).isEmpty();
+            assertThat(starts()).containsExactly("@starts 1", "second 2");
+
+            second.toHandle().destroy();
+            assertThat(second.waitFor()).isEqualTo(7);
+            assertThat(lock(world, started, "--timeout", "1s", "--", "true").waitFor()).isEqualTo(75);
+        } finally {
+            started.forEach(Process::destroyForcibly);
+        }
+    }
+
+    private Process lock(RunningWorld world, List<Process> started, String... more) throws IOException {
+        started.add(new ProcessBuilder(Stream.concat(
+                Stream.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-XX:TieredStopAtLevel=1",
+                        "--enable-native-access=ALL-UNNAMED", "-cp", System.getProperty("java.class.path"),
+                        Main.class.getName(), "lock", "job", "--storage-type", "lease",
+                        "--kubeconfig", world.kubeconfig().toString()),
+                Stream.of(more)).toList())
+                .directory(Files.createDirectories(folder.resolve("work")).toFile()).redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(folder.resolve("lock.log").toFile())).start());
+        return started.getLast();
+    }
+
+    /** Waits until the service is healthy with a standby at that epoch, and its only endpoint is the holder. */
+    private static String holder(RunningWorld world, int epoch) {
+        return eventually().until(() -> world.workload("s"),
+                status -> status.path("healthy").asBoolean() && status.at("/details/epoch").asInt() == epoch
+                        && status.at("/details/standbys").asInt() == 1
+                        && endpoints(world).equals(List.of(holder(status))))
+                .at("/details/holder").asText();
+    }
+
+    private static String holder(JsonNode status) {
+        return status.at("/details/holder").asText();
+    }
+
+    private static List<String> endpoints(RunningWorld world) {
+        return world.kubectl().discovery().v1().endpointSlices().inNamespace("default")
+                .withLabel("kubernetes.io/service-name", "s").list().getItems().stream()
+                .flatMap(slice -> Stream.ofNullable(slice.getEndpoints())).flatMap(List::stream)
+                .map(Endpoint::getTargetRef).map(target -> target.getName()).toList();
+    }
+
+    private List<String> starts() throws IOException {
+        Path file = Files.exists(folder.resolve("work")) ? folder.resolve("work/starts") : folder.resolve("starts");
+        return Files.exists(file) ? Files.readAllLines(file) : List.of();
+    }
+
+    private static ConditionFactory eventually() {
+        return await().atMost(Duration.ofMinutes(3)).pollInterval(Duration.ofMillis(200));
+    }
+}

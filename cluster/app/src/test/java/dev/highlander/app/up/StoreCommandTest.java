@@ -1,0 +1,226 @@
+package dev.highlander.app.up;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.highlander.app.Main;
+import dev.highlander.controlplane.apiserver.http.pki.ClusterPki;
+import dev.highlander.controlplane.node.files.FileTree;
+import dev.highlander.controlplane.store.Change;
+import dev.highlander.controlplane.store.CompactedException;
+import dev.highlander.controlplane.store.Document;
+import dev.highlander.controlplane.store.Entry;
+import dev.highlander.controlplane.store.Index;
+import dev.highlander.controlplane.store.Key;
+import dev.highlander.controlplane.store.Range;
+import dev.highlander.controlplane.store.Revision;
+import dev.highlander.controlplane.store.Store;
+import dev.highlander.controlplane.store.StoreOptions;
+import dev.highlander.controlplane.store.journal.JournalDirectory;
+import dev.highlander.controlplane.store.journal.JournalStore;
+import dev.highlander.controlplane.store.postgres.PostgresLog;
+import dev.highlander.controlplane.store.postgres.PostgresStore;
+import dev.highlander.controlplane.store.postgres.PostgresStoreConfig;
+import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.PublicKey;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code highlander store}, as its user runs it. */
+class StoreCommandTest {
+    private static final Range ALL = Range.collection("configmaps");
+
+    @TempDir
+    Path folder;
+    private String said = "";
+
+    private Path home() {
+        return folder.resolve("home");
+    }
+
+    private int run(String... words) {
+        StringWriter out = new StringWriter();
+        List<String> all = new ArrayList<>(List.of("store"));
+        all.addAll(List.of(words));
+        all.addAll(List.of("--data-dir", home().toString()));
+        int code = Main.commandLine().setOut(new PrintWriter(out)).setErr(new PrintWriter(out, true))
+                .execute(all.toArray(String[]::new));
+        said = out.toString();
+        return code;
+    }
+
+    private void succeeds(String... words) {
+        assertThat(run(words)).as(() -> said).isZero();
+    }
+
+    private void refuses(String message, String... words) {
+        assertThat(run(words)).as(() -> said).isEqualTo(2);
+        assertThat(said).contains(message);
+    }
+
+    private Store journal() {
+        return JournalStore.open(home().resolve("store"), StoreOptions.defaults());
+    }
+
+    private static Revision add(Store store, String name) {
+        byte[] text = ("<" + name + ">").getBytes(StandardCharsets.UTF_8);
+        store.commit(Change.create(new Key("configmaps", "default", name),
+                new Document(text, text, new Index(name, Map.of("name", name), List.of(), Map.of())))).join();
+        return store.view().revision();
+    }
+
+    private static List<String> dump(Store store) {
+        List<String> lines = new ArrayList<>();
+        for (Entry entry : store.view().range(ALL)) {
+            lines.add(
+                    entry.key() + " " + entry.created() + " " + new String(entry.bytes(), StandardCharsets.UTF_8) + " "
+                            + entry.document().index());
+        }
+        return lines;
+    }
+
+    private PublicKey signingKey() throws IOException {
+        return ClusterPki.open(home().resolve("pki"), List.of(), InstantSource.system()).serviceAccountKey()
+                .getPublic();
+    }
+
+    private List<Path> copies(String prefix) throws IOException {
+        try (Stream<Path> files = Files.list(home())) {
+            return files.filter(file -> file.getFileName().toString().startsWith(prefix)).toList();
+        }
+    }
+
+    @Test
+    void aBackupOfARunningClusterComesBackWithItsKeysAndNeverReusesARevision() throws IOException {
+        String file = folder.resolve("backup.zip").toString();
+        PublicKey key = signingKey();
+        List<String> dump;
+        Revision used;
+        try (DataDirectory _ = DataDirectory.take(home()); Store store = journal()) {
+            add(store, "a");
+            add(store, "b");
+            dump = dump(store);
+            succeeds("backup", file);
+            used = add(store, "later");
+            refuses("another highlander", "restore", file, "--replace");
+        }
+        succeeds("check", file);
+
+        for (int round = 0; round < 2; round++) {
+            FileTree.delete(home());
+            succeeds("restore", file);
+            try (Store store = journal()) {
+                assertThat(dump(store)).isEqualTo(dump);
+                assertThat(store.view().revision()).isGreaterThan(used);
+                Revision seen = used;
+                assertThatThrownBy(() -> store.watch(ALL, seen)).isInstanceOf(CompactedException.class);
+                used = add(store, "later");
+            }
+            assertThat(signingKey()).isEqualTo(key);
+        }
+
+        refuses("give --replace", "restore", file);
+        succeeds("restore", file, "--replace");
+        assertThat(JournalDirectory.read(copies("store.replaced").getFirst()).root().revision()).isEqualTo(used);
+    }
+
+    @Test
+    void repairKeepsACopyAndAllBeforeTheDamage() throws IOException {
+        List<String> before;
+        try (Store store = journal()) {
+            add(store, "a");
+            add(store, "b");
+            before = dump(store);
+            add(store, "damaged");
+            add(store, "after");
+        }
+        Path segment = home().resolve("store/journal-0000000000000000001.log");
+        byte[] bytes = Files.readAllBytes(segment);
+        bytes[new String(bytes, StandardCharsets.ISO_8859_1).indexOf("<damaged>")] ^= 1;
+        Files.write(segment, bytes);
+        assertThatThrownBy(this::journal).hasMessageContaining("highlander store repair");
+        assertThat(run("check")).isEqualTo(1);
+        assertThat(said).contains("is damaged at offset", "2 objects");
+        refuses("is damaged at offset", "backup", folder.resolve("backup.zip").toString());
+
+        succeeds("repair");
+
+        assertThat(copies("store.damaged").getFirst().resolve(segment.getFileName())).hasBinaryContent(bytes);
+        succeeds("check");
+        try (Store store = journal()) {
+            assertThat(dump(store)).isEqualTo(before);
+            assertThat(add(store, "next").value()).isGreaterThan(4);
+        }
+    }
+
+    @Test
+    void mistakesAreNamedAndCreateNothing() throws IOException {
+        refuses("there is no store in", "check");
+        refuses("there is no store in", "repair");
+        refuses("there is no such file", "restore", folder.resolve("missing").toString());
+        refuses("is no backup", "restore", Files.writeString(folder.resolve("text"), "text").toString());
+        refuses("give --to URL", "migrate");
+        refuses("--to: ", "migrate", "--to", "mysql://db");
+        assertThat(home()).doesNotExist();
+    }
+
+    @Test
+    @Tag("long")
+    void objectsMigrateToPostgresAndBack() throws IOException {
+        try (EmbeddedPostgres postgres = EmbeddedPostgres.start()) {
+            String url = "host=127.0.0.1 user=postgres port=" + postgres.getPort();
+            String file = folder.resolve("backup.zip").toString();
+            PostgresStoreConfig config = SharedStoreOptions.builder("--store", url, null, Map.of()).build();
+            signingKey();
+            List<String> dump;
+            try (Store store = journal()) {
+                add(store, "a");
+                dump = dump(store);
+            }
+
+            succeeds("migrate", "--to", url);
+            Path seen = home().resolve("store-seen");
+            try (Store store = PostgresStore.open(config, seen, StoreOptions.defaults())) {
+                assertThat(dump(store)).isEqualTo(dump);
+                add(store, "b");
+                dump = dump(store);
+                succeeds("backup", file, "--store", url);
+                add(store, "later");
+                await().atMost(Duration.ofSeconds(60)).until(() -> new PostgresLog(config).isServed());
+            }
+
+            awaitStopped(config);
+            refuses("give --replace", "restore", file, "--store", url);
+            awaitStopped(config);
+            succeeds("restore", file, "--store", url, "--replace");
+            try (Store store = PostgresStore.open(config, seen, StoreOptions.defaults())) {
+                assertThat(dump(store)).isEqualTo(dump);
+            }
+
+            awaitStopped(config);
+            succeeds("migrate", "--from", url, "--replace");
+            try (Store store = journal()) {
+                assertThat(dump(store)).isEqualTo(dump);
+            }
+        }
+    }
+
+    /** A backend outlives its connection by a moment. */
+    private static void awaitStopped(PostgresStoreConfig config) {
+        await().atMost(Duration.ofSeconds(60)).until(() -> !new PostgresLog(config).isServed());
+    }
+}

@@ -1,0 +1,163 @@
+package dev.highlander.controlplane.conformance;
+
+import static dev.highlander.controlplane.conformance.Patience.edited;
+import static dev.highlander.controlplane.conformance.Patience.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.highlander.testkit.HighlanderTest;
+import io.fabric8.kubernetes.api.model.apiextensions.v1.CustomResourceDefinition;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import java.util.Optional;
+import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Kubernetes' conformance behaviours of the schemas that are published of custom resources, by their names. */
+@Tag("conformance")
+@DisplayName("CustomResourcePublishOpenAPI")
+@HighlanderTest
+class PublishedSchemaConformanceTest {
+    private static final String SCHEMA = """
+            {description: Foo CRD for Testing, type: object, properties: {spec: {type: object, description: Specification of Foo,
+            properties: {bars: {type: array, items: {type: object, required: [name], properties: {name: {type: string},
+            age: {type: string}}}}}}}}""";
+
+    private final KubernetesClient client;
+    private final PlainRequests requests;
+
+    PublishedSchemaConformanceTest(KubernetesClient client) {
+        this.client = client;
+        requests = new PlainRequests(client);
+    }
+
+    /** What the old document, with everything in it, says of a kind. */
+    private Optional<JsonNode> published(OwnKind kind, String version) {
+        return find(requests.get("/openapi/v2", "application/json").body().path("definitions"), kind, version);
+    }
+
+    /** What the newer document of the group says of a kind. */
+    private Optional<JsonNode> publishedByGroup(OwnKind kind, String version) {
+        return find(requests.get("/openapi/v3/apis/" + kind.group() + "/" + version, "application/json").body()
+                .at("/components/schemas"), kind, version);
+    }
+
+    private static Optional<JsonNode> find(JsonNode schemas, OwnKind kind, String version) {
+        for (JsonNode schema : schemas) {
+            JsonNode named = schema.at("/x-kubernetes-group-version-kind/0");
+            if (named.path("group").asText().equals(kind.group()) && named.path("version").asText().equals(version)
+                    && named.path("kind").asText().equals(kind.kind())) {
+                return Optional.of(schema);
+            }
+        }
+        return Optional.empty();
+    }
+
+    private void expectPublished(OwnKind kind, String version) {
+        eventually(() -> assertThat(published(kind, version)).isPresent());
+        assertThat(publishedByGroup(kind, version)).isPresent();
+    }
+
+    private void change(OwnKind kind, String... versions) {
+        edited(client.apiextensions().v1().customResourceDefinitions().withName(kind.name()), found -> {
+            CustomResourceDefinition wanted = kind.definition(versions);
+            found.getSpec().setVersions(wanted.getSpec().getVersions());
+            return found;
+        });
+    }
+
+    private static String notStored(String version) {
+        return version.replace("storage: true", "storage: false");
+    }
+
+    @Test
+    @DisplayName("works for CRD with validation schema")
+    void withSchema() {
+        OwnKind kind = OwnKind.of(client, "Foo").define(OwnKind.version("v1", SCHEMA));
+        expectPublished(kind, "v1");
+        JsonNode schema = published(kind, "v1").orElseThrow();
+        assertThat(schema.path("description").asText()).isEqualTo("Foo CRD for Testing");
+        assertThat(schema.at("/properties/spec/properties/bars/items/required/0").asText()).isEqualTo("name");
+        assertThat(schema.at("/properties/metadata").isMissingNode()).isFalse();
+        assertThat(schema.at("/properties/apiVersion/type").asText()).isEqualTo("string");
+    }
+
+    @Test
+    @DisplayName("works for CRD without validation schema")
+    void withoutSchema() {
+        OwnKind kind = OwnKind.of(client, "Foo").define(OwnKind.version("v1", "{type: object}"));
+        expectPublished(kind, "v1");
+    }
+
+    @Test
+    @DisplayName("works for CRD preserving unknown fields at the schema root")
+    void openRoot() {
+        OwnKind kind = OwnKind.of(client, "Foo").define(OwnKind.OPEN);
+        expectPublished(kind, "v1");
+        assertThat(published(kind, "v1").orElseThrow().fieldNames()).toIterable()
+                .containsExactlyInAnyOrder("type", "x-kubernetes-group-version-kind");
+        assertThat(publishedByGroup(kind, "v1").orElseThrow().path("x-kubernetes-preserve-unknown-fields").asBoolean())
+                .isTrue();
+    }
+
+    @Test
+    @DisplayName("works for CRD preserving unknown fields in an embedded object")
+    void openWithin() {
+        OwnKind kind = OwnKind.of(client, "Foo").define(OwnKind.version("v1",
+                "{type: object, properties: {spec: {type: object, x-kubernetes-preserve-unknown-fields: true}}}"));
+        expectPublished(kind, "v1");
+        assertThat(published(kind, "v1").orElseThrow().at("/properties/spec/x-kubernetes-preserve-unknown-fields")
+                .asBoolean()).isTrue();
+    }
+
+    @Test
+    @DisplayName("works for multiple CRDs of different groups")
+    void differentGroups() {
+        OwnKind one = OwnKind.of(client, "Foo").define(OwnKind.version("v1", SCHEMA));
+        OwnKind other = OwnKind.of(client, "Foo").define(OwnKind.version("v1", SCHEMA));
+        expectPublished(one, "v1");
+        expectPublished(other, "v1");
+    }
+
+    @Test
+    @DisplayName("works for multiple CRDs of same group but different versions")
+    void differentVersions() {
+        OwnKind kind = OwnKind.of(client, "Foo").define(OwnKind.version("v2", SCHEMA),
+                notStored(OwnKind.version("v3", SCHEMA)));
+        expectPublished(kind, "v2");
+        expectPublished(kind, "v3");
+    }
+
+    @Test
+    @DisplayName("works for multiple CRDs of same group and version but different kinds")
+    void differentKinds() {
+        OwnKind one = OwnKind.of(client, "Foo").define(OwnKind.version("v1", SCHEMA));
+        OwnKind other = new OwnKind(client, one.group(), "bars", "Bar").define(OwnKind.version("v1", SCHEMA));
+        expectPublished(one, "v1");
+        expectPublished(other, "v1");
+    }
+
+    @Test
+    @DisplayName("updates the published spec when one version gets renamed")
+    void renamed() {
+        OwnKind kind = OwnKind.of(client, "Foo").define(OwnKind.version("v2", SCHEMA),
+                notStored(OwnKind.version("v3", SCHEMA)));
+        expectPublished(kind, "v3");
+        change(kind, OwnKind.version("v2", SCHEMA), notStored(OwnKind.version("v4", SCHEMA)));
+        expectPublished(kind, "v4");
+        assertThat(published(kind, "v3")).isEmpty();
+        assertThat(published(kind, "v2")).isPresent();
+    }
+
+    @Test
+    @DisplayName("removes definition from spec when one version gets changed to not be served")
+    void unserved() {
+        OwnKind kind = OwnKind.of(client, "Foo").define(OwnKind.version("v5", SCHEMA),
+                notStored(OwnKind.version("v6alpha1", SCHEMA)));
+        expectPublished(kind, "v6alpha1");
+        change(kind, OwnKind.version("v5", SCHEMA),
+                notStored(OwnKind.version("v6alpha1", SCHEMA)).replace("served: true", "served: false"));
+        eventually(() -> assertThat(published(kind, "v6alpha1")).isEmpty());
+        assertThat(published(kind, "v5")).isPresent();
+    }
+}

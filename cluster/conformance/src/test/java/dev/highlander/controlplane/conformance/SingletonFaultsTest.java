@@ -1,0 +1,193 @@
+package dev.highlander.controlplane.conformance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.highlander.controlplane.conformance.FaultyWire.Fault;
+import dev.highlander.controlplane.conformance.SingletonTenant.Leader;
+import dev.highlander.controlplane.conformance.SingletonTenant.Source;
+import dev.highlander.ownership.time.SystemTime;
+import dev.highlander.resources.WorkloadKind;
+import dev.highlander.resources.custom.CustomResources;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/**
+ * The leader of a tenant fails at every single write of a roll-out, in every way, and another one finishes: never two pods of one singleton,
+ * nothing left behind, all as wanted. Several tenants do so at once in one cluster, with workloads of the same names.
+ */
+@ExtendWith(SharedCluster.class)
+@Timeout(300)
+@Tag("long")
+class SingletonFaultsTest {
+    private static final int TENANTS = 8;
+    private static final BlockingQueue<SingletonTenant> IDLE = new ArrayBlockingQueue<>(TENANTS);
+    private static final AtomicInteger NUMBER = new AtomicInteger();
+    @SuppressWarnings("NullAway.Init") // made before every test
+    private static SystemTime time;
+    @SuppressWarnings("NullAway.Init") // made before every test
+    private static ExecutorService lives;
+    @SuppressWarnings("NullAway.Init") // made before every test
+    private static PodWitness witness;
+    @SuppressWarnings("NullAway.Init") // made before every test
+    private static SingletonView view;
+
+    @BeforeAll
+    static void prepare(SimulatedCluster cluster) {
+        IDLE.clear();
+        time = new SystemTime("singleton-faults");
+        lives = Executors.newVirtualThreadPerTaskExecutor();
+        CustomResources.definitions().forEach(definition -> cluster.client().resource(definition).createOr(_ -> null));
+        witness = new PodWitness(cluster.client());
+        view = new SingletonView(cluster.client());
+        for (int i = 0; i < TENANTS; i++) {
+            IDLE.add(tenant(cluster));
+        }
+    }
+
+    private static SingletonTenant tenant(SimulatedCluster cluster) {
+        return new SingletonTenant(cluster, view, time, "tenant-" + NUMBER.incrementAndGet());
+    }
+
+    @AfterAll
+    static void end(SimulatedCluster cluster) {
+        lives.shutdownNow();
+        witness.close();
+        view.close();
+        CustomResources.definitions().forEach(definition -> cluster.client().resource(definition).delete());
+        time.close();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aLeaderMayFailAtAnyWriteOf(RollOut rollOut, SimulatedCluster cluster) throws Exception {
+        AtomicInteger faults = new AtomicInteger();
+        List<Future<?>> successions = new ArrayList<>();
+        for (WorkloadKind kind : WorkloadKind.values()) {
+            for (Source source : Source.values()) {
+                successions.add(lives.submit(() -> {
+                    SingletonTenant tenant = IDLE.take();
+                    SingletonTenant next = null;
+                    try {
+                        new Succession(tenant, rollOut, kind, source, faults).run();
+                        next = tenant;
+                    } finally {
+                        // After a failure there may be anything left.
+                        IDLE.add(next == null ? tenant(cluster) : next);
+                    }
+                    return null;
+                }));
+            }
+        }
+        List<String> failures = new ArrayList<>();
+        for (Future<?> succession : successions) {
+            try {
+                succession.get();
+            } catch (ExecutionException e) {
+                failures.add(String.valueOf(e.getMessage()));
+            }
+        }
+        assertThat(failures).isEmpty();
+        assertThat(faults.get()).as("places at which a leader failed").isGreaterThan(15);
+    }
+
+    /**
+     * All of them where a second pod would be worst; {@code -Dfaults=all} has all of them everywhere, which takes three times as long. Until its
+     * write arrives, who stands still has died before it: that need not be tried by itself.
+     */
+    private static List<Fault> faults(WorkloadKind kind, Source source) {
+        boolean file = source == Source.FILE;
+        if ("all".equals(System.getProperty("faults"))) {
+            return List.of(Fault.values());
+        }
+        if (kind == WorkloadKind.PROCESS && file) {
+            return List.of(Fault.DIES_AFTER, Fault.REPLY_LOST, Fault.ARRIVES_LATE);
+        }
+        return kind == WorkloadKind.PROCESS || file ? List.of(Fault.ARRIVES_LATE) : List.of(Fault.REPLY_LOST);
+    }
+
+    /** The leaders of a tenant, one after another, each of which fails at another place of the same roll-out. */
+    private static final class Succession {
+        private static final String DELETE = "DELETE ";
+
+        private final SingletonTenant tenant;
+        private final RollOut rollOut;
+        private final WorkloadKind kind;
+        private final Source source;
+        private final AtomicInteger faults;
+        private Leader leader;
+
+        Succession(SingletonTenant tenant, RollOut rollOut, WorkloadKind kind, Source source, AtomicInteger faults) {
+            this.tenant = tenant;
+            this.rollOut = rollOut;
+            this.kind = kind;
+            this.source = source;
+            this.faults = faults;
+            this.leader = tenant.lead(kind, source, rollOut.before);
+        }
+
+        void run() {
+            try {
+                for (Fault fault : faults(kind, source)) {
+                    int write = 1;
+                    while (fail(fault, write)) {
+                        write++;
+                        faults.incrementAndGet();
+                    }
+                }
+                leader.want(List.of());
+                leader.settles(List.of(), false, "the end, after " + rollOut + " of a " + kind + " from " + source);
+            } finally {
+                leader.close();
+            }
+        }
+
+        /** Whether there was such a write. */
+        private boolean fail(Fault fault, int write) {
+            String what = rollOut + " of a " + kind + " from " + source + ", " + fault + " write " + write;
+            FaultyWire wire = leader.wire();
+            leader.want(rollOut.before);
+            leader.settles(rollOut.before, false, what + ": before it");
+            wire.breakAt(write, fault);
+            leader.want(rollOut.after);
+            leader.settles(rollOut.after, fault.ends(), what);
+            boolean broke = wire.broke();
+            String where = what + " (" + wire.place() + ")";
+            wire.mend();
+            if (broke && fault.ends()) {
+                succeed(fault, where);
+            }
+            assertThat(witness.violations(tenant.singleton(kind))).as(where).isEmpty();
+            return broke;
+        }
+
+        private void succeed(Fault fault, String where) {
+            try (Leader gone = leader) {
+                leader = tenant.lead(kind, source, rollOut.after);
+                leader.settles(rollOut.after, false, where + ": the next leader");
+                if (fault == Fault.ARRIVES_LATE) {
+                    // A record is deleted last, when the workload's objects have settled.
+                    String place = gone.wire().place();
+                    if (place.startsWith(DELETE) && place.contains("/workloadrecords/")) {
+                        tenant.awaitGone(place.substring(DELETE.length()));
+                    }
+                    assertThat(gone.wire().release()).as(where + ": is refused").isBetween(400, 499);
+                    leader.settles(rollOut.after, false, where + ": after it arrived");
+                }
+            }
+        }
+    }
+}

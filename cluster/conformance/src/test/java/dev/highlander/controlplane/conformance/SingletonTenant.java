@@ -1,0 +1,274 @@
+package dev.highlander.controlplane.conformance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.highlander.controlplane.apiserver.http.Exchange.TrustedUser;
+import dev.highlander.controlplane.apiserver.http.Handler;
+import dev.highlander.controlplane.client.LocalClients;
+import dev.highlander.controlplane.conformance.RollOut.Wanted;
+import dev.highlander.ownership.Epoch;
+import dev.highlander.ownership.HolderId;
+import dev.highlander.ownership.LeaseName;
+import dev.highlander.ownership.Ownership;
+import dev.highlander.ownership.time.TimeSource;
+import dev.highlander.resources.Workload;
+import dev.highlander.resources.WorkloadKind;
+import dev.highlander.resources.config.ConfigReader;
+import dev.highlander.resources.config.ConfigSources;
+import dev.highlander.resources.config.InvalidConfigException;
+import dev.highlander.resources.custom.CustomResources;
+import dev.highlander.resources.custom.WorkloadResource;
+import dev.highlander.workloads.Authority;
+import dev.highlander.workloads.KubernetesFence;
+import dev.highlander.workloads.WorkloadController;
+import dev.highlander.workloads.WorkloadListener;
+import dev.highlander.workloads.WorkloadSettings;
+import dev.highlander.workloads.cron.CronState;
+import dev.highlander.workloads.render.Marks;
+import dev.highlander.workloads.render.RenderIdentity;
+import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.apps.Deployment;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** A tenant with two namespaces of its own in a cluster that it shares with others, and the controllers that lead it one after another. */
+final class SingletonTenant {
+    private static final Duration BOUND = Duration.ofSeconds(30);
+
+    private final SimulatedCluster cluster;
+    private final SingletonView view;
+    private final TimeSource time;
+    private final String name;
+    private long epoch;
+
+    /** Where workloads are written down. */
+    enum Source {
+        FILE, CUSTOM_RESOURCE
+    }
+
+    SingletonTenant(SimulatedCluster cluster, SingletonView view, TimeSource time, String name) {
+        this.cluster = cluster;
+        this.view = view;
+        this.time = time;
+        this.name = name;
+        cluster.namespace(name + "-a");
+        cluster.namespace(name + "-b");
+    }
+
+    /** The label by which pods of the one singleton of a kind are known, whatever it is called and wherever it is. */
+    String singleton(WorkloadKind kind) {
+        return name + "-" + kind.type();
+    }
+
+    /** A controller that leads. */
+    record Leader(SingletonTenant tenant, WorkloadKind kind, Source source, WorkloadController controller,
+            KubernetesClient client, FaultyWire wire, long epoch) implements AutoCloseable {
+        /** Has another set of workloads wanted. */
+        void want(List<Wanted> wanted) {
+            if (source == Source.FILE) {
+                controller.configure(tenant.configured(kind, wanted));
+            } else {
+                tenant.write(kind, wanted);
+            }
+        }
+
+        /** Waits until all is as wanted and nothing else is there, or something has gone wrong. */
+        void settles(List<Wanted> wanted, boolean unlessBroken, String what) {
+            Look look = new Look(() -> tenant.check(kind, source, wanted, epoch), tenant);
+            await(what).atMost(BOUND).pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(5)).untilAsserted(() -> {
+                if (!(unlessBroken && wire.broke())) {
+                    look.look();
+                }
+            });
+        }
+
+        @Override
+        public void close() {
+            controller.close();
+            client.close();
+        }
+    }
+
+    /** A check that is made again only after something has changed: what it says of pods takes longer to write than to find out. */
+    private static final class Look {
+        private final Runnable check;
+        private final SingletonTenant tenant;
+        private long seen = -1;
+        private @Nullable AssertionError found;
+
+        Look(Runnable check, SingletonTenant tenant) {
+            this.check = check;
+            this.tenant = tenant;
+        }
+
+        void look() {
+            long now = tenant.view.changes(tenant.name);
+            if (now != seen) {
+                seen = now;
+                found = null;
+                try {
+                    check.run();
+                } catch (AssertionError e) {
+                    found = e;
+                }
+            }
+            if (found != null) {
+                throw found;
+            }
+        }
+    }
+
+    /** Waits for the deletion of the object at a path. */
+    void awaitGone(String path) {
+        await(path + " is deleted").atMost(BOUND).until(() -> cluster.client().raw(path) == null);
+    }
+
+    /** The next leader, with the next epoch. */
+    Leader lead(WorkloadKind kind, Source source, List<Wanted> wanted) {
+        epoch++;
+        String id = "c-" + epoch;
+        FaultyWire wire = new FaultyWire(cluster.handler());
+        KubernetesClient client = client(wire, id);
+        KubernetesFence fence = new KubernetesFence(client, name + "-a", name);
+        assertThat(fence.raise(new LeaseName(name), HolderId.of(id, "t"), new Epoch(epoch)).toCompletableFuture().join()
+                .accepted()).isTrue();
+        if (source == Source.CUSTOM_RESOURCE) {
+            write(kind, wanted);
+        }
+        WorkloadController controller = WorkloadController.start(client,
+                WorkloadSettings.of(new RenderIdentity(id, "test", name), name + "-a", false),
+                source == Source.FILE ? configured(kind, wanted) : List.of(), InstantSource.system(), time,
+                new WorkloadListener() {});
+        controller.lead(new Believer(epoch));
+        return new Leader(this, kind, source, controller, client, wire, epoch);
+    }
+
+    private static KubernetesClient client(Handler server, String id) {
+        return LocalClients.create(server, new TrustedUser(id, List.of("system:masters", "system:authenticated")));
+    }
+
+    /** An owner who never doubts: what protects from it is the cluster alone. */
+    private record Believer(long epoch) implements Authority {
+        @Override
+        public <T extends @Nullable Object> T within(Duration bound, Ownership.Action<T, RuntimeException> action) {
+            return action.run();
+        }
+    }
+
+    private List<Workload> configured(WorkloadKind kind, List<Wanted> wanted) {
+        String entries = wanted.stream()
+                .map(one -> "    - {name: " + one.name() + ", namespace: " + namespace(one) + ", "
+                        + spec(kind, one) + "}\n")
+                .collect(Collectors.joining());
+        String text = wanted.isEmpty() ? "workloads: {}" : "workloads:\n  " + kind.configList() + ":\n" + entries;
+        try {
+            return ConfigReader.read("test.yaml", text, new ConfigSources(Optional.empty(), Map.of(), Map.of(), "host"))
+                    .config().workloads();
+        } catch (InvalidConfigException e) {
+            throw new IllegalArgumentException(text, e);
+        }
+    }
+
+    private String spec(WorkloadKind kind, Wanted wanted) {
+        return "image: 'busybox:" + wanted.version() + "', script: {commands: [run]}, suspend: " + wanted.suspend()
+                + ", labels: {" + PodWitness.SINGLETON + ": " + singleton(kind) + "}, terminationGracePeriod: 1s"
+                + switch (kind) {
+                    case PROCESS -> "";
+                    case CRON_JOB -> ", schedule: '0 0 1 1 *'";
+                    case SERVICE, PERSISTENT -> ", replicas: 1, ports: [{name: http, containerPort: 80}]";
+                };
+    }
+
+    private String namespace(Wanted wanted) {
+        return name + "-" + wanted.place();
+    }
+
+    /** As somebody would with kubectl: what is not wanted any more is deleted, and what is, applied. */
+    private void write(WorkloadKind kind, List<Wanted> wanted) {
+        KubernetesClient person = cluster.client();
+        List<String> names = wanted.stream().map(one -> namespace(one) + "/" + one.name()).toList();
+        person.resources(CustomResources.type(kind)).inAnyNamespace().withLabel(Marks.TENANT, name).list().getItems()
+                .stream().filter(there -> !names.contains(name(there)))
+                .filter(there -> there.getMetadata().getDeletionTimestamp() == null)
+                .forEach(there -> person.resource(there).delete());
+        for (Wanted one : wanted) {
+            String text = "---\n{apiVersion: highlander.plexobject.io/v1, kind: " + kind.resourceKind()
+                    + ", metadata: {name: "
+                    + one.name() + ", namespace: " + namespace(one) + ", labels: {" + Marks.TENANT + ": " + name
+                    + "}}, spec: {" + spec(kind, one) + "}}";
+            // Of the same name there may still be one that goes.
+            await().atMost(BOUND).pollInterval(Duration.ofMillis(15)).ignoreExceptions().until(() -> {
+                person.resource(person.getKubernetesSerialization().unmarshal(text, GenericKubernetesResource.class))
+                        .forceConflicts().fieldManager("person").serverSideApply();
+                return true;
+            });
+        }
+    }
+
+    /** Whether all is as wanted, is this leader's, and nothing else is there. */
+    private void check(WorkloadKind kind, Source source, List<Wanted> wanted, long leader) {
+        Class<? extends HasMetadata> type = switch (kind) {
+            case PROCESS -> Pod.class;
+            case CRON_JOB -> CronJob.class;
+            case SERVICE -> Deployment.class;
+            case PERSISTENT -> StatefulSet.class;
+        };
+        List<Wanted> running = wanted.stream().filter(one -> !one.suspend()).toList();
+        List<String> images = running.stream().map(one -> "busybox:" + one.version()).toList();
+        assertThat(all(type)).as(type.getSimpleName()).extracting(SingletonTenant::name)
+                .containsExactlyInAnyOrderElementsOf((kind == WorkloadKind.PROCESS ? running : wanted).stream()
+                        .map(one -> namespace(one) + "/" + one.name() + (kind == WorkloadKind.PROCESS ? "-pod" : ""))
+                        .toList());
+        assertThat(all(type)).allSatisfy(object -> {
+            assertThat(object.getMetadata().getDeletionTimestamp()).isNull();
+            assertThat(object.getMetadata().getAnnotations()).containsEntry(Marks.EPOCH, Long.toString(leader))
+                    .doesNotContainKey(Marks.CONTROLLED_SHUTDOWN);
+        });
+        assertThat(all(Pod.class)).as("pods").allSatisfy(pod -> assertThat(pod.getStatus().getPhase())
+                .isEqualTo("Running")).extracting(pod -> image(pod.getSpec()))
+                .isEqualTo(kind == WorkloadKind.CRON_JOB ? List.of() : images);
+        boolean served = kind == WorkloadKind.SERVICE || kind == WorkloadKind.PERSISTENT;
+        assertThat(all(Service.class)).as("services").hasSize(served ? wanted.size() : 0);
+        all(CronJob.class).forEach(cron -> {
+            assertThat(CronState.isSuspended(cron)).isEqualTo(running.isEmpty());
+            assertThat(image(cron.getSpec().getJobTemplate().getSpec().getTemplate().getSpec()))
+                    .isEqualTo("busybox:" + wanted.getFirst().version());
+        });
+        assertThat(all(CustomResources.type(kind))).as("custom resources")
+                .hasSize(source == Source.FILE ? 0 : wanted.size())
+                .allSatisfy(SingletonTenant::checkStatus);
+    }
+
+    private static void checkStatus(WorkloadResource resource) {
+        assertThat(resource.getStatus()).isNotNull();
+        assertThat(resource.getStatus().healthy()).isTrue();
+        assertThat(resource.getStatus().observedGeneration()).isEqualTo(resource.getMetadata().getGeneration());
+    }
+
+    private static String image(PodSpec spec) {
+        return spec.getContainers().getFirst().getImage();
+    }
+
+    private <T extends HasMetadata> Stream<T> all(Class<T> type) {
+        return view.of(name, type);
+    }
+
+    private static String name(HasMetadata object) {
+        return Objects.requireNonNull(object.getMetadata().getNamespace()) + "/" + object.getMetadata().getName();
+    }
+}

@@ -1,0 +1,93 @@
+package dev.highlander.controlplane.controllers.revision;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.highlander.controlplane.controllers.owned.ContentHash;
+import io.fabric8.kubernetes.api.model.PodTemplateSpec;
+import io.fabric8.kubernetes.client.utils.Serialization;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A template of pods as a revision keeps it: a strategic merge patch that would put it back, for that is what {@code kubectl rollout undo}
+ * sends.
+ *
+ * <p>Two are equal when they say the same, in whatever order.
+ *
+ * @param data the patch
+ */
+public record Template(ObjectNode data) {
+    /** The template that an owner has now. */
+    public static Template of(PodTemplateSpec template) {
+        ObjectNode content = (ObjectNode) ContentHash.tree(template);
+        content.put("$patch", "replace");
+        ObjectNode data = JsonNodeFactory.instance.objectNode();
+        data.putObject("spec").set("template", content);
+        return new Template(data);
+    }
+
+    /** The template that a revision holds; what others wrote into a revision may be anything, and equals no template then. */
+    public static Template held(@Nullable Object data) {
+        return new Template(data != null && ContentHash.tree(data) instanceof ObjectNode read
+                ? withoutCreationTimes(read)
+                : JsonNodeFactory.instance.objectNode());
+    }
+
+    /**
+     * The patch as Kubernetes 1.32 writes it, with sorted keys and a null {@code creationTimestamp} in each metadata: its tools find an
+     * owner's revision by comparing these bytes with their own.
+     */
+    JsonNode stored() {
+        ObjectNode copy = data.deepCopy();
+        metadata(copy).forEach(metadata -> metadata.putIfAbsent("creationTimestamp", metadata.nullNode()));
+        return sorted(copy);
+    }
+
+    private static ObjectNode withoutCreationTimes(ObjectNode data) {
+        metadata(data).stream().filter(metadata -> metadata.path("creationTimestamp").isNull())
+                .forEach(metadata -> metadata.remove("creationTimestamp"));
+        return data;
+    }
+
+    private static List<ObjectNode> metadata(ObjectNode data) {
+        return Stream.concat(Stream.of(data.at("/spec/template")),
+                data.at("/spec/template/spec/volumes").valueStream()
+                        .map(volume -> volume.at("/ephemeral/volumeClaimTemplate")))
+                .map(template -> template.path("metadata")).filter(ObjectNode.class::isInstance)
+                .map(ObjectNode.class::cast).toList();
+    }
+
+    private static JsonNode sorted(JsonNode value) {
+        if (value.isArray()) {
+            return JsonNodeFactory.instance.arrayNode().addAll(value.valueStream().map(Template::sorted).toList());
+        }
+        if (!value.isObject()) {
+            return value;
+        }
+        ObjectNode sorted = JsonNodeFactory.instance.objectNode();
+        value.propertyStream().sorted(Map.Entry.comparingByKey())
+                .forEach(field -> sorted.set(field.getKey(), sorted(field.getValue())));
+        return sorted;
+    }
+
+    /** The template in the form that pods are made of. */
+    public PodTemplateSpec pods() {
+        ObjectNode content = data.at("/spec/template") instanceof ObjectNode held
+                ? held.deepCopy()
+                : JsonNodeFactory.instance.objectNode();
+        content.remove("$patch");
+        return Serialization.unmarshal(content.toString(), PodTemplateSpec.class);
+    }
+
+    /**
+     * A short name of the content.
+     *
+     * @param collisions how many names were found taken by another content; each number gives another name
+     */
+    public String hash(int collisions) {
+        return ContentHash.of(data, collisions);
+    }
+}

@@ -1,0 +1,149 @@
+package dev.highlander.controlplane.controllers.volume;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.NodeSelectorRequirement;
+import io.fabric8.kubernetes.api.model.NodeSelectorTermBuilder;
+import io.fabric8.kubernetes.api.model.PersistentVolume;
+import io.fabric8.kubernetes.api.model.PersistentVolumeBuilder;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.fabric8.kubernetes.api.model.storage.StorageClass;
+import io.fabric8.kubernetes.api.model.storage.StorageClassBuilder;
+import java.io.IOException;
+import java.nio.file.FileVisitResult;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Volumes that are directories of one machine. How much is in one is not limited.
+ *
+ * <p>A directory is called after its volume and the volume after its claim's uid: making it twice finds the first, and nothing but such a
+ * directory is ever deleted, whatever an object says.
+ */
+final class LocalDirectories {
+    private static final String CLASS = "local-directory";
+    private static final String HOST_NAME = "kubernetes.io/hostname";
+
+    private final Path root;
+
+    /** Volumes below that directory, which need not exist yet. */
+    LocalDirectories(Path root) {
+        this.root = root.toAbsolutePath().normalize();
+    }
+
+    /** The class for claims that name none. */
+    static StorageClass storageClass() {
+        return new StorageClassBuilder().withNewMetadata().withName(CLASS)
+                .withAnnotations(Map.of(Marks.DEFAULT_CLASS, "true")).endMetadata()
+                .withProvisioner(LocalVolumes.PROVISIONER)
+                .withReclaimPolicy("Delete")
+                .withVolumeBindingMode("WaitForFirstConsumer")
+                .build();
+    }
+
+    /** What a claim asks for that a directory cannot be; empty when there is no such thing. */
+    static Optional<String> objection(PersistentVolumeClaim claim) {
+        var spec = claim.getSpec();
+        if ("Block".equals(spec.getVolumeMode())) {
+            return Optional.of("a directory cannot be a block device; volumeMode must be Filesystem");
+        }
+        if (spec.getSelector() != null) {
+            return Optional.of("a dynamically provisioned volume has no labels that a selector could match");
+        }
+        return spec.getDataSource() == null && spec.getDataSourceRef() == null
+                ? Optional.empty()
+                : Optional.of("a directory begins empty; dataSource is not supported");
+    }
+
+    /**
+     * Makes the directory, and describes its volume.
+     *
+     * @param node where the volume can be used
+     * @param reclaimPolicy what becomes of it when its claim is gone
+     */
+    PersistentVolume make(PersistentVolumeClaim claim, Node node, String reclaimPolicy) throws IOException {
+        String name = "pvc-" + claim.getMetadata().getUid();
+        Path directory = root.resolve(name);
+        if (!Files.isDirectory(directory)) {
+            Files.createDirectories(directory);
+            // Whoever the pod runs as shall be able to write.
+            Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxrwxrwx"));
+        }
+        String host = requireNonNullElse(node.getMetadata().getLabels(), Map.<String, String>of())
+                .getOrDefault(HOST_NAME, node.getMetadata().getName());
+        return new PersistentVolumeBuilder().withNewMetadata().withName(name)
+                .withAnnotations(Map.of(Marks.MADE_BY, LocalVolumes.PROVISIONER)).endMetadata()
+                .withNewSpec()
+                .withCapacity(Map.of("storage", claim.getSpec().getResources().getRequests().get("storage")))
+                .withAccessModes(claim.getSpec().getAccessModes())
+                .withVolumeMode("Filesystem")
+                .withStorageClassName(Marks.className(claim))
+                .withPersistentVolumeReclaimPolicy(reclaimPolicy)
+                .withNewClaimRef().withApiVersion("v1").withKind("PersistentVolumeClaim")
+                .withNamespace(claim.getMetadata().getNamespace()).withName(claim.getMetadata().getName())
+                .withUid(claim.getMetadata().getUid()).endClaimRef()
+                .withNewLocal().withPath(directory.toString()).endLocal()
+                .withNewNodeAffinity().withNewRequired().withNodeSelectorTerms(new NodeSelectorTermBuilder()
+                        .withMatchExpressions(new NodeSelectorRequirement(HOST_NAME, "In", List.of(host))).build())
+                .endRequired().endNodeAffinity()
+                .endSpec().build();
+    }
+
+    /** Whether a volume is one of these directories, whatever else it says of itself. */
+    boolean has(PersistentVolume volume) {
+        var local = volume.getSpec().getLocal();
+        Path directory = root.resolve(volume.getMetadata().getName()).normalize();
+        return root.equals(directory.getParent()) && local != null && directory.toString().equals(local.getPath());
+    }
+
+    /**
+     * Deletes a volume's directory with all that is in it; one that is gone is no fault.
+     *
+     * @param volume one that is here, see {@link #has}
+     */
+    void delete(PersistentVolume volume) throws IOException {
+        if (!has(volume)) {
+            throw new IllegalArgumentException(
+                    "volume " + volume.getMetadata().getName() + " is no directory of " + root);
+        }
+        Path directory = root.resolve(volume.getMetadata().getName());
+        if (Files.exists(directory, LinkOption.NOFOLLOW_LINKS)) {
+            Files.walkFileTree(directory, new Removal());
+        }
+    }
+
+    /** Deletes from the leaves up, also what its owner has closed against itself; never follows a link. */
+    private static final class Removal extends SimpleFileVisitor<Path> {
+        @Override
+        public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes attributes) throws IOException {
+            if (!Files.isWritable(directory)) {
+                Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
+            }
+            return FileVisitResult.CONTINUE;
+        }
+
+        @Override
+        public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
+            Files.deleteIfExists(file);
+            return FileVisitResult.CONTINUE;
+        }
+
+        @Override
+        public FileVisitResult postVisitDirectory(Path directory, @Nullable IOException failure) throws IOException {
+            if (failure != null) {
+                throw failure;
+            }
+            Files.deleteIfExists(directory);
+            return FileVisitResult.CONTINUE;
+        }
+    }
+}

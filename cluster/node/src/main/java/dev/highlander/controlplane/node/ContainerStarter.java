@@ -1,0 +1,214 @@
+package dev.highlander.controlplane.node;
+
+import dev.highlander.controlplane.node.env.ConfigurationMissing;
+import dev.highlander.controlplane.node.env.Environment;
+import dev.highlander.controlplane.node.env.References;
+import dev.highlander.controlplane.node.network.HostsFile;
+import dev.highlander.controlplane.node.network.PodNetwork;
+import dev.highlander.controlplane.node.plan.Action;
+import dev.highlander.controlplane.node.plan.EphemeralContainers;
+import dev.highlander.controlplane.node.plan.Obstacle;
+import dev.highlander.controlplane.node.probe.Hooks;
+import dev.highlander.controlplane.node.runtime.Attempt;
+import dev.highlander.controlplane.node.runtime.ContainerHistory;
+import dev.highlander.controlplane.node.runtime.ContainerRuntime;
+import dev.highlander.controlplane.node.runtime.ContainerState;
+import dev.highlander.controlplane.node.runtime.Image;
+import dev.highlander.controlplane.node.runtime.ImageState;
+import dev.highlander.controlplane.node.runtime.Lack;
+import dev.highlander.controlplane.node.runtime.Launch;
+import dev.highlander.controlplane.node.runtime.Mount;
+import dev.highlander.controlplane.node.runtime.PodUid;
+import dev.highlander.controlplane.node.runtime.StartRefused;
+import dev.highlander.controlplane.node.volume.VolumeUnavailable;
+import dev.highlander.controlplane.node.volume.Volumes;
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.LifecycleHandler;
+import io.fabric8.kubernetes.api.model.LocalObjectReference;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.Secret;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Starts containers, and says what is in the way when it can't. */
+final class ContainerStarter {
+    /** How soon to look whether an image has come, should nobody tell us. */
+    private static final Duration PULL_LOOK = Duration.ofSeconds(1);
+    private static final Duration RETRY = Duration.ofSeconds(10);
+    /** No volume can be called so. */
+    private static final String NAMES = ".names";
+    /** A postStart hook has no bound in Kubernetes; one that hangs for longer has failed. */
+    private static final Duration HOOK_BOUND = Duration.ofMinutes(10);
+
+    private final ContainerRuntime runtime;
+    private final References references;
+    private final PodNetwork network;
+    private final PodVolumes volumes;
+    private final PodReports reports;
+    private final Hooks hooks;
+    private final InstantSource clock;
+    private final String home;
+    private final Consumer<Attempt> changed;
+
+    ContainerStarter(ContainerRuntime runtime, References references, PodNetwork network, PodVolumes volumes,
+            PodReports reports, Hooks hooks, InstantSource clock, String home, Consumer<Attempt> changed) {
+        this.runtime = runtime;
+        this.references = references;
+        this.network = network;
+        this.volumes = volumes;
+        this.reports = reports;
+        this.hooks = hooks;
+        this.clock = clock;
+        this.home = home;
+        this.changed = changed;
+    }
+
+    void start(Pod pod, Action.Start start, PodWork work) throws InterruptedException {
+        Container container = start.container();
+        try {
+            if (!runtime.virtual() && !provide(pod, start, work)) {
+                return;
+            }
+            Launch launch = runtime.virtual() ? LaunchOf.virtual(pod, start) : resolve(pod, start, work);
+            LifecycleHandler hook = container.getLifecycle() == null ? null : container.getLifecycle().getPostStart();
+            boolean hooked = hook != null && !runtime.virtual();
+            if (hooked) {
+                work.postStart.put(start.attempt(), Optional.empty());
+            }
+            runtime.start(launch);
+            work.obstacles.remove(container.getName());
+            work.limits.put(container.getName(), launch.limits());
+            reports.tell(pod, container, "Created", "Created container: " + container.getName());
+            reports.tell(pod, container, "Started", "Started container " + container.getName());
+            if (hook != null && hooked) {
+                Thread.ofVirtual().name("node-poststart-" + start.attempt())
+                        .start(() -> runHook(pod, container, hook, start.attempt(), work));
+            }
+        } catch (StartRefused e) {
+            hinder(pod, start, work, e.reason(), String.valueOf(e.getMessage()));
+        } catch (ConfigurationMissing e) {
+            hinder(pod, start, work, "CreateContainerConfigError", String.valueOf(e.getMessage()));
+        } catch (VolumeUnavailable e) {
+            hinder(pod, start, work, "CreateContainerConfigError", String.valueOf(e.getMessage()));
+        } catch (IOException | KubernetesClientException e) {
+            hinder(pod, start, work, "RunContainerError", String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Network and image come first: what a container is told may name its address, and its command may stand in the image. */
+    private boolean provide(Pod pod, Action.Start start, PodWork work)
+            throws ConfigurationMissing, IOException, InterruptedException {
+        Container container = start.container();
+        runtime.openNetwork(start.attempt().pod(), LaunchOf.network(pod));
+        Image image = LaunchOf.image(container, credentials(pod));
+        switch (runtime.image(start.attempt(), image)) {
+            case ImageState.Ready(String event) -> {
+                if (!event.isEmpty()) {
+                    reports.tell(pod, container, "Pulled", event);
+                }
+                return true;
+            }
+            case ImageState.Underway(boolean begun) -> {
+                if (begun) {
+                    reports.tell(pod, container, "Pulling", "Pulling image \"" + image.reference() + "\"");
+                }
+                work.obstacles.put(container.getName(),
+                        new Obstacle("ContainerCreating", "", clock.instant().plus(PULL_LOOK)));
+            }
+            case ImageState.Missing(String reason, String message) -> hinder(pod, start, work, reason, message);
+        }
+        return false;
+    }
+
+    /** Who may fetch the pod's images; secrets that are not there are passed over, as with a kubelet. */
+    private List<String> credentials(Pod pod) throws ConfigurationMissing {
+        List<String> found = new ArrayList<>();
+        List<LocalObjectReference> secrets = pod.getSpec().getImagePullSecrets();
+        for (LocalObjectReference reference : secrets == null ? List.<LocalObjectReference>of() : secrets) {
+            references.secret(pod.getMetadata().getNamespace(), reference.getName()).map(Secret::getData)
+                    .map(data -> data.get(".dockerconfigjson"))
+                    .ifPresent(text -> found.add(new String(Base64.getDecoder().decode(text), StandardCharsets.UTF_8)));
+        }
+        return found;
+    }
+
+    private Launch resolve(Pod pod, Action.Start start, PodWork work)
+            throws StartRefused, ConfigurationMissing, VolumeUnavailable, IOException, InterruptedException {
+        Container container = start.container();
+        Environment environment = Environment.of(container, volumes.fields(pod), references, network.variables(pod));
+        var made = work.volumes == null ? Map.<String, Path>of() : work.volumes;
+        return LaunchOf.launch(pod, start, environment,
+                mounts(pod, start, Volumes.mounts(pod, container, made, environment)),
+                companion(pod, container), home);
+    }
+
+    /** Those of the container, and the files that the node provides at paths where the container mounts nothing. */
+    private List<Mount> mounts(Pod pod, Action.Start start, List<Mount> own) throws IOException, InterruptedException {
+        if (runtime.lacks().contains(Lack.MOUNTS)) {
+            return own;
+        }
+        PodUid uid = start.attempt().pod();
+        Path directory = runtime.volumes(uid).resolve(NAMES);
+        List<Mount> provided = new ArrayList<>();
+        Optional<String> address = runtime.address(uid);
+        if (address.isPresent()) {
+            provided.add(HostsFile.write(pod, address.get(), !runtime.runsImages(), directory));
+        }
+        provided.addAll(network.names(pod, directory));
+        new TerminationMessages(runtime).create(start.container(), start.attempt()).ifPresent(provided::add);
+        List<Mount> all = new ArrayList<>(own);
+        for (Mount file : provided) {
+            if (all.stream().noneMatch(mount -> mount.target().equals(file.target()))) {
+                all.add(file);
+            }
+        }
+        return all;
+    }
+
+    /** The run of the container that one which looks into the pod wants to see, if it names one. */
+    private Optional<Attempt> companion(Pod pod, Container container) throws StartRefused, IOException {
+        Optional<String> target = EphemeralContainers.target(pod, container.getName());
+        if (target.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(runtime.observe(new PodUid(pod.getMetadata().getUid()))
+                .flatMap(observed -> Optional.ofNullable(observed.containers().get(target.get())))
+                .map(ContainerHistory::current).filter(ContainerState.Running.class::isInstance)
+                .map(ContainerState::attempt).orElseThrow(() -> new StartRefused("CreateContainerError",
+                        "target container \"" + target.get() + "\" is not running")));
+    }
+
+    private void hinder(Pod pod, Action.Start start, PodWork work, String reason, String message) {
+        work.postStart.remove(start.attempt());
+        Obstacle before = work.obstacles.put(start.container().getName(),
+                new Obstacle(reason, message, clock.instant().plus(RETRY)));
+        if (before == null || !before.message().equals(message)) {
+            reports.warn(pod, start.container(), "Failed", "Error: " + message);
+        }
+    }
+
+    private void runHook(Pod pod, Container container, LifecycleHandler hook, Attempt attempt, PodWork work) {
+        try {
+            Optional<String> failure = hooks.run(attempt, container, hook, HOOK_BOUND);
+            if (failure.isEmpty()) {
+                work.postStart.remove(attempt);
+            } else {
+                reports.warn(pod, container, "FailedPostStartHook", "PostStartHook failed: " + failure.get());
+                work.postStart.replace(attempt, failure);
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+        changed.accept(attempt);
+    }
+}

@@ -1,0 +1,165 @@
+package dev.highlander.controlplane.node;
+
+import dev.highlander.controlplane.node.files.MemoryDirectory;
+import dev.highlander.controlplane.node.plan.Refusal;
+import dev.highlander.controlplane.node.pressure.Evictions;
+import dev.highlander.controlplane.node.pressure.PodUse;
+import dev.highlander.controlplane.node.pressure.Pressure;
+import dev.highlander.controlplane.node.pressure.Signal;
+import dev.highlander.controlplane.node.pressure.Thresholds;
+import dev.highlander.controlplane.node.runtime.ContainerHistory;
+import dev.highlander.controlplane.node.runtime.ContainerRuntime;
+import dev.highlander.controlplane.node.runtime.ContainerState;
+import dev.highlander.controlplane.node.runtime.ObservedPod;
+import dev.highlander.controlplane.node.runtime.PodUid;
+import dev.highlander.controlplane.node.runtime.Stats;
+import dev.highlander.reconcile.NamespacedName;
+import dev.highlander.reconcile.Outcome;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.Volume;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Looks at what is left of memory and disk, and evicts one pod at a time as long as that is too little; also pods that write more than they
+ * may.
+ */
+final class NodePressure {
+    private static final Logger log = LoggerFactory.getLogger(NodePressure.class);
+    /** A kubelet's monitoring period; shorter while something is missing, as one pod at a time goes. */
+    private static final Duration LOOK = Duration.ofSeconds(10);
+    private static final Duration URGENT_LOOK = Duration.ofSeconds(1);
+    /** What a kubelet leaves a pod when memory or disk run out. */
+    private static final Duration GRACE = Duration.ofSeconds(1);
+
+    private final ContainerRuntime runtime;
+    private final MachineFacts facts;
+    private final Thresholds thresholds;
+    private final InstantSource clock;
+    private final Function<PodUid, Optional<Pod>> pods;
+    private final Eviction eviction;
+    private volatile Pressure pressure = Pressure.NONE;
+
+    /** Ends a pod for good. */
+    @FunctionalInterface
+    interface Eviction {
+        /** Begins it; what was begun already goes on. */
+        void begin(PodUid uid, Pod pod, Refusal why);
+    }
+
+    NodePressure(ContainerRuntime runtime, MachineFacts facts, Thresholds thresholds, InstantSource clock,
+            Function<PodUid, Optional<Pod>> pods, Eviction eviction) {
+        this.runtime = runtime;
+        this.facts = facts;
+        this.thresholds = thresholds;
+        this.clock = clock;
+        this.pods = pods;
+        this.eviction = eviction;
+    }
+
+    /** Whether the node's condition tells of a lack. */
+    boolean tells(Signal signal) {
+        return pressure.told().contains(signal);
+    }
+
+    /** Why a pod is not let in now; empty if it is. */
+    Optional<Refusal> objection(Pod pod) {
+        return Evictions.objection(pod, pressure.told()).map(why -> new Refusal(Evictions.REASON, why));
+    }
+
+    /** Looks, and evicts if need be. */
+    Outcome look() throws IOException {
+        if (runtime.virtual()) {
+            return Outcome.done();
+        }
+        Pressure now = pressure.next(thresholds, facts.reserves(), clock.instant());
+        pressure = now;
+        Map<PodUid, Pod> living = living();
+        for (Map.Entry<PodUid, Pod> pod : living.entrySet()) {
+            if (Evictions.isBounded(pod.getValue())) {
+                Evictions.overrun(disk(pod.getKey(), pod.getValue()))
+                        .ifPresent(why -> evict(pod.getKey(), pod.getValue(), why));
+            }
+        }
+        Optional<Signal> urgent = now.urgent();
+        if (urgent.isEmpty()) {
+            return Outcome.again(LOOK);
+        }
+        Signal signal = urgent.get();
+        List<PodUse> uses = new ArrayList<>();
+        for (Map.Entry<PodUid, Pod> pod : living.entrySet()) {
+            uses.add(signal == Signal.MEMORY
+                    ? memory(pod.getKey(), pod.getValue())
+                    : disk(pod.getKey(), pod.getValue()));
+        }
+        Evictions.first(signal, uses).ifPresentOrElse(
+                use -> evict(StaticPods.uid(use.pod()), use.pod(), Evictions.message(signal, now, use)),
+                () -> log.warn("the node lacks {}, and has no pod that could be evicted: left={}", signal.resource(),
+                        now.left().get(signal)));
+        return Outcome.again(URGENT_LOOK);
+    }
+
+    private void evict(PodUid uid, Pod pod, String why) {
+        log.warn("pod {} uid={} is evicted: {}", NamespacedName.of(pod), uid, why);
+        eviction.begin(uid, pod, new Refusal(Evictions.REASON, why, Optional.of(GRACE)));
+    }
+
+    private Map<PodUid, Pod> living() throws IOException {
+        Map<PodUid, Pod> living = new HashMap<>();
+        for (ObservedPod observed : runtime.list()) {
+            if (observed.lives()) {
+                PodUid uid = observed.record().uid();
+                pods.apply(uid).filter(pod -> pod.getMetadata().getDeletionTimestamp() == null)
+                        .ifPresent(pod -> living.put(uid, pod));
+            }
+        }
+        return living;
+    }
+
+    private PodUse memory(PodUid uid, Pod pod) throws IOException {
+        Map<String, Long> containers = new HashMap<>();
+        Map<String, ContainerHistory> known = runtime.observe(uid).map(ObservedPod::containers).orElse(Map.of());
+        for (Map.Entry<String, ContainerHistory> container : known.entrySet()) {
+            if (container.getValue().current() instanceof ContainerState.Running running) {
+                containers.put(container.getKey(),
+                        runtime.stats(running.attempt()).map(Stats::memoryBytes).orElse(0L));
+            }
+        }
+        return new PodUse(pod, containers, Map.of());
+    }
+
+    private PodUse disk(PodUid uid, Pod pod) throws IOException {
+        Map<String, Path> containers = new HashMap<>();
+        pod.getSpec().getContainers().forEach(container -> runtime.files(uid, container.getName())
+                .ifPresent(path -> containers.put(container.getName(), path)));
+        Map<String, Path> volumes = new HashMap<>();
+        for (Volume volume : pod.getSpec().getVolumes() == null ? List.<Volume>of() : pod.getSpec().getVolumes()) {
+            if (volume.getEmptyDir() != null) {
+                Path inMemory = MemoryDirectory.volume(runtime.volumes(uid), volume.getName());
+                volumes.put(volume.getName(),
+                        Files.exists(inMemory) ? inMemory : runtime.volumes(uid).resolve(volume.getName()));
+            }
+        }
+        List<Path> all = new ArrayList<>(containers.values());
+        all.addAll(volumes.values());
+        Map<Path, Long> sizes = DiskUse.of(all);
+        return new PodUse(pod, sizes(containers, sizes), sizes(volumes, sizes));
+    }
+
+    private static Map<String, Long> sizes(Map<String, Path> paths, Map<Path, Long> sizes) {
+        Map<String, Long> named = new HashMap<>();
+        paths.forEach((name, path) -> named.put(name, sizes.getOrDefault(path, 0L)));
+        return named;
+    }
+}

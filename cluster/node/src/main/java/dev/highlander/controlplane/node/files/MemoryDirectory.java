@@ -1,0 +1,50 @@
+package dev.highlander.controlplane.node.files;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+
+/**
+ * Where a pod's volumes with {@code medium: Memory} are: a private directory in the machine's {@code /dev/shm}, which takes no privileges.
+ * A link among the pod's other volumes points to it.
+ */
+public final class MemoryDirectory {
+    private static final Path MEMORY = Path.of("/dev/shm");
+    private static final String PREFIX = "highlander-volumes-";
+    /** No volume can have this name. */
+    private static final String LINK = ".memory";
+
+    private MemoryDirectory() {}
+
+    /** Finds the directory, or creates it: also after a reboot has emptied the memory. */
+    public static Path open(Path volumes) throws IOException {
+        Path link = volumes.resolve(LINK);
+        if (!Files.isDirectory(link)) {
+            if (!Files.isWritable(MEMORY)) {
+                throw new IOException("an emptyDir with medium Memory needs a writable " + MEMORY);
+            }
+            Files.createDirectories(volumes);
+            Files.deleteIfExists(link);
+            Files.createSymbolicLink(link, Files.createTempDirectory(MEMORY, PREFIX));
+        }
+        return link.toRealPath();
+    }
+
+    /** The path of a volume in the directory, which need not exist. */
+    public static Path volume(Path volumes, String name) {
+        return volumes.resolve(LINK).resolve(name);
+    }
+
+    /** Deletes the directory, if there is one. */
+    public static void delete(Path volumes) throws IOException {
+        Path link = volumes.resolve(LINK);
+        if (Files.isSymbolicLink(link)) {
+            Path target = Files.readSymbolicLink(link);
+            if (MEMORY.equals(target.getParent()) && String.valueOf(target.getFileName()).startsWith(PREFIX)
+                    && Files.isDirectory(target, LinkOption.NOFOLLOW_LINKS)) {
+                FileTree.delete(target);
+            }
+        }
+    }
+}

@@ -1,0 +1,159 @@
+package dev.highlander.controlplane.node.network;
+
+import static java.util.Objects.requireNonNullElse;
+
+import io.fabric8.kubernetes.api.model.IntOrString;
+import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.ServicePort;
+import io.fabric8.kubernetes.api.model.discovery.v1.Endpoint;
+import io.fabric8.kubernetes.api.model.discovery.v1.EndpointConditions;
+import io.fabric8.kubernetes.api.model.discovery.v1.EndpointPort;
+import io.fabric8.kubernetes.api.model.discovery.v1.EndpointSlice;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * An address and port of a service, and the pods behind it.
+ *
+ * @param listen where clients connect
+ * @param backends where they are led; empty when no pod can serve
+ * @param affinity how long a client is led to the same pod; zero: each connection by itself
+ */
+record Front(Listen listen, List<Backend> backends, Duration affinity) {
+    /** Where node ports are open on every node. */
+    static final String NODE = "127.0.0.1";
+    private static final Duration USUAL_AFFINITY = Duration.ofHours(3);
+
+    /** A protocol that is passed on. */
+    enum Protocol {
+        /** Streams. */
+        TCP,
+        /** Datagrams. */
+        UDP
+    }
+
+    /**
+     * Where somebody listens.
+     *
+     * @param address an IPv4 address
+     */
+    record Listen(Protocol protocol, String address, int port) {
+        @Override
+        public String toString() {
+            return address + ":" + port + "/" + protocol;
+        }
+    }
+
+    /**
+     * Where a pod listens.
+     *
+     * @param address an IP address
+     */
+    record Backend(String address, int port) {}
+
+    /**
+     * All fronts of a service, for the pods of one node.
+     *
+     * @param slices the slices of the service
+     * @param node the node's name, for services that want to stay on it
+     */
+    static List<Front> of(Service service, List<EndpointSlice> slices, String node) {
+        List<Front> fronts = new ArrayList<>();
+        var spec = service.getSpec();
+        Duration affinity = affinity(service);
+        for (ServicePort port : requireNonNullElse(spec.getPorts(), List.<ServicePort>of())) {
+            Protocol protocol = switch (requireNonNullElse(port.getProtocol(), "TCP")) {
+                case "TCP" -> Protocol.TCP;
+                case "UDP" -> Protocol.UDP;
+                default -> null;
+            };
+            if (protocol == null) {
+                continue; // SCTP is not passed on
+            }
+            if (hasAddress(service)) {
+                fronts.add(new Front(new Listen(protocol, spec.getClusterIP(), port.getPort()),
+                        backends(port, slices, "Local".equals(spec.getInternalTrafficPolicy()) ? node : ""),
+                        affinity));
+            }
+            if (port.getNodePort() != null && port.getNodePort() > 0) {
+                fronts.add(new Front(new Listen(protocol, NODE, port.getNodePort()),
+                        backends(port, slices, "Local".equals(spec.getExternalTrafficPolicy()) ? node : ""),
+                        affinity));
+            }
+        }
+        return fronts;
+    }
+
+    /** The same port and backends at another address. */
+    Front at(String address) {
+        return new Front(new Listen(listen.protocol(), address, listen.port()), backends, affinity);
+    }
+
+    /** Whether a service has an address that stands for its pods. */
+    static boolean hasAddress(Service service) {
+        String address = service.getSpec().getClusterIP();
+        return address != null && !address.isEmpty() && !address.equals("None")
+                && !"ExternalName".equals(service.getSpec().getType());
+    }
+
+    private static Duration affinity(Service service) {
+        var spec = service.getSpec();
+        if (!"ClientIP".equals(spec.getSessionAffinity())) {
+            return Duration.ZERO;
+        }
+        Integer seconds = spec.getSessionAffinityConfig() == null
+                || spec.getSessionAffinityConfig().getClientIP() == null
+                        ? null
+                        : spec.getSessionAffinityConfig().getClientIP().getTimeoutSeconds();
+        return seconds == null ? USUAL_AFFINITY : Duration.ofSeconds(seconds);
+    }
+
+    /** Those that are ready; if there are none, those that still serve while they end, as in Kubernetes. */
+    private static List<Backend> backends(ServicePort port, List<EndpointSlice> slices, String onlyNode) {
+        Set<Backend> ready = new LinkedHashSet<>();
+        Set<Backend> ending = new LinkedHashSet<>();
+        for (EndpointSlice slice : slices) {
+            int number = number(port, slice);
+            if (number == 0 || "FQDN".equals(slice.getAddressType())) {
+                continue;
+            }
+            for (Endpoint endpoint : requireNonNullElse(slice.getEndpoints(), List.<Endpoint>of())) {
+                if (!onlyNode.isEmpty() && !onlyNode.equals(endpoint.getNodeName())) {
+                    continue;
+                }
+                EndpointConditions conditions = requireNonNullElse(endpoint.getConditions(),
+                        new EndpointConditions());
+                Backend backend = new Backend(endpoint.getAddresses().getFirst(), number);
+                if (!Boolean.FALSE.equals(conditions.getReady())) {
+                    ready.add(backend);
+                } else if (Boolean.TRUE.equals(conditions.getServing())
+                        && Boolean.TRUE.equals(conditions.getTerminating())) {
+                    ending.add(backend);
+                }
+            }
+        }
+        return List.copyOf(ready.isEmpty() ? ending : ready);
+    }
+
+    /** The port of the slice's endpoints that a service's port leads to, or 0. */
+    private static int number(ServicePort port, EndpointSlice slice) {
+        String name = requireNonNullElse(port.getName(), "");
+        for (EndpointPort one : requireNonNullElse(slice.getPorts(), List.<EndpointPort>of())) {
+            if (name.equals(requireNonNullElse(one.getName(), ""))
+                    && requireNonNullElse(one.getProtocol(), "TCP").equals(
+                            requireNonNullElse(port.getProtocol(), "TCP"))) {
+                // A slice without a number means every port: the service's own then.
+                return one.getPort() == null ? target(port) : one.getPort();
+            }
+        }
+        return 0;
+    }
+
+    private static int target(ServicePort port) {
+        IntOrString target = port.getTargetPort();
+        return target == null || target.getIntVal() == null ? port.getPort() : target.getIntVal();
+    }
+}

@@ -1,0 +1,83 @@
+package dev.highlander.controlplane.node.network;
+
+import dev.highlander.controlplane.node.runtime.Mount;
+import io.fabric8.kubernetes.api.model.Pod;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/**
+ * Writes the files by which a pod's programs find names, where they have to differ from the machine's.
+ *
+ * @param etc the machine's configuration, {@code /etc}
+ */
+record NameFiles(Path etc) {
+    private static final String VOLUME = "highlander-names";
+    /** With what is to happen after each, as {@code [!UNAVAIL=return]}. */
+    private static final Pattern DETOURS = Pattern.compile("\\s+(resolve|mdns\\w*)(\\s+\\[[^\\]]*\\])?(?=\\s|$)");
+
+    /**
+     * Writes them and says what to show where.
+     *
+     * @param cluster the address of the cluster's name server; empty if there is none
+     */
+    List<Mount> write(Pod pod, String cluster, Path directory) throws IOException {
+        List<Mount> mounts = new ArrayList<>();
+        if (!cluster.isEmpty()) {
+            String own = read("resolv.conf");
+            ResolverFile machine = ResolverFile.read(own);
+            ResolverFile wanted = machine.of(pod, cluster);
+            if (!wanted.equals(machine)) {
+                show("resolv.conf", wanted.text(), directory, mounts);
+                String sources = read("nsswitch.conf");
+                String direct = withoutDetours(sources);
+                if (!direct.equals(sources)) {
+                    show("nsswitch.conf", direct, directory, mounts);
+                }
+            }
+        }
+        String aliases = HostsFile.aliases(pod);
+        if (!aliases.isEmpty()) {
+            show("hosts", read("hosts").stripTrailing() + "\n" + aliases, directory, mounts);
+        }
+        return mounts;
+    }
+
+    /**
+     * The C library's sources of names without those that would answer for the cluster's names and know nothing of them: the machine's
+     * resolver service, which is asked through a socket and never reads {@code resolv.conf}, and multicast DNS, which takes all of
+     * {@code .local} for its own.
+     */
+    static String withoutDetours(String sources) {
+        StringBuilder text = new StringBuilder();
+        sources.lines().forEach(line -> {
+            String direct = line.startsWith("hosts:") ? DETOURS.matcher(line).replaceAll("") : line;
+            boolean unheard = !direct.equals(line) && !Pattern.compile("\\sdns(\\s|$)").matcher(direct).find();
+            text.append(direct).append(unheard ? " dns" : "").append('\n');
+        });
+        return text.toString();
+    }
+
+    private String read(String name) throws IOException {
+        Path file = etc.resolve(name);
+        return Files.isReadable(file) ? Files.readString(file, StandardCharsets.UTF_8) : "";
+    }
+
+    private void show(String name, String text, Path directory, List<Mount> mounts) throws IOException {
+        Path target = etc.resolve(name);
+        if (!Files.exists(target) && Files.isSymbolicLink(target)) {
+            return; // it leads nowhere, so nothing can be shown there
+        }
+        Files.createDirectories(directory);
+        Path file = directory.resolve(name);
+        Files.writeString(file, text, StandardCharsets.UTF_8);
+        // Containers may run as others than we do.
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
+        mounts.add(new Mount(VOLUME, file, target.toString(), false));
+    }
+}

@@ -1,0 +1,177 @@
+package dev.highlander.controlplane.node.network;
+
+import dev.highlander.controlplane.node.network.Front.Listen;
+import dev.highlander.controlplane.node.network.LoopbackAddresses.NotAllowedException;
+import dev.highlander.ownership.time.TimeSource;
+import dev.highlander.reconcile.Controller;
+import dev.highlander.reconcile.Events;
+import dev.highlander.reconcile.NamespacedName;
+import dev.highlander.reconcile.Outcome;
+import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Listens for every service where it should, and leads to the pods that it has at the time.
+ *
+ * <p>A front without pods has no listener: clients are refused at once, as by Kubernetes.
+ */
+final class ServiceFronts implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(ServiceFronts.class);
+    private static final Duration AGAIN = Duration.ofSeconds(10);
+
+    private final ServiceView view;
+    private final String node;
+    private final TimeSource time;
+    private final Events events;
+    private final Controller<NamespacedName> controller;
+    private final Map<NamespacedName, Served> open = new ConcurrentHashMap<>();
+    /** Where it was tried to listen in vain. */
+    private final Set<Listen> refused = ConcurrentHashMap.newKeySet();
+    /** Guarded by this. */
+    private boolean started;
+    private volatile @Nullable LoopbackAddresses addresses;
+    private volatile List<String> nodeAddresses = List.of();
+
+    ServiceFronts(KubernetesClient client, ServiceView view, String node, InstantSource clock, TimeSource time) {
+        this.view = view;
+        this.node = node;
+        this.time = time;
+        this.events = new Events(client, "service-network", node, clock, time);
+        this.controller = Controller.named("service-fronts").reconciler(this::reconcile).workers(2).time(time)
+                .build();
+    }
+
+    /**
+     * Begins to listen, if this has not begun yet.
+     *
+     * @param machine takes the services' addresses; null if that is not allowed: then only node ports are served
+     */
+    synchronized void start(@Nullable LoopbackAddresses machine) {
+        if (!started) {
+            started = true;
+            addresses = machine;
+            view.follow(controller::enqueue);
+            controller.start();
+        }
+    }
+
+    synchronized void openNodePortsAt(List<String> more) {
+        nodeAddresses = List.copyOf(more);
+        if (started) {
+            view.services().forEach(service -> controller.enqueue(NamespacedName.of(service)));
+        }
+    }
+
+    /** Whether it was tried to listen there in vain. */
+    boolean refused(Optional<Listen> front) {
+        return front.filter(refused::contains).isPresent();
+    }
+
+    @Override
+    public void close() {
+        controller.close();
+        open.values().forEach(served -> served.keepOnly(Set.of()));
+        open.clear();
+        events.close();
+    }
+
+    private Outcome reconcile(NamespacedName name) throws InterruptedException {
+        Service service = view.service(name);
+        Served served = open.computeIfAbsent(name, _ -> new Served());
+        LoopbackAddresses machine = addresses;
+        String before = served.address;
+        served.address = service != null && machine != null && Front.hasAddress(service)
+                ? service.getSpec().getClusterIP()
+                : "";
+        Map<Listen, Front> wanted = new HashMap<>();
+        if (service != null) {
+            for (Front front : Front.of(service, view.slices(service), node)) {
+                boolean nodePort = front.listen().address().equals(Front.NODE);
+                if (!front.backends().isEmpty() && (machine != null || nodePort)) {
+                    wanted.put(front.listen(), front);
+                    for (String address : nodePort ? nodeAddresses : List.<String>of()) {
+                        wanted.put(front.at(address).listen(), front.at(address));
+                    }
+                }
+            }
+        }
+        served.keepOnly(wanted.keySet());
+        refused.removeIf(listen -> listen.address().equals(before) && !wanted.containsKey(listen));
+        if (machine != null && !before.isEmpty() && !before.equals(served.address)) {
+            machine.remove(before);
+        }
+        if (service == null) {
+            open.remove(name);
+            return Outcome.done();
+        }
+        boolean complete = true;
+        try {
+            // Added anew before every listener: another cluster on this machine may have taken it for a leftover.
+            if (machine != null && !served.address.isEmpty() && !(served.address.equals(before)
+                    && served.fronts.keySet().containsAll(wanted.keySet()))) {
+                machine.add(served.address);
+            }
+            for (Front front : wanted.values()) {
+                complete &= lead(service, front, served);
+            }
+        } catch (NotAllowedException e) {
+            served.address = "";
+            log.warn("service={} does not answer, trying again every {} s: {}", name, AGAIN.toSeconds(),
+                    e.getMessage());
+            complete = false;
+        }
+        return complete ? Outcome.done() : Outcome.again(AGAIN);
+    }
+
+    /** Whether somebody listens at the front and leads to its pods. */
+    private boolean lead(Service service, Front front, Served served) {
+        Listening listening = served.fronts.get(front.listen());
+        if (listening == null) {
+            Backends backends = new Backends(time);
+            try {
+                listening = new Listening(Forwarder.open(front.listen(), backends), backends);
+            } catch (IOException e) {
+                if (refused.add(front.listen())) {
+                    events.warning(service, "PortUnavailable", "Cannot listen at " + front.listen()
+                            + " on this machine: " + e.getMessage());
+                }
+                return false;
+            }
+            served.fronts.put(front.listen(), listening);
+            refused.remove(front.listen());
+        }
+        listening.backends.set(front.backends(), front.affinity());
+        return true;
+    }
+
+    /** What stands for a service; touched by the one thread at a time that has the service in hand. */
+    private static final class Served {
+        /** The address that the machine has for it; empty if none. */
+        private String address = "";
+        private final Map<Listen, Listening> fronts = new HashMap<>();
+
+        void keepOnly(Set<Listen> wanted) {
+            fronts.entrySet().removeIf(front -> {
+                boolean obsolete = !wanted.contains(front.getKey());
+                if (obsolete) {
+                    front.getValue().forwarder.close();
+                }
+                return obsolete;
+            });
+        }
+    }
+
+    private record Listening(Forwarder forwarder, Backends backends) {}
+}

@@ -1,0 +1,244 @@
+package dev.highlander.controlplane.node.network;
+
+import dev.highlander.controlplane.node.network.LoopbackAddresses.NotAllowedException;
+import dev.highlander.controlplane.node.network.dns.ClusterZone;
+import dev.highlander.controlplane.node.network.dns.NameServer;
+import dev.highlander.controlplane.node.network.dns.Resolution;
+import dev.highlander.controlplane.node.network.dns.Upstream;
+import dev.highlander.controlplane.node.runtime.Mount;
+import dev.highlander.ownership.time.TimeSource;
+import dev.highlander.reconcile.informer.Informers;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import java.io.IOException;
+import java.net.BindException;
+import java.net.InetAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/**
+ * Has the services of a cluster answer on this machine, whose network a node's pods share or are routed through.
+ *
+ * <ol>
+ * <li>The machine takes the services' addresses on loopback, if it may.
+ * <li>At each port of a service somebody listens who passes connections on to the service's pods ({@link ServiceFronts}).
+ * <li>A name server listens at the address of the service {@code kube-dns}, and pods are told to ask it.
+ * </ol>
+ *
+ * <p>Whatever of this is not possible is left out, and a condition of the node says what and why. Of several nodes of a cluster on one machine
+ * the one that has the name server's port does it for all; the others wait for it to go. Nothing of the machine is changed but the addresses
+ * on loopback, which go at the end or, after a kill, with the next start.
+ */
+public final class ServiceNetwork implements PodNetwork, AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(ServiceNetwork.class);
+    private static final Path ETC = Path.of("/etc");
+    /** Pods that start with the cluster wait so long for services to be known. */
+    private static final Duration PATIENCE = Duration.ofSeconds(5);
+    private static final Duration AGAIN = Duration.ofSeconds(5);
+
+    private final KubernetesClient client;
+    private final ServiceRange range;
+    private final List<Path> programs;
+    private final Informers informers = new Informers();
+    private final ServiceView view;
+    private final ServiceFronts fronts;
+    private final ReachabilityCondition condition;
+    private final NameFiles files = new NameFiles(ETC);
+    private final CountDownLatch decided = new CountDownLatch(1);
+    private final Thread worker;
+    private volatile @Nullable LoopbackAddresses addresses;
+    private volatile @Nullable NameServer names;
+    /** Where pods ask for names; empty if nobody answers them. */
+    private volatile String nameServer = "";
+
+    private ServiceNetwork(KubernetesClient client, String node, ServiceRange range, List<Path> programs,
+            InstantSource clock, TimeSource time) {
+        this.client = client;
+        this.range = range;
+        this.programs = programs;
+        this.view = new ServiceView(client, informers);
+        this.fronts = new ServiceFronts(client, view, node, clock, time);
+        this.condition = new ReachabilityCondition(client, node, clock, time);
+        this.worker = Thread.ofVirtual().name("service-network").unstarted(this::run);
+    }
+
+    /**
+     * Begins in the background.
+     *
+     * @param client stays the caller's; may write services, events and the node's status
+     * @param node the name of the node whose pods these are
+     * @param range the addresses of the cluster's services
+     */
+    public static ServiceNetwork start(KubernetesClient client, String node, ServiceRange range, InstantSource clock,
+            TimeSource time) {
+        return start(client, node, range, LoopbackAddresses.PLACES, clock, time);
+    }
+
+    /** On a machine whose program {@code ip} is at one of these places. */
+    static ServiceNetwork start(KubernetesClient client, String node, ServiceRange range, List<Path> programs,
+            InstantSource clock, TimeSource time) {
+        ServiceNetwork network = new ServiceNetwork(client, node, range, programs, clock, time);
+        network.worker.start();
+        return network;
+    }
+
+    @Override
+    public void openNodePortsAt(List<String> nodeAddresses) {
+        fronts.openNodePortsAt(nodeAddresses);
+    }
+
+    @Override
+    public Map<String, String> variables(Pod pod) throws InterruptedException {
+        awaitDecision();
+        Map<String, String> variables = ServiceVariables.of(pod, view.services());
+        if (addresses == null || fronts.refused(view.apiServer())) {
+            // Who can't be reached as a service can be reached where it is.
+            view.apiServerItself().ifPresent(
+                    place -> ServiceVariables.reach(place.address(), place.port(), variables));
+        }
+        return variables;
+    }
+
+    @Override
+    public List<Mount> names(Pod pod, Path directory) throws IOException, InterruptedException {
+        awaitDecision();
+        return files.write(pod, nameServer, directory);
+    }
+
+    /** Services answer no more, and the machine has its own addresses only. Idempotent. */
+    @Override
+    public void close() {
+        worker.interrupt();
+        try {
+            worker.join(PATIENCE);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+        fronts.close();
+        condition.close();
+        if (names != null) {
+            names.close();
+        }
+        if (addresses != null) {
+            addresses.close();
+        }
+        informers.close();
+    }
+
+    private void awaitDecision() throws InterruptedException {
+        if (!decided.await(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)) {
+            log.debug("a container does not wait for the services any longer");
+        }
+    }
+
+    private void run() {
+        try {
+            while (!informers.awaitSync(AGAIN)) {
+                if (Thread.currentThread().isInterrupted()) {
+                    return;
+                }
+            }
+            while (!begin()) {
+                decided.countDown();
+                Thread.sleep(AGAIN);
+            }
+            decided.countDown();
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Whether there is nothing left to wait for. */
+    private boolean begin() throws InterruptedException {
+        try {
+            refuseWithinAnother();
+            LoopbackAddresses open = addresses;
+            if (open == null) {
+                open = LoopbackAddresses.open(programs, range);
+                addresses = open;
+            }
+            NameService service = NameService.find(client, open, range);
+            return serve(open, service);
+        } catch (NotAllowedException e) {
+            tell(false, "NotAllowed", "services are unreachable at their cluster IPs and names: " + e.getMessage()
+                    + "; node ports do");
+            fronts.start(null);
+            return true;
+        } catch (KubernetesClientException | IOException e) {
+            if (Thread.interrupted()) {
+                throw new InterruptedException("closed while starting: " + e);
+            }
+            log.warn("services are not served yet, again in {} s: {}", AGAIN.toSeconds(), e.toString());
+            return false;
+        }
+    }
+
+    private boolean serve(LoopbackAddresses open, NameService service) throws IOException {
+        CompletableFuture<Resolution> resolution = new CompletableFuture<>();
+        try {
+            names = NameServer.open(InetAddress.getByName(service.address()), NameServer.PORT, resolution);
+        } catch (BindException e) {
+            return leave(open, service, String.valueOf(e.getMessage()));
+        }
+        nameServer = service.address();
+        fronts.start(open);
+        // Containers need not wait for the library that reads questions to be loaded.
+        decided.countDown();
+        resolution.complete(new Resolution(new ClusterZone(view), view.identity(),
+                new Upstream(ServiceNetwork::machinesServers, NameServer.PORT)));
+        tell(true, "Served", "services answer at their cluster addresses and names on this machine");
+        return true;
+    }
+
+    /** Somebody else has the name server's port. */
+    private boolean leave(LoopbackAddresses open, NameService service, String why) {
+        if (service.answersFor(view.identity())) {
+            nameServer = service.address();
+            tell(true, "Served", "another node of the cluster on this machine serves its services");
+        } else {
+            tell(false, "NamesNotServed", "services answer at their cluster addresses, but not by their names: "
+                    + service.address() + ":" + NameServer.PORT + " cannot be had (" + why
+                    + "); another cluster on this machine may have it");
+            fronts.start(open);
+        }
+        return false;
+    }
+
+    private void tell(boolean reachable, String reason, String message) {
+        if (condition.set(reachable, reason, message)) {
+            log.atLevel(reachable ? Level.INFO : Level.WARN).log(message);
+        }
+    }
+
+    /** Whoever runs a cluster within a cluster must not take the outer one's addresses away from the machine. */
+    private void refuseWithinAnother() throws NotAllowedException, IOException {
+        for (String server : machinesServers()) {
+            if (range.contains(server)) {
+                throw new NotAllowedException("this machine's own DNS server " + server
+                        + " is in the range of service addresses, so it is part of another cluster");
+            }
+        }
+    }
+
+    private static List<String> machinesServers() {
+        try {
+            return ResolverFile.read(Files.readString(ETC.resolve("resolv.conf"), StandardCharsets.UTF_8)).servers();
+        } catch (IOException e) {
+            log.debug("the machine has no resolv.conf: {}", e.toString());
+            return List.of();
+        }
+    }
+}

@@ -1,0 +1,79 @@
+package dev.highlander.controlplane.node.network.dns;
+
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Asks the machine's own name servers, one after the other, twice. */
+public final class Upstream {
+    private static final Logger log = LoggerFactory.getLogger(Upstream.class);
+    private static final int ROUNDS = 2;
+    /** The C library waits 5 s for us. */
+    private static final int PATIENCE = (int) Duration.ofSeconds(2).toMillis();
+    private static final int LARGEST = 65_535;
+
+    private final Supplier<List<String>> servers;
+    private final int port;
+
+    /**
+     * Asks these servers.
+     *
+     * @param servers their addresses, as they are now: a machine may change its network
+     * @param port where they listen
+     */
+    public Upstream(Supplier<List<String>> servers, int port) {
+        this.servers = servers;
+        this.port = port;
+    }
+
+    /** The answer to a message, both as they are on the wire; empty if nobody answers. */
+    byte[] ask(byte[] query, boolean stream) {
+        List<String> all = servers.get();
+        for (int round = 0; round < ROUNDS; round++) {
+            for (String server : all) {
+                try {
+                    InetSocketAddress address = new InetSocketAddress(server, port);
+                    return stream ? askInStream(query, address) : askInDatagram(query, address);
+                } catch (IOException e) {
+                    log.debug("DNS server {} does not respond: {}", server, e.toString());
+                }
+            }
+        }
+        return new byte[0];
+    }
+
+    private static byte[] askInDatagram(byte[] query, InetSocketAddress server) throws IOException {
+        try (DatagramSocket socket = new DatagramSocket()) {
+            // Connected: only this server's answers arrive.
+            socket.connect(server);
+            socket.setSoTimeout(PATIENCE);
+            socket.send(new DatagramPacket(query, query.length));
+            while (true) {
+                DatagramPacket packet = new DatagramPacket(new byte[LARGEST], LARGEST);
+                socket.receive(packet);
+                byte[] answer = new byte[packet.getLength()];
+                System.arraycopy(packet.getData(), packet.getOffset(), answer, 0, answer.length);
+                if (answer.length > 1 && answer[0] == query[0] && answer[1] == query[1]) {
+                    return answer;
+                }
+            }
+        }
+    }
+
+    private static byte[] askInStream(byte[] query, InetSocketAddress server) throws IOException {
+        try (Socket socket = new Socket()) {
+            socket.connect(server, PATIENCE);
+            socket.setSoTimeout(PATIENCE);
+            StreamMessages.write(query, socket.getOutputStream());
+            return StreamMessages.read(new DataInputStream(socket.getInputStream()));
+        }
+    }
+}

@@ -1,0 +1,125 @@
+package dev.highlander.controlplane.node.runtime;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.highlander.controlplane.node.files.FileTree;
+import dev.highlander.controlplane.node.files.MemoryDirectory;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** A folder for each pod that a runtime has taken on, with the pod's record in {@code pod.json} and its volumes. */
+public final class PodFolders {
+    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final String DOOMED = ".doomed-";
+
+    private final Path pods;
+
+    /** The folders below a directory, which is made when it is missing. */
+    public PodFolders(Path root) throws IOException {
+        this.pods = Files.createDirectories(root.toAbsolutePath().normalize().resolve("pods"));
+    }
+
+    /** The form of {@code pod.json}; times in milliseconds. */
+    private record Stored(String namespace, String name, long epoch, long grace, long startTime) {}
+
+    /** Where all folders are. */
+    public Path pods() {
+        return pods;
+    }
+
+    /** A pod's folder. */
+    public Path pod(PodUid uid) {
+        return pods.resolve(uid.value());
+    }
+
+    /** Where a pod's volumes are. */
+    public Path volumes(PodUid uid) {
+        return pod(uid).resolve("volumes");
+    }
+
+    /** All pods that have a folder. */
+    public List<PodUid> list() throws IOException {
+        return names(pods).stream().filter(name -> !name.startsWith(".")).map(PodUid::new).sorted().toList();
+    }
+
+    /** What was remembered of a pod. */
+    public Optional<PodRecord> record(PodUid uid) throws IOException {
+        try {
+            Stored stored = JSON.readValue(Files.readAllBytes(pod(uid).resolve("pod.json")), Stored.class);
+            return Optional.of(new PodRecord(uid, stored.namespace(), stored.name(), stored.epoch(),
+                    Duration.ofMillis(stored.grace()), Instant.ofEpochMilli(stored.startTime())));
+        } catch (NoSuchFileException _) {
+            return Optional.empty();
+        }
+    }
+
+    /**
+     * Remembers a pod, unless it is known, so that its record is there whole or not at all, also after a power failure.
+     *
+     * @return the record that is kept
+     */
+    public PodRecord open(PodRecord pod) throws IOException {
+        Optional<PodRecord> known = record(pod.uid());
+        if (known.isPresent()) {
+            return known.get();
+        }
+        Files.createDirectories(pod(pod.uid()));
+        Path temporary = pod(pod.uid()).resolve("pod.json.new");
+        byte[] bytes = JSON
+                .writeValueAsBytes(new Stored(pod.namespace(), pod.name(), pod.epoch(), pod.grace().toMillis(),
+                        pod.startTime().toEpochMilli()));
+        try (FileChannel file = FileChannel.open(temporary, StandardOpenOption.CREATE, StandardOpenOption.WRITE,
+                StandardOpenOption.TRUNCATE_EXISTING)) {
+            ByteBuffer buffer = ByteBuffer.wrap(bytes);
+            while (buffer.hasRemaining()) {
+                file.write(buffer);
+            }
+            file.force(true);
+        }
+        Files.move(temporary, pod(pod.uid()).resolve("pod.json"), StandardCopyOption.ATOMIC_MOVE,
+                StandardCopyOption.REPLACE_EXISTING);
+        return pod;
+    }
+
+    /** Deletes a pod's folder: first out of sight, at once, so that nobody who comes late writes into what is being deleted. */
+    public void delete(PodUid uid) throws IOException {
+        MemoryDirectory.delete(volumes(uid));
+        Path doomed = pods.resolve(DOOMED + uid.value());
+        FileTree.delete(doomed);
+        if (Files.exists(pod(uid))) {
+            Files.move(pod(uid), doomed, StandardCopyOption.ATOMIC_MOVE);
+        }
+        FileTree.delete(doomed);
+    }
+
+    /** Deletes what an earlier life had begun to delete. */
+    public void deleteDoomed() throws IOException {
+        for (String name : names(pods)) {
+            if (name.startsWith(DOOMED)) {
+                FileTree.delete(pods.resolve(name));
+            }
+        }
+    }
+
+    /** What a directory holds; nothing when there is none. */
+    public static List<String> names(Path directory) throws IOException {
+        List<String> names = new ArrayList<>();
+        try (var entries = Files.newDirectoryStream(directory)) {
+            entries.forEach(entry -> names.add(String.valueOf(entry.getFileName())));
+        } catch (NoSuchFileException | NotDirectoryException _) {
+            return List.of();
+        }
+        return names;
+    }
+}

@@ -1,0 +1,366 @@
+package dev.highlander.controlplane.scheduler;
+
+import dev.highlander.controlplane.scheduler.Planner.Verdict;
+import dev.highlander.controlplane.scheduler.PodQueue.Attempt;
+import dev.highlander.controlplane.scheduler.model.PodFacts;
+import dev.highlander.ownership.time.TimeSource;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.OptionalLong;
+import java.util.Queue;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.ObjLongConsumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Gives every pod without a node one: the scheduler as a running part of a cluster.
+ *
+ * <p>One thread decides, pod by pod, on what informers tell; bindings and reports go out beside it on virtual threads, a bounded number
+ * at a time. A pod counts on its node from the decision on, and is taken back when its binding fails. Any number of schedulers may run
+ * with different names. Two with one name bind no pod twice, as the API server binds a pod once, but may fill a node beyond what it has, so
+ * an ownership should keep them apart.
+ */
+public final class Scheduler implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(Scheduler.class);
+    private static final Duration PATIENCE = Duration.ofSeconds(5);
+    private static final int CONFLICT = 409;
+
+    private final TimeSource time;
+    private final Settings settings;
+    private final ClusterFeed feed;
+    private final Outbox outbox;
+    private final VolumeWriter volumes;
+    private final Semaphore slots;
+    private final Thread thread;
+    /** What the planner has yet to be told, in order. */
+    private final Queue<ObjLongConsumer<Planner>> untold = new ConcurrentLinkedQueue<>();
+    /** While this is set nobody waits to tell: the deciding thread passes on what has come meanwhile. */
+    private volatile boolean deciding;
+
+    /** Fair: an informer's news must not starve behind a thread that decides without pause. */
+    private final ReentrantLock lock = new ReentrantLock(true);
+    private final Condition news = lock.newCondition();
+    // All below is guarded by the lock.
+    private final Planner planner;
+    private boolean closed;
+    private TimeSource.@Nullable Cancellable timer;
+    private long timerDue;
+    private long placed;
+    private long refused;
+    private long evicted;
+    private long failedBindings;
+    private long decisionNanos;
+
+    /**
+     * What may be chosen.
+     *
+     * @param names the names by which pods ask for this scheduler, at least one
+     * @param requests how many bindings and reports may be under way at once, at least 1
+     */
+    public record Settings(Set<String> names, int requests) {
+        /** {@code default-scheduler} with 32 requests at once. */
+        public static final Settings DEFAULT = named("default-scheduler");
+
+        /** Checks and copies. */
+        public Settings {
+            names = Set.copyOf(names);
+            if (names.isEmpty() || requests < 1) {
+                throw new IllegalArgumentException("a scheduler with names " + names + " and " + requests
+                        + " requests at once: expected at least one of each");
+            }
+        }
+
+        /** A scheduler of these names with 32 requests at once. */
+        public static Settings named(String... names) {
+            return new Settings(Set.of(names), 32);
+        }
+    }
+
+    /**
+     * What the scheduler has done since its start, and what waits.
+     *
+     * @param placed decisions for a node
+     * @param refused decisions that no node will do
+     * @param evicted pods that had to go for more important ones
+     * @param failedBindings bindings that failed
+     * @param deciding the time spent on decisions
+     * @param active pods to be tried
+     * @param backingOff pods tried in vain lately
+     * @param stuck pods that fit nowhere and wait for a change
+     * @param gated pods held back by their creators
+     */
+    public record Metrics(long placed, long refused, long evicted, long failedBindings, Duration deciding, int active,
+            int backingOff, int stuck, int gated) {}
+
+    private Scheduler(KubernetesClient client, Settings settings, TimeSource time, InstantSource clock) {
+        this.time = time;
+        this.settings = settings;
+        this.planner = new Planner(settings.names(), new SplittableRandom(), time.nanos());
+        this.outbox = new Outbox(client, settings.names(), time, clock);
+        this.volumes = new VolumeWriter(client);
+        this.slots = new Semaphore(settings.requests());
+        this.feed = new ClusterFeed(client, this::tell);
+        this.thread = Thread.ofVirtual().name("scheduler").unstarted(this::run);
+    }
+
+    /**
+     * Starts a scheduler; it places pods as soon as it has seen the whole cluster.
+     *
+     * @param client must outlive the scheduler
+     * @param time the clock for back-off
+     * @param clock the time of day for conditions and events
+     */
+    public static Scheduler start(KubernetesClient client, Settings settings, TimeSource time, InstantSource clock) {
+        Scheduler scheduler = new Scheduler(client, settings, time, clock);
+        scheduler.thread.start();
+        return scheduler;
+    }
+
+    /** What was done so far, and what waits. */
+    public Metrics metrics() {
+        lock.lock();
+        try {
+            PodQueue.Counts waiting = planner.waiting();
+            return new Metrics(placed, refused, evicted, failedBindings, Duration.ofNanos(decisionNanos),
+                    waiting.active(), waiting.backingOff(), waiting.stuck(), waiting.gated());
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Decides no more, and waits a bounded time for the bindings that are under way. Idempotent. */
+    @Override
+    public void close() {
+        lock.lock();
+        try {
+            closed = true;
+            if (timer != null) {
+                timer.cancel();
+            }
+            news.signalAll();
+        } finally {
+            lock.unlock();
+        }
+        feed.close();
+        try {
+            if (!thread.join(PATIENCE) || !slots.tryAcquire(settings.requests(), PATIENCE.toMillis(),
+                    TimeUnit.MILLISECONDS)) {
+                log.warn("scheduler={} closed with {} requests in flight", settings.names(),
+                        settings.requests() - slots.availablePermits());
+            } else {
+                slots.release(settings.requests());
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+        thread.interrupt();
+        outbox.close();
+    }
+
+    private void run() {
+        try {
+            // A decision on half a cluster could overfill a node whose pods are not known yet.
+            while (!feed.awaitSync(Duration.ofMinutes(1))) {
+                if (isClosed()) {
+                    return;
+                }
+                log.warn("scheduler={} still waits for the first lists of pods, nodes and what else it looks at",
+                        settings.names());
+            }
+            while (true) {
+                slots.acquire();
+                Verdict verdict = decide();
+                if (verdict == null) {
+                    slots.release();
+                    return;
+                }
+                Thread.ofVirtual().name("scheduler-request").start(() -> carryOut(verdict));
+            }
+        } catch (InterruptedException _) {
+            // Only close interrupts, after its patience ran out: the thread ends here.
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Waits for a pod and decides on it; null when closed. */
+    private @Nullable Verdict decide() throws InterruptedException {
+        lock.lockInterruptibly();
+        try {
+            while (!closed) {
+                long begin = time.nanos();
+                Verdict verdict = next(begin);
+                long end = time.nanos();
+                boolean told = passOn(end);
+                if (verdict != null) {
+                    count(verdict.choice(), end - begin);
+                    return verdict;
+                }
+                if (!told) {
+                    setTimer();
+                    news.await();
+                }
+            }
+            return null;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private @Nullable Verdict next(long now) {
+        deciding = true;
+        try {
+            return planner.next(now);
+        } finally {
+            deciding = false;
+        }
+    }
+
+    /** Tells the planner what waits to be told; returns whether there was anything. */
+    private boolean passOn(long now) {
+        boolean any = false;
+        for (ObjLongConsumer<Planner> change = untold.poll(); change != null; change = untold.poll()) {
+            any = true;
+            try {
+                change.accept(planner, now);
+            } catch (RuntimeException e) {
+                log.error("scheduler={} could not take note of a change", settings.names(), e);
+            }
+        }
+        return any;
+    }
+
+    private void count(Choice choice, long nanos) {
+        decisionNanos += nanos;
+        switch (choice) {
+            case Choice.Node to -> placed += to.volumes().isEmpty() ? 1 : 0;
+            case Choice.Nowhere nowhere -> {
+                refused++;
+                evicted += nowhere.room() instanceof Room.Made made ? made.victims().size() : 0;
+            }
+            case Choice.GivenUp _ -> failedBindings++;
+        }
+    }
+
+    private void setTimer() {
+        OptionalLong next = planner.nextDue();
+        if (timer != null) {
+            timer.cancel();
+            timer = null;
+        }
+        if (next.isPresent()) {
+            timerDue = next.getAsLong();
+            timer = time.after(Duration.ofNanos(Math.max(0, timerDue - time.nanos())), this::wake);
+        }
+    }
+
+    private void wake() {
+        lock.lock();
+        try {
+            news.signalAll();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void carryOut(Verdict verdict) {
+        Attempt attempt = verdict.attempt();
+        try {
+            switch (verdict.choice()) {
+                case Choice.Node(String node, var plan) when plan.isEmpty() ->
+                    check(attempt, node, "binding", outbox.bind(attempt.pod(), node));
+                case Choice.Node(String node, var plan) ->
+                    check(attempt, node, "volumes", volumes.write(plan, node));
+                case Choice.Nowhere nowhere -> refuse(attempt, nowhere);
+                case Choice.GivenUp(String message) ->
+                    outbox.refused(feed.pod(attempt.pod()), "SchedulerError", message, null);
+            }
+        } finally {
+            slots.release();
+        }
+    }
+
+    private void refuse(Attempt attempt, Choice.Nowhere nowhere) {
+        PodFacts pod = attempt.pod();
+        switch (nowhere.room()) {
+            case Room.None _ -> outbox.refused(feed.pod(pod), "Unschedulable", nowhere.message(), "");
+            case Room.Awaited _ -> outbox.refused(feed.pod(pod), "Unschedulable", nowhere.message(), null);
+            case Room.Made made -> {
+                log.info("scheduler={} pod={} priority={} node={} evicts={}", pod.schedulerName(), pod.name(),
+                        pod.priority(), made.node(), made.victims().stream().map(PodFacts::name).toList());
+                // Nominated first: who sees a victim go can see what for.
+                outbox.refused(feed.pod(pod), "Unschedulable", nowhere.message(), made.node());
+                made.displaced().forEach(outbox::displaced);
+                made.victims().forEach(victim -> evict(victim, pod, made.node()));
+            }
+        }
+    }
+
+    private void evict(PodFacts victim, PodFacts preemptor, String node) {
+        Exception failure = outbox.evict(victim, feed.pod(victim), preemptor, node);
+        if (failure != null) {
+            log.warn("scheduler={} pod={} node={} cannot be evicted: {}", preemptor.schedulerName(), victim.name(),
+                    node, failure.toString());
+            tell((known, now) -> known.evictionFailed(preemptor, victim, now));
+        }
+    }
+
+    private void check(Attempt attempt, String node, String what, @Nullable Exception failure) {
+        if (failure == null) {
+            return;
+        }
+        PodFacts pod = attempt.pod();
+        Pod shown = feed.pod(pod);
+        if (failure instanceof KubernetesClientException refused && refused.getCode() == CONFLICT) {
+            // Another scheduler of this name was faster, or the pod has gone.
+            log.info("scheduler={} pod={} node={} {} refused: {}", pod.schedulerName(), pod.name(), node, what,
+                    refused.getStatus() == null ? refused.getMessage() : refused.getStatus().getMessage());
+        } else {
+            log.warn("scheduler={} pod={} node={} {} failed: {}", pod.schedulerName(), pod.name(), node, what,
+                    failure.toString());
+        }
+        PodFacts current = shown == null ? null : PodFacts.of(shown);
+        tell((known, now) -> {
+            failedBindings++;
+            known.bindingFailed(attempt, current, now);
+        });
+    }
+
+    private void tell(ObjLongConsumer<Planner> change) {
+        untold.add(change);
+        if (deciding) {
+            return;
+        }
+        lock.lock();
+        try {
+            long now = time.nanos();
+            passOn(now);
+            OptionalLong next = planner.nextDue();
+            // Also when a pod comes due earlier than the timer was set for: the thread must set it anew.
+            if (planner.hasWork(now) || (next.isPresent() && (timer == null || next.getAsLong() - timerDue < 0))) {
+                news.signal();
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private boolean isClosed() {
+        lock.lock();
+        try {
+            return closed;
+        } finally {
+            lock.unlock();
+        }
+    }
+}

@@ -1,0 +1,120 @@
+package dev.highlander.controlplane.store.postgres;
+
+import dev.highlander.controlplane.store.StoreOptions;
+import dev.highlander.controlplane.store.sequence.GroupCommit;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.OptionalLong;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Takes a snapshot when there is enough log since the last one, and deletes what it makes superfluous.
+ *
+ * <p>Every server of a store has one of these; the database lets one at a time go ahead. It writes rows that nobody reads yet and deletes
+ * rows that nobody writes, a few at a time, on a connection of its own.
+ */
+final class Compaction implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Compaction.class);
+    private static final Duration BETWEEN_LOOKS = Duration.ofSeconds(1);
+
+    /** The log's newest minute is kept in any case, so what was spared at one time is due at the next. */
+    private static final Duration BETWEEN_DELETIONS = Duration.ofMinutes(1);
+
+    private final Database database;
+    private final SnapshotTable table;
+    private final Replica replica;
+    private final StoreOptions options;
+    private final Line line;
+    private final Thread thread;
+    private final CountDownLatch closed = new CountDownLatch(1);
+
+    /** Where the replica's count of bytes stood when the last snapshot was taken. Only the thread's. */
+    private long counted;
+
+    Compaction(Database database, SnapshotTable table, Replica replica, StoreOptions options) {
+        this.database = database;
+        this.table = table;
+        this.replica = replica;
+        this.options = options;
+        this.line = new Line(database);
+        this.thread = Thread.ofVirtual().name("store-compaction").unstarted(this::run);
+    }
+
+    void start() {
+        thread.start();
+    }
+
+    private void run() {
+        long deleted = options.clock().getAsLong();
+        while (!awaitClose(BETWEEN_LOOKS)) {
+            try {
+                boolean taken = replica.bytes() - counted >= options.snapshotBytes() && attempt();
+                if (taken || options.clock().getAsLong() - deleted >= BETWEEN_DELETIONS.toNanos()) {
+                    delete();
+                    deleted = options.clock().getAsLong();
+                }
+            } catch (SQLException | RuntimeException e) {
+                if (!isClosed()) {
+                    LOG.warn("store=postgres event=compaction-failed reason='{}' next='trying again later'",
+                            database.reason(e));
+                }
+            }
+        }
+    }
+
+    /** Takes a snapshot if the database agrees that it is due. */
+    private boolean attempt() throws SQLException {
+        long began = options.clock().getAsLong();
+        long reached = replica.bytes();
+        Replica.State state = replica.state();
+        OptionalLong since = table.housekeeping(line,
+                connection -> table.begin(connection, state.position(), options.snapshotBytes()));
+        if (since.isPresent()) {
+            counted = reached - since.getAsLong();
+            return false;
+        }
+        // Each part is a transaction of its own, so that nothing waits for long.
+        long bytes = table.write(call -> table.housekeeping(line, call), state.root(), this::isClosed);
+        if (bytes < 0) {
+            return false;
+        }
+        counted = reached;
+        Duration time = Duration.ofNanos(options.clock().getAsLong() - began);
+        LOG.info("store=postgres event=snapshot revision={} entries={} bytes={} millis={}",
+                state.root().revision(), state.root().tree().size(), bytes, time.toMillis());
+        options.observer().snapshotTaken(state.root().revision(), bytes, time);
+        return true;
+    }
+
+    private void delete() throws SQLException {
+        int rows = 0;
+        int some;
+        do {
+            some = table.housekeeping(line, table::forget);
+            rows += some;
+        } while (some > 0 && !isClosed());
+        LOG.debug("store=postgres event=compacted rows={}", rows);
+    }
+
+    private boolean isClosed() {
+        return closed.getCount() == 0;
+    }
+
+    private boolean awaitClose(Duration longest) {
+        try {
+            return closed.await(longest.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            return true;
+        }
+    }
+
+    @Override
+    public void close() {
+        closed.countDown();
+        line.close();
+        GroupCommit.join(thread);
+    }
+}

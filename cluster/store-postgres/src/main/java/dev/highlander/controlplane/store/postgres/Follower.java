@@ -1,0 +1,285 @@
+package dev.highlander.controlplane.store.postgres;
+
+import dev.highlander.controlplane.store.StoreException;
+import dev.highlander.controlplane.store.sequence.GroupCommit;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads on in the log whenever somebody says that there is news, somebody wants to be sure that there is none, or a while has passed.
+ *
+ * <p>Who wants to be sure waits for a look that began after he asked: then everything is shown that anybody had been acknowledged by
+ * then. One look serves all who wait for it.
+ */
+final class Follower implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Follower.class);
+    private static final Duration SHORTEST_PAUSE = Duration.ofMillis(20);
+    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(1);
+
+    /** Is told where the log is, whenever a connection has been made: it may have moved to another server. */
+    interface PlaceListener {
+        void at(String place);
+    }
+
+    private final Database database;
+    private final LogTable table;
+    private final SnapshotTable snapshots;
+    private final Replica replica;
+    private final Outage outage;
+    private final Line line;
+    private final Thread thread;
+
+    private final ReentrantLock lock = new ReentrantLock();
+    private final Condition wanted = lock.newCondition();
+    private final Condition answered = lock.newCondition();
+
+    // Guarded by lock: looks are numbered by who asks for them.
+    private long asked;
+    private long served;
+    private boolean news;
+    private boolean closed;
+
+    // Set once, before the thread starts.
+    private PlaceListener places = _ -> {};
+    private LastSeen lastSeen = new LastSeen(null, System::nanoTime);
+
+    Follower(Database database, LogTable table, SnapshotTable snapshots, Replica replica, Outage outage) {
+        this.database = database;
+        this.table = table;
+        this.snapshots = snapshots;
+        this.replica = replica;
+        this.outage = outage;
+        this.line = new Line(database);
+        this.thread = Thread.ofPlatform().name("store-follower").daemon().unstarted(this::run);
+    }
+
+    /**
+     * Takes what there is, then follows.
+     *
+     * @param listener is told where the log is
+     * @param memory is told what has been seen
+     */
+    void start(PlaceListener listener, LastSeen memory) throws SQLException {
+        places = listener;
+        lastSeen = memory;
+        look();
+        memory.write(replica.state().position());
+        thread.start();
+    }
+
+    /** There may be something new. Never blocks. */
+    void nudge() {
+        lock.lock();
+        try {
+            news = true;
+            wanted.signal();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /**
+     * Waits until everything is shown that had been acknowledged to anybody when this was called.
+     *
+     * @throws StoreException if the log cannot be read within the configuration's patience, or the waiting thread is interrupted
+     */
+    void catchUp() {
+        long remaining = database.config().patience().toNanos();
+        lock.lock();
+        try {
+            long ticket = ++asked;
+            wanted.signal();
+            while (served < ticket) {
+                if (closed) {
+                    throw new StoreException("the store is closed");
+                }
+                if (remaining <= 0 || outage.lasts(database.config().patience())) {
+                    StoreException reason = outage.reason();
+                    throw reason != null
+                            ? new StoreException(String.valueOf(reason.getMessage()), reason)
+                            : new StoreException(
+                                    "PostgreSQL at " + database.config() + " has not told its newest revision within "
+                                            + database.config().patience().toMillis() + " ms");
+                }
+                remaining = answered.awaitNanos(remaining);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new StoreException("interrupted while waiting for the newest revision", e);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void run() {
+        Duration pause = SHORTEST_PAUSE;
+        for (long round = await(database.config().pollInterval()); round >= 0;) {
+            try {
+                look();
+                lastSeen.note(replica.state().position());
+                outage.over();
+                serve(round);
+                pause = SHORTEST_PAUSE;
+                round = await(database.config().pollInterval());
+            } catch (SQLException e) {
+                round = failed(database.failure("read the log", e), pause);
+                pause = longer(pause);
+            } catch (RuntimeException e) {
+                if (!isClosed()) {
+                    LOG.error("store=postgres event=unreadable what='the log'", e);
+                }
+                round = failed(
+                        new StoreException("the log in PostgreSQL at " + database.config() + " cannot be followed: "
+                                + e.getMessage(), e),
+                        pause);
+                pause = longer(pause);
+            }
+        }
+    }
+
+    private long failed(StoreException reason, Duration pause) {
+        if (!isClosed()) {
+            outage.failed(reason);
+        }
+        lock.lock();
+        try {
+            answered.signalAll();
+            long nanos = pause.toNanos();
+            while (!closed && nanos > 0) {
+                nanos = wanted.awaitNanos(nanos);
+            }
+            return closed ? -1 : asked;
+        } catch (InterruptedException e) {
+            return endedBy(e);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private static Duration longer(Duration pause) {
+        Duration twice = pause.multipliedBy(2);
+        return twice.compareTo(LONGEST_PAUSE) < 0 ? twice : LONGEST_PAUSE;
+    }
+
+    /** Waits for a reason to look, and returns whom the look will serve; -1 if this is closed. */
+    private long await(Duration longest) {
+        lock.lock();
+        try {
+            long nanos = longest.toNanos();
+            while (!closed && !news && asked == served && nanos > 0) {
+                nanos = wanted.awaitNanos(nanos);
+            }
+            news = false;
+            return closed ? -1 : asked;
+        } catch (InterruptedException e) {
+            return endedBy(e);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private static long endedBy(InterruptedException e) {
+        // Nobody interrupts this thread, which is not handed out.
+        LOG.error("store=postgres event=ended what='following the log'", e);
+        return -1;
+    }
+
+    private void serve(long round) {
+        lock.lock();
+        try {
+            served = Math.max(served, round);
+            answered.signalAll();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private boolean isClosed() {
+        lock.lock();
+        try {
+            return closed;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Takes all that is new. */
+    private void look() throws SQLException {
+        if (line.open()) {
+            places.at(line.call(table::place));
+        }
+        while (true) {
+            Position from = replica.state().position();
+            LogTable.Tail tail = line.call(connection -> table.tail(connection, from.revision()));
+            if (!leadsOn(from, tail)) {
+                beginAnew(from);
+                return;
+            }
+            for (LogRow row : tail.rows()) {
+                if (row.revision() > from.revision().value() && replica.offer(row) == Replica.Fit.MISFIT) {
+                    // Somebody else has offered batches of another log meanwhile, or this one has changed: the next look tells.
+                    break;
+                }
+            }
+            Position reached = replica.state().position();
+            if (reached.revision().value() >= tail.newest()) {
+                return;
+            }
+            if (reached.equals(from)) {
+                throw new StoreException("the log in PostgreSQL at " + database.config() + " ends with revision "
+                        + tail.newest() + ", but nothing in it follows revision " + from
+                        + "; run highlander store check");
+            }
+        }
+    }
+
+    /** Whether the log has the batch that this server stands at, or at least one that follows it. */
+    private static boolean leadsOn(Position from, LogTable.Tail tail) {
+        List<LogRow> rows = tail.rows();
+        if (rows.isEmpty()) {
+            return false;
+        }
+        LogRow first = rows.getFirst();
+        return first.revision() == from.revision().value()
+                ? first.batch().equals(from.batch())
+                : first.previous().equals(from.batch());
+    }
+
+    /** Reads everything again, because the log has been cut off above this server's place, or is another one. */
+    private void beginAnew(Position from) throws SQLException {
+        boolean lost = line.call(connection -> table.leap(connection, from.revision(), "leap"));
+        if (lost) {
+            LOG.error(
+                    "store=postgres event=changes-lost revision={} what='the database at {} no longer has changes that had been"
+                            + " acknowledged: it has been restored, or a standby that lagged has taken over; all clients relist'",
+                    from.revision(), database.config());
+        } else {
+            LOG.warn(
+                    "store=postgres event=left-behind revision={} what='the log no longer has what followed; all clients of this"
+                            + " server reload'",
+                    from.revision());
+        }
+        Replica.State state = table.readOn(line, replica, snapshots.load(line));
+        replica.restart(state, lost);
+    }
+
+    @Override
+    public void close() {
+        lock.lock();
+        try {
+            closed = true;
+            wanted.signalAll();
+            answered.signalAll();
+        } finally {
+            lock.unlock();
+        }
+        line.close();
+        GroupCommit.join(thread);
+        lastSeen.write(replica.state().position());
+    }
+}

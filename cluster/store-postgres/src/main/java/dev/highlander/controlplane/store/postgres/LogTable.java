@@ -1,0 +1,238 @@
+package dev.highlander.controlplane.store.postgres;
+
+import dev.highlander.controlplane.store.Revision;
+import dev.highlander.postgres.SynchronousStandby;
+import java.sql.Array;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Types;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+import org.postgresql.PGConnection;
+
+/** The calls of the log's functions; what they do stands beside them, in the migrations. */
+final class LogTable {
+    /** How many bytes of changes one look at the log fetches at most, and one batch more. */
+    private static final long TAIL_BYTES = 8 << 20;
+
+    private final String append;
+    private final String tail;
+    private final String confirm;
+    private final String holds;
+    private final String leap;
+    private final String lost;
+    private final String place;
+
+    LogTable(Database database) {
+        // A procedure that commits must be alone in its round trip, and a pooler's session is not ours to change: so the settings of
+        // its transaction are made while an argument is evaluated.
+        String bounded = "case when " + database.lockTimeout() + " || " + SynchronousStandby.SHOW_WARNINGS
+                + " is not null then ?::bigint end";
+        append = "call " + database.qualified("highlander_append_1") + "(" + bounded
+                + ", ?, ?, ?, ?, ?, ?, ?, null, null, null, null)";
+        leap = "call " + database.qualified("highlander_leap_1") + "(" + bounded + ", ?, null)";
+        String log = database.qualified("highlander_log");
+        // The function counts the batch that the reader stands at against the limit, although it does not return its changes.
+        tail = "select * from " + database.qualified("highlander_tail_1") + "(" + bounded
+                + ", ? + coalesce((select octet_length(payload) from " + log + " where revision = ?), 0))";
+        String parts = database.qualified("highlander_snapshot_parts");
+        // Only a transaction that writes waits for the standby. Under the log's lock, so that at most one backend waits.
+        confirm = "select " + database.lockTimeout() + ", " + SynchronousStandby.SHOW_WARNINGS
+                + ", case when current_setting('synchronous_commit') = 'off' then set_config('synchronous_commit', 'on', true) end;"
+                + "select pg_advisory_xact_lock(hashtext('highlander_log'), hashtext('" + database.schema() + "'));"
+                + "insert into " + parts + " (revision, part, payload) values (-1, 0, '');"
+                + "delete from " + parts + " where revision = -1";
+        holds = "select from " + log + " where revision = ? and batch = ?";
+        lost = "select (select max(revision) from " + log + ") where not exists (select from " + log
+                + " where revision = ? and batch = ?) and exists (select from " + log + " where revision <= ?)";
+        place = "select " + database.qualified("highlander_place_1") + "()";
+    }
+
+    /** What became of a batch. */
+    sealed interface Answer {
+        /**
+         * It is in the log.
+         *
+         * @param row where, without its payload; its keys are null if all changes were kept
+         */
+        record Kept(LogRow row) implements Answer {}
+
+        /** Others have changed all its keys; nothing of it is in the log. */
+        record Disputed() implements Answer {}
+
+        /** The log does not lead on from where the batch was decided; nothing of it is in this log, or it no longer knows. */
+        record Elsewhere() implements Answer {}
+    }
+
+    /**
+     * What the log holds after a place.
+     *
+     * @param newest the newest revision
+     * @param rows the batches from that place on, itself included if it is still there; not all if they are many
+     */
+    record Tail(long newest, List<LogRow> rows) {}
+
+    /**
+     * Appends a batch, once however often this is called with it.
+     *
+     * @param notice what listeners are told; null if they are told otherwise
+     */
+    Answer append(Connection connection, Batch batch, @Nullable String notice) throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(append)) {
+            statement.setLong(1, batch.base().revision().value());
+            statement.setObject(2, batch.base().batch());
+            statement.setObject(3, batch.id());
+            statement.setShort(4, (short) batch.format());
+            PGConnection driver = connection.unwrap(PGConnection.class);
+            statement.setArray(5, driver.createArrayOf("int8", batch.keys()));
+            statement.setArray(6, driver.createArrayOf("int4", batch.ends()));
+            statement.setBytes(7, batch.payload());
+            statement.setString(8, notice);
+            try (ResultSet answer = statement.executeQuery()) {
+                SynchronousStandby.requireConfirmed(statement);
+                answer.next();
+                String state = answer.getString(1);
+                return switch (state) {
+                    case "kept" -> kept(batch, answer);
+                    case "disputed" -> new Answer.Disputed();
+                    case "elsewhere" -> new Answer.Elsewhere();
+                    default -> throw new SQLException("highlander_append_1 answered '" + state + "'");
+                };
+            }
+        }
+    }
+
+    private static Answer kept(Batch batch, ResultSet answer) throws SQLException {
+        long[] keys = longs(answer.getArray(4));
+        return new Answer.Kept(new LogRow(answer.getLong(2), keys == null ? batch.keys().length : keys.length,
+                batch.id(), uuid(answer, 3), batch.format(), keys, null));
+    }
+
+    /**
+     * Returns once all that the log shows has reached the synchronous standby, if there is one: a commit waits for everything before it.
+     * A batch whose own commit was cut short is visible although it has not.
+     */
+    void confirm(Connection connection) throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(confirm)) {
+            statement.execute();
+            SynchronousStandby.requireConfirmed(statement);
+        }
+    }
+
+    /** Whether a batch is in the log. */
+    boolean holds(Connection connection, LogRow row) throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(holds)) {
+            statement.setLong(1, row.revision());
+            statement.setObject(2, row.batch());
+            try (ResultSet found = statement.executeQuery()) {
+                return found.next();
+            }
+        }
+    }
+
+    /** Reads on from a place. */
+    Tail tail(Connection connection, Revision from) throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(tail)) {
+            statement.setLong(1, from.value());
+            statement.setLong(2, TAIL_BYTES);
+            statement.setLong(3, from.value());
+            try (ResultSet found = statement.executeQuery()) {
+                long newest = 0;
+                List<LogRow> rows = new ArrayList<>();
+                while (found.next()) {
+                    newest = found.getLong(1);
+                    rows.add(new LogRow(found.getLong(2), found.getInt(3), uuid(found, 4), uuid(found, 5),
+                            found.getInt(6), longs(found.getArray(7)), found.getBytes(8)));
+                }
+                return new Tail(newest, rows);
+            }
+        }
+    }
+
+    /**
+     * The newest state, read from an older one without showing anything.
+     *
+     * @throws IllegalStateException if the log does not lead there
+     */
+    Replica.State readOn(Line line, Replica replica, Replica.State from) throws SQLException {
+        Replica.State state = from;
+        Tail read;
+        do {
+            Position reached = state.position();
+            read = line.call(connection -> tail(connection, reached.revision()));
+            for (LogRow row : read.rows()) {
+                if (row.revision() > state.position().revision().value()) {
+                    state = replica.after(state, row);
+                }
+            }
+            if (state.position().equals(reached) && reached.revision().value() != read.newest()) {
+                throw new IllegalStateException("the log has nothing after revision " + reached);
+            }
+        } while (state.position().revision().value() < read.newest());
+        return state;
+    }
+
+    /**
+     * Has the log go on far beyond a revision, if the database has lost changes up to there that had been seen.
+     *
+     * @return false if the log has only been cut off above that revision
+     */
+    boolean leap(Connection connection, Revision seen, @Nullable String notice) throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(leap)) {
+            statement.setLong(1, seen.value());
+            if (notice == null) {
+                statement.setNull(2, Types.VARCHAR);
+            } else {
+                statement.setString(2, notice);
+            }
+            try (ResultSet answer = statement.executeQuery()) {
+                return answer.next() && answer.getBoolean(1);
+            }
+        }
+    }
+
+    /**
+     * The newest revision if the log led to a place once and does not any more; empty if it does, or has been cut off above that place, as it
+     * is in time, so that nobody can tell.
+     */
+    OptionalLong lost(Connection connection, Position seen) throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(lost)) {
+            statement.setLong(1, seen.revision().value());
+            statement.setObject(2, seen.batch());
+            statement.setLong(3, seen.revision().value());
+            try (ResultSet answer = statement.executeQuery()) {
+                return answer.next() ? OptionalLong.of(answer.getLong(1)) : OptionalLong.empty();
+            }
+        }
+    }
+
+    /** What tells this log from a copy of it elsewhere. */
+    String place(Connection connection) throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(place);
+                ResultSet answer = statement.executeQuery()) {
+            answer.next();
+            return answer.getString(1);
+        }
+    }
+
+    private static UUID uuid(ResultSet row, int column) throws SQLException {
+        return row.getObject(column, UUID.class);
+    }
+
+    private static long @Nullable [] longs(@Nullable Array array) throws SQLException {
+        if (array == null) {
+            return null;
+        }
+        Long[] boxed = (Long[]) array.getArray();
+        long[] values = new long[boxed.length];
+        for (int i = 0; i < boxed.length; i++) {
+            values[i] = boxed[i];
+        }
+        return values;
+    }
+}

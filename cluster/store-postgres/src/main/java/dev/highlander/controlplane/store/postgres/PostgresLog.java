@@ -1,0 +1,117 @@
+package dev.highlander.controlplane.store.postgres;
+
+import dev.highlander.controlplane.store.Revision;
+import dev.highlander.controlplane.store.StoreOptions;
+import dev.highlander.controlplane.store.backup.Contents;
+import dev.highlander.controlplane.store.format.Encoder;
+import dev.highlander.controlplane.store.timeline.Root;
+import dev.highlander.controlplane.store.timeline.Timeline;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+
+/** The tables of a PostgreSQL store for the one who checks, backs up or restores it. Methods throw {@link StoreException}. */
+public final class PostgresLog {
+    private final Database database;
+
+    /** Connects to nothing yet. */
+    public PostgresLog(PostgresStoreConfig config) {
+        database = new Database(config);
+    }
+
+    /** Reads up to the first damage without changing anything, also while servers write; empty if the database has no store. */
+    public Optional<Contents> read() {
+        try (Line line = new Line(database)) {
+            return line.call(connection -> Schema.exists(database, connection))
+                    ? Optional.of(read(line))
+                    : Optional.empty();
+        } catch (SQLException e) {
+            throw database.failure("read the store", e);
+        }
+    }
+
+    private Contents read(Line line) throws SQLException {
+        Root reached = Root.EMPTY;
+        try {
+            Replica.State snapshot = new SnapshotTable(database).load(line);
+            reached = snapshot.root();
+            Replica replica = new Replica(new Timeline(reached, StoreOptions.defaults()), snapshot.position().batch());
+            return Contents.whole(new LogTable(database).readOn(line, replica, snapshot).root());
+        } catch (RuntimeException e) {
+            return new Contents(reached, "PostgreSQL at " + database.config() + ": " + e.getMessage(), List.of());
+        }
+    }
+
+    /** Whether an API server uses the store, as far as this role can see: each reads the log every second. */
+    public boolean isServed() {
+        try (Connection connection = database.connect()) {
+            database.chooseSchema(connection);
+            try (PreparedStatement statement = connection.prepareStatement("""
+                    select from pg_stat_activity
+                    where datname = current_database() and strpos(query, ?) > 0
+                      and state_change > clock_timestamp() - interval '3 seconds'""")) {
+                statement.setString(1, database.qualified("highlander_tail_1") + "(");
+                try (ResultSet found = statement.executeQuery()) {
+                    return found.next();
+                }
+            }
+        } catch (SQLException e) {
+            throw database.failure("look for API servers", e);
+        }
+    }
+
+    /**
+     * Makes some contents all that the store holds, in one transaction; creates the tables if need be.
+     *
+     * @param now the time, from which the new revision is made
+     * @return that revision
+     */
+    public Revision replaceWith(Contents contents, Instant now) {
+        try (Line line = new Line(database)) {
+            Schema.ensure(database);
+            Revision revision = line.call(connection -> replace(connection, contents, now));
+            return line.call(connection -> {
+                new LogTable(database).confirm(connection);
+                return revision;
+            });
+        } catch (SQLException e) {
+            throw database.failure("write the store", e);
+        }
+    }
+
+    private Revision replace(Connection connection, Contents contents, Instant now) throws SQLException {
+        String log = database.qualified("highlander_log");
+        String snapshots = database.qualified("highlander_snapshots");
+        connection.setNetworkTimeout(Runnable::run, Math.toIntExact(Duration.ofMinutes(5).toMillis()));
+        connection.setAutoCommit(false);
+        try (Statement statement = connection.createStatement()) {
+            statement.execute("set local statement_timeout = 0; select " + database.lockTimeout()
+                    + "; select pg_advisory_xact_lock(hashtext('highlander_log'), hashtext('" + database.schema()
+                    + "'))");
+            Root root;
+            try (ResultSet newest = statement.executeQuery("select coalesce(max(revision), 0) from " + log)) {
+                newest.next();
+                root = contents.atUnusedRevision(new Revision(newest.getLong(1)), now);
+            }
+            // The log begins again with an empty batch that follows no other, so that every server loads the snapshot.
+            String values = root.revision() + ", '" + UUID.randomUUID() + "', " + Encoder.VERSION;
+            statement.execute("delete from " + log + "; delete from " + snapshots + "; delete from "
+                    + database.qualified("highlander_snapshot_parts") + "; insert into " + log
+                    + " (revision, batch, format, changes, previous, keys, payload) values (" + values
+                    + ", 0, gen_random_uuid(), '{}', ''); insert into " + snapshots
+                    + " (revision, batch, format) values ("
+                    + values + ")");
+            new SnapshotTable(database).write(call -> call.on(connection), root, () -> false);
+            connection.commit();
+            connection.setAutoCommit(true);
+            return root.revision();
+        }
+    }
+}

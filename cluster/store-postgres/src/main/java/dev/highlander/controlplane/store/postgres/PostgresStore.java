@@ -1,0 +1,132 @@
+package dev.highlander.controlplane.store.postgres;
+
+import dev.highlander.controlplane.store.Revision;
+import dev.highlander.controlplane.store.Store;
+import dev.highlander.controlplane.store.StoreException;
+import dev.highlander.controlplane.store.StoreOptions;
+import dev.highlander.controlplane.store.sequence.SequencedStore;
+import dev.highlander.controlplane.store.timeline.Timeline;
+import io.lettuce.core.RedisURI;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.OptionalLong;
+import java.util.concurrent.locks.LockSupport;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Opens the store in PostgreSQL (14 or later), which any number of API servers may have open at once.
+ *
+ * <p>Each keeps all objects in memory, so reads and watches cost the database nothing; a linearizable read costs a question for the newest
+ * revision, which many readers share. While the database is away, {@link Store#view()} and watches go on with what is known, writes and
+ * {@link Store#latest()} fail after the configuration's patience, and all goes on by itself when it is back.
+ */
+public final class PostgresStore {
+    private static final Logger LOG = LoggerFactory.getLogger(PostgresStore.class);
+    private static final long BETWEEN_TRIES_NANOS = 250_000_000;
+
+    private PostgresStore() {}
+
+    /**
+     * Opens the store; makes its tables if they are missing.
+     *
+     * <p>Of the options, {@code segmentBytes} has no meaning here, and {@code snapshotBytes} is how much is written to the log between two
+     * snapshots.
+     *
+     * @param config where it is
+     * @param options the limits
+     * @throws StoreException if the database cannot be reached within the configuration's patience, or used at all; the message says what
+     *     to do
+     */
+    public static Store open(PostgresStoreConfig config, StoreOptions options) {
+        return open(config, new LastSeen(null, options.clock()), options);
+    }
+
+    /**
+     * The same, and remembers what it has last seen: so that changes which the database loses while no server is up are missed.
+     *
+     * @param memory a file of this server's own; need not exist
+     * @throws ChangesLostException if the database has lost changes that this server had seen
+     * @throws StoreException as above
+     */
+    public static Store open(PostgresStoreConfig config, Path memory, StoreOptions options) {
+        return open(config, new LastSeen(memory, options.clock()), options);
+    }
+
+    private static Store open(PostgresStoreConfig config, LastSeen lastSeen, StoreOptions options) {
+        Database database = new Database(config);
+        long began = options.clock().getAsLong();
+        for (boolean told = false;; told = true) {
+            try {
+                Schema.ensure(database);
+                return open(database, lastSeen, options);
+            } catch (SQLException e) {
+                boolean patient = options.clock().getAsLong() - began < config.startPatience().toNanos();
+                if (!patient || Database.isForGood(e) || Thread.currentThread().isInterrupted()) {
+                    throw database.failure("open the store", e);
+                }
+                if (!told) {
+                    LOG.warn("store=postgres event=waiting database={} reason='{}'", config, database.reason(e));
+                }
+                LockSupport.parkNanos(BETWEEN_TRIES_NANOS);
+            }
+        }
+    }
+
+    private static Store open(Database database, LastSeen lastSeen, StoreOptions options) throws SQLException {
+        PostgresStoreConfig config = database.config();
+        LogTable table = new LogTable(database);
+        SnapshotTable snapshots = new SnapshotTable(database);
+        Replica.State state;
+        try (Line line = new Line(database)) {
+            requireKnown(config, table, lastSeen, line);
+            state = snapshots.load(line);
+        }
+        Timeline timeline = new Timeline(state.root(), options);
+        Replica replica = new Replica(timeline, state.position().batch());
+        Outage away = new Outage("reaching the database", options.clock());
+        Follower follower = new Follower(database, table, snapshots, replica, away);
+        Outage hearing = new Outage("hearing of news at once", options.clock());
+        RedisURI events = config.events();
+        Announcements announcements = events == null
+                ? new DatabaseAnnouncements(database, follower, hearing)
+                : new StreamAnnouncements(config, events, replica, follower, hearing);
+        try {
+            follower.start(announcements::at, lastSeen);
+        } catch (SQLException | RuntimeException e) {
+            announcements.close();
+            follower.close();
+            throw e;
+        }
+        announcements.start();
+        Compaction compaction = new Compaction(database, snapshots, replica, options);
+        compaction.start();
+        PostgresSequencer sequencer = new PostgresSequencer(database, table, replica, follower, announcements,
+                compaction,
+                options, away);
+        sequencer.start();
+        LOG.info("store=postgres event=opened database={} schema={} snapshot={} revision={} entries={}", config,
+                database.schema(),
+                state.root().revision(),
+                timeline.newest().revision(), timeline.newest().tree().size());
+        return new SequencedStore(timeline, sequencer);
+    }
+
+    /** Whoever has seen changes that are no more must not go on as if nothing had happened: clients have seen them, too. */
+    private static void requireKnown(PostgresStoreConfig config, LogTable table, LastSeen lastSeen, Line line)
+            throws SQLException {
+        Position before = lastSeen.read().orElse(null);
+        OptionalLong newest = before == null
+                ? OptionalLong.empty()
+                : line.call(connection -> table.lost(connection, before));
+        if (before == null || newest.isEmpty()) {
+            return;
+        }
+        Revision seen = before.revision();
+        if (!config.acceptLoss()) {
+            throw new ChangesLostException(config, seen, newest.getAsLong());
+        }
+        boolean _ = line.call(connection -> table.leap(connection, seen, "leap"));
+        LOG.warn("store=postgres event=loss-accepted revision={} database={}", seen, config);
+    }
+}

@@ -1,0 +1,226 @@
+package dev.highlander.controlplane.store.postgres;
+
+import dev.highlander.controlplane.store.Entry;
+import dev.highlander.controlplane.store.Revision;
+import dev.highlander.controlplane.store.StoreException;
+import dev.highlander.controlplane.store.format.Decoder;
+import dev.highlander.controlplane.store.format.Encoder;
+import dev.highlander.controlplane.store.timeline.Root;
+import dev.highlander.controlplane.store.tree.EntryTree;
+import java.nio.ByteBuffer;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.UUID;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** All entries at one revision, in parts of about a MiB, so that a start need not read all history. */
+final class SnapshotTable {
+    private static final int PART = 1 << 20;
+    private static final int PARTS_AT_ONCE = 4;
+    private static final int ROWS_AT_ONCE = 500;
+
+    private final String first;
+    private final String newest;
+    private final String parts;
+    private final String begin;
+    private final String addPart;
+    private final String finish;
+    private final String forget;
+    private final String housekeeping;
+
+    SnapshotTable(Database database) {
+        String snapshots = database.qualified("highlander_snapshots");
+        String partTable = database.qualified("highlander_snapshot_parts");
+        first = "select batch from " + database.qualified("highlander_log") + " where revision = 0";
+        newest = "select revision, batch, format, entries from " + snapshots
+                + " where finished is not null order by revision desc limit 1";
+        parts = "select payload from " + partTable + " where revision = ? order by part";
+        // A server may not have noticed yet that the database has lost its newest changes. No log would lead on from its snapshot.
+        String inLog = "exists (select from " + database.qualified("highlander_log")
+                + " l where l.revision = s.revision and l.batch = s.batch)";
+        begin = "select case when " + inLog + " then " + database.qualified("highlander_begin_snapshot_1")
+                + "(s.revision, s.batch, s.format, s.least_bytes) else 0 end"
+                + " from (values (?::bigint, ?::uuid, ?::smallint, ?::bigint)) s (revision, batch, format, least_bytes)";
+        addPart = "insert into " + partTable + " (revision, part, payload) values (?, ?, ?)";
+        finish = "update " + snapshots
+                + " s set finished = clock_timestamp(), entries = ?, bytes = ? where revision = ? and finished is null and "
+                + inLog;
+        forget = "select " + database.qualified("highlander_forget_1") + "(?)";
+        // A standby replays in order, so it never has a deletion without the snapshot before it: nothing here waits for one.
+        housekeeping = "select set_config('synchronous_commit', 'local', true), " + database.lockTimeout();
+    }
+
+    /** Makes a call in a transaction that waits for no standby and for no lock without a bound. */
+    <T> T housekeeping(Line line, Line.Call<T> call) throws SQLException {
+        return line.call(connection -> {
+            connection.setAutoCommit(false);
+            try (Statement statement = connection.createStatement()) {
+                statement.execute(housekeeping);
+            }
+            T result = call.on(connection);
+            connection.commit();
+            connection.setAutoCommit(true);
+            return result;
+        });
+    }
+
+    /** Decides in which transaction a call is made. */
+    interface Calls {
+        int make(Line.Call<Integer> call) throws SQLException;
+    }
+
+    private record Found(Revision revision, UUID batch, int format, long entries) {}
+
+    /**
+     * Reads the newest snapshot; without one, the beginning of everything.
+     *
+     * @throws StoreException if it is not whole, or of a newer version
+     */
+    Replica.State load(Line line) throws SQLException {
+        return line.call(connection -> {
+            connection.setAutoCommit(false);
+            try (Statement statement = connection.createStatement()) {
+                // What is read stays as it is, even if another server removes it meanwhile.
+                statement.execute("set transaction isolation level repeatable read, read only");
+            }
+            Replica.State state = read(connection);
+            connection.commit();
+            connection.setAutoCommit(true);
+            return state;
+        });
+    }
+
+    private Replica.State read(Connection connection) throws SQLException {
+        Found found = newest(connection);
+        if (found == null) {
+            try (Statement statement = connection.createStatement(); ResultSet row = statement.executeQuery(first)) {
+                if (!row.next()) {
+                    throw new StoreException(
+                            "the log has neither a beginning nor a snapshot; restore the database from a backup");
+                }
+                return new Replica.State(Root.EMPTY, new Position(Revision.ZERO, row.getObject(1, UUID.class)));
+            }
+        }
+        String name = "the snapshot of revision " + found.revision();
+        Decoder decoder = Decoder.of(found.format(), name);
+        List<Entry> entries = new ArrayList<>();
+        long bytes = 0;
+        try (PreparedStatement statement = connection.prepareStatement(parts)) {
+            statement.setLong(1, found.revision().value());
+            statement.setFetchSize(PARTS_AT_ONCE);
+            try (ResultSet row = statement.executeQuery()) {
+                while (row.next()) {
+                    ByteBuffer part = ByteBuffer.wrap(row.getBytes(1));
+                    while (part.hasRemaining()) {
+                        Entry entry = decoder.entry(part);
+                        entries.add(entry);
+                        bytes += entry.document().size();
+                    }
+                }
+            }
+        }
+        if (entries.size() != found.entries()) {
+            throw new StoreException(name + " has " + entries.size() + " entries instead of " + found.entries()
+                    + "; restore the database from a backup");
+        }
+        return new Replica.State(new Root(found.revision(), EntryTree.of(entries.iterator()), bytes),
+                new Position(found.revision(), found.batch()));
+    }
+
+    private @Nullable Found newest(Connection connection) throws SQLException {
+        try (Statement statement = connection.createStatement(); ResultSet row = statement.executeQuery(newest)) {
+            return row.next()
+                    ? new Found(new Revision(row.getLong(1)), row.getObject(2, UUID.class), row.getInt(3),
+                            row.getLong(4))
+                    : null;
+        }
+    }
+
+    /**
+     * Asks whether a snapshot of a state is due.
+     *
+     * @param least how many bytes of log there must be since the last one, if that was not larger
+     * @return how many there are, if it is not due or somebody else is at it; empty if it is to be written now
+     */
+    OptionalLong begin(Connection connection, Position position, long least) throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(begin)) {
+            statement.setLong(1, position.revision().value());
+            statement.setObject(2, position.batch());
+            statement.setShort(3, (short) Encoder.VERSION);
+            statement.setLong(4, least);
+            try (ResultSet answer = statement.executeQuery()) {
+                answer.next();
+                long bytes = answer.getLong(1);
+                return answer.wasNull() ? OptionalLong.empty() : OptionalLong.of(bytes);
+            }
+        }
+    }
+
+    /**
+     * Writes a snapshot that was begun, with a call for each part.
+     *
+     * @param stop asked between parts whether to give up
+     * @return its size in bytes; -1 if it was given up, somebody else has taken it for abandoned, or the log has lost its revision
+     */
+    long write(Calls calls, Root root, BooleanSupplier stop) throws SQLException {
+        Encoder encoder = new Encoder();
+        encoder.reset(0);
+        long written = 0;
+        int part = 0;
+        for (Entry entry : root.tree().slice(0, root.tree().size())) {
+            encoder.entry(entry);
+            if (encoder.size() >= PART) {
+                written += add(calls, root.revision(), part++, encoder);
+                if (stop.getAsBoolean()) {
+                    return -1;
+                }
+            }
+        }
+        if (encoder.size() > 0) {
+            written += add(calls, root.revision(), part, encoder);
+        }
+        long bytes = written;
+        int finished = calls.make(connection -> {
+            try (PreparedStatement statement = connection.prepareStatement(finish)) {
+                statement.setLong(1, root.tree().size());
+                statement.setLong(2, bytes);
+                statement.setLong(3, root.revision().value());
+                return statement.executeUpdate();
+            }
+        });
+        return finished == 1 ? written : -1;
+    }
+
+    private int add(Calls calls, Revision revision, int part, Encoder encoder) throws SQLException {
+        byte[] payload = new byte[encoder.size()];
+        encoder.written().get(payload);
+        encoder.reset(0);
+        return calls.make(connection -> {
+            try (PreparedStatement statement = connection.prepareStatement(addPart)) {
+                statement.setLong(1, revision.value());
+                statement.setInt(2, part);
+                statement.setBytes(3, payload);
+                statement.executeUpdate();
+                return payload.length;
+            }
+        });
+    }
+
+    /** Deletes some of what is superfluous, and returns how much: 0 if nothing is left. */
+    int forget(Connection connection) throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(forget)) {
+            statement.setInt(1, ROWS_AT_ONCE);
+            try (ResultSet answer = statement.executeQuery()) {
+                answer.next();
+                return answer.getInt(1);
+            }
+        }
+    }
+}

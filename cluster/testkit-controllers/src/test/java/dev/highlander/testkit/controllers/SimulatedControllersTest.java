@@ -1,0 +1,66 @@
+package dev.highlander.testkit.controllers;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.highlander.testkit.HighlanderTest;
+import dev.highlander.testkit.ManualTime;
+import dev.highlander.testkit.TestCluster;
+import io.fabric8.kubernetes.api.model.apps.Deployment;
+import io.fabric8.kubernetes.api.model.apps.DeploymentBuilder;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Test;
+
+@HighlanderTest(nodes = 2)
+class SimulatedControllersTest {
+    private static final Duration BOUND = Duration.ofMinutes(1);
+
+    @Test
+    void aDeploymentBecomesReadyAndItsPodsAreCollectedWithIt(KubernetesClient client) {
+        Deployment web = client.resource(deployment()).create();
+
+        client.resource(web).waitUntilReady(1, TimeUnit.MINUTES);
+        assertThat(client.pods().list().getItems()).hasSize(2)
+                .allSatisfy(pod -> assertThat(pod.getSpec().getNodeName()).isIn("node-1", "node-2"));
+
+        client.resource(web).delete();
+        await().atMost(BOUND).until(() -> client.pods().list().getItems().isEmpty());
+    }
+
+    @Test
+    @HighlanderTest(controllers = true)
+    void withoutNodesPodsStayPending(KubernetesClient client) {
+        client.resource(deployment()).create();
+
+        await().atMost(BOUND).untilAsserted(() -> assertThat(client.pods().list().getItems())
+                .extracting(pod -> pod.getStatus().getPhase()).containsExactly("Pending", "Pending"));
+        assertThat(client.nodes().list().getItems()).isEmpty();
+    }
+
+    @Test
+    void itStartsWhileTheTestsClockStandsStill() {
+        try (TestCluster cluster = TestCluster.withControllers(1,
+                TestCluster.Options.defaults().in(new ManualTime()))) {
+            assertThat(cluster.client().nodes().list().getItems()).hasSize(1);
+        }
+    }
+
+    @Nested
+    class InANestedClass {
+        @Test
+        void theOuterAnnotationCounts(KubernetesClient client) {
+            assertThat(client.nodes().list().getItems()).hasSize(2);
+        }
+    }
+
+    private static Deployment deployment() {
+        return new DeploymentBuilder().withNewMetadata().withName("web").endMetadata().withNewSpec().withReplicas(2)
+                .withNewSelector().addToMatchLabels("app", "web").endSelector().withNewTemplate().withNewMetadata()
+                .addToLabels("app", "web").endMetadata().withNewSpec().addNewContainer().withName("web")
+                .withImage("nginx")
+                .endContainer().endSpec().endTemplate().endSpec().build();
+    }
+}

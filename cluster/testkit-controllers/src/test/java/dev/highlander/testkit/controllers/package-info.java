@@ -1,0 +1,5 @@
+/** Tests. */
+@NullMarked
+package dev.highlander.testkit.controllers;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,47 @@
+# The options of the JVM, for ./highlander and for bin/highlander of the archive. Sourced with the arguments of the command; sets $options.
+
+# The heap may grow to an eighth of the memory that there is, or that this container may have: 320 MiB at least, and 3 GiB at most, above which references
+# take more time. It stays small as long as that is enough (HeapLimit).
+heap() {
+  kib=8388608
+  [ -r /proc/meminfo ] && read -r _ kib _ </proc/meminfo
+  for file in /sys/fs/cgroup/memory.max /sys/fs/cgroup/memory/memory.limit_in_bytes; do
+    [ -r "$file" ] && read -r most <"$file" && [ "$most" != max ] && [ ${#most} -lt 16 ] && [ $((most / 1024)) -lt "$kib" ] && kib=$((most / 1024))
+  done
+  mib=$((kib / 8192))
+  [ $mib -ge 320 ] || mib=320
+  [ $mib -le 3072 ] || mib=3072
+}
+[ -n "${HIGHLANDER_HEAP:-}" ] || heap
+
+# A small young generation, for pauses of some milliseconds. What outlives one collection may be a request under way; what outlives two has come to stay.
+# What the JIT compilers have used goes back to the system: two arenas instead of one per thread, trimmed now and then.
+# Less inlining and unrolling than usual: the best compiler then has done its work much sooner. What the start-up cache has a profile of is
+# compiled after four times as many calls, and given to the best compiler after eight times as many: else compilers take most of a start.
+# That the room for code fills is no reason to collect the whole heap before it is nearly full.
+# A full heap ends the process: threads that die of it one by one would leave a server that is neither up nor down.
+# Jetty would start the whole of JMX to learn how long a line of the processor's cache is.
+export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-2}"
+cluster_gc="-XX:+UseParallelGC -XX:NewSize=48m -XX:MaxNewSize=48m -Xms88m
+  -XX:InitialSurvivorRatio=8 -XX:MinSurvivorRatio=8 -XX:InitialTenuringThreshold=1 -XX:MaxTenuringThreshold=1"
+common="-Xmx${HIGHLANDER_HEAP:-${mib}m}
+  -XX:MaxInlineLevel=6 -XX:FreqInlineSize=100 -XX:InlineSmallCode=800 -XX:LoopUnrollLimit=16
+  -XX:Tier0InvokeNotifyFreqLog=9 -XX:Tier0BackedgeNotifyFreqLog=12 -XX:SweeperThreshold=80
+  -XX:Tier2InvokeNotifyFreqLog=14 -XX:Tier2BackedgeNotifyFreqLog=17 -Dorg.eclipse.jetty.util.referencesPerCacheLine=16
+  -XX:+ExitOnOutOfMemoryError -XX:+UseCompactObjectHeaders -Xss512k -XX:ReservedCodeCacheSize=128m -XX:TrimNativeHeapInterval=10000 -Xlog:disable -Xlog:all=error:stderr --enable-native-access=ALL-UNNAMED
+  --sun-misc-unsafe-memory-access=allow ${HIGHLANDER_JAVA_OPTS:-}"
+
+# Large pages where Linux gives them on request: a tenth more writes in a virtual machine, where each page that is looked up costs twice.
+[ ! -r /sys/kernel/mm/transparent_hugepage/enabled ] || cluster_gc="-XX:+UseTransparentHugePages $cluster_gc"
+
+cluster_options="$cluster_gc $common"
+
+# The product's commands have no HeapLimit: the serial collector grows its heap only when live data needs the room.
+# A collector that the user has chosen stays.
+case ${1:-} in
+  up | apiserver | scheduler | controller-manager | node | store | envtest | bench) options=$cluster_options ;;
+  *) case ${HIGHLANDER_JAVA_OPTS:-} in
+      *-XX:+UseParallelGC* | *-XX:+UseG1GC* | *-XX:+UseZGC* | *-XX:+UseShenandoahGC*) options=$common ;;
+      *) options="-XX:+UseSerialGC -Xms24m $common" ;;
+    esac ;;
+esac

@@ -1,0 +1,56 @@
+package dev.highlander.image;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Locale;
+
+/**
+ * A clone of the sources that {@code ./highlander} has built.
+ *
+ * @param home its root
+ */
+record Checkout(Path home) {
+    /** The one that the launcher names. */
+    static Checkout current() {
+        return new Checkout(Path.of(System.getProperty("highlander.home", ".")).toAbsolutePath());
+    }
+
+    /** The jars of the product alone. */
+    Path productJars() {
+        return jars("product");
+    }
+
+    /** The jars of the product and the embedded cluster. */
+    Path clusterJars() {
+        return jars("cluster");
+    }
+
+    /** The jars of product, cluster and lab. */
+    Path allJars() {
+        return jars("lab");
+    }
+
+    private Path jars(String role) {
+        return home.resolve(role).resolve("app/target/highlander/lib");
+    }
+
+    /** Where intermediate results are kept. */
+    Path work() {
+        return home.resolve("deploy/image/target");
+    }
+
+    /** The version in the names of the jars. */
+    String version() throws IOException {
+        String app = "highlander-app-";
+        return Folders.files(productJars()).stream().map(jar -> jar.getFileName().toString())
+                .filter(name -> name.startsWith(app)).findFirst()
+                .map(name -> name.substring(app.length(), name.length() - ".jar".length()))
+                .orElseThrow(() -> new IOException(productJars() + " has no " + app + "VERSION.jar"));
+    }
+
+    /** This machine's processor, as images and Debian name it. */
+    static String architecture() {
+        String name = System.getProperty("os.arch").toLowerCase(Locale.ROOT);
+        return name.equals("aarch64") ? "arm64" : name;
+    }
+}

@@ -1,0 +1,70 @@
+package dev.highlander.image;
+
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.apache.commons.compress.archivers.ar.ArArchiveEntry;
+import org.apache.commons.compress.archivers.ar.ArArchiveOutputStream;
+
+/** An {@link Installation} as a Debian package (deb(5)), in {@code /usr/lib/highlander}. */
+final class DebianPackage {
+    private static final String HOME = "./usr/lib/highlander";
+
+    private DebianPackage() {}
+
+    /**
+     * Writes it to a folder and returns the file.
+     *
+     * @param installation the folder to be packaged
+     * @param work a folder for the package's parts
+     */
+    static Path write(Checkout checkout, String version, Path installation, Path work, Path out) throws IOException {
+        Path sources = checkout.home().resolve("deploy/debian");
+        // A tilde sorts a snapshot before its release.
+        String debianVersion = version.replace('-', '~');
+        Path format = Files.writeString(work.resolve("debian-binary"), "2.0\n");
+        Path control = work.resolve("control.tar.gz");
+        try (TarGz tar = new TarGz(control)) {
+            tar.add("./control", Files.readString(sources.resolve("control")).replace("@VERSION@", debianVersion)
+                    .replace("@ARCHITECTURE@", Checkout.architecture())
+                    .replace("@SIZE@", Long.toString(kibibytes(installation))).getBytes(StandardCharsets.UTF_8),
+                    TarGz.FILE);
+            for (String script : List.of("postinst", "prerm", "postrm")) {
+                tar.add("./" + script, Files.readAllBytes(sources.resolve(script)), TarGz.PROGRAM);
+            }
+        }
+        Path data = work.resolve("data.tar.gz");
+        try (TarGz tar = new TarGz(data)) {
+            tar.addAll(HOME, installation);
+            tar.link("./usr/bin/highlander", "../lib/highlander/bin/highlander");
+            tar.add("./usr/lib/systemd/system/highlander.service", installation.resolve("systemd/highlander.service"));
+            tar.add("./usr/share/bash-completion/completions/highlander",
+                    installation.resolve("completions/highlander.bash"));
+            tar.add("./usr/share/doc/highlander/copyright", installation.resolve("NOTICE"));
+            for (String each : List.of("LICENSE", "licenses", "examples")) {
+                tar.link("./usr/share/doc/highlander/" + each, "../../../lib/highlander/" + each);
+            }
+        }
+        Path file = out.resolve("highlander_" + debianVersion + "_" + Checkout.architecture() + ".deb");
+        try (ArArchiveOutputStream ar = new ArArchiveOutputStream(
+                new BufferedOutputStream(Files.newOutputStream(file)))) {
+            for (Path member : List.of(format, control, data)) {
+                ar.putArchiveEntry(new ArArchiveEntry(member.getFileName().toString(), Files.size(member)));
+                Files.copy(member, ar);
+                ar.closeArchiveEntry();
+            }
+        }
+        return file;
+    }
+
+    private static long kibibytes(Path folder) throws IOException {
+        long bytes = 0;
+        for (Path file : Folders.files(folder)) {
+            bytes += Files.size(file);
+        }
+        return bytes / 1024;
+    }
+}

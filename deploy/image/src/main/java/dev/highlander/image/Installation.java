@@ -1,0 +1,110 @@
+package dev.highlander.image;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
+
+/** The folder that the archive and the Debian package contain: product, embedded cluster, and a Java runtime. */
+final class Installation {
+    private static final Pattern LICENCE_IN_JAR = Pattern
+            .compile("(?i)(META-INF/)?(licen[sc]es?/)?[^/]*(licen[sc]e|notice|copying)[^/]*(?<!\\.class)");
+    /** What trying the examples leaves in their folder. */
+    private static final Pattern BUILD_OUTPUT = Pattern.compile("(^|/)(target|__pycache__)/");
+
+    private final Path home;
+
+    private Installation(Path home) {
+        this.home = home;
+    }
+
+    /** Assembles it in a folder that does not exist yet. */
+    static Installation assemble(Checkout checkout, Path java, Sbom sbom, Path home)
+            throws IOException, InterruptedException {
+        Installation installation = new Installation(home);
+        installation.copyAll(checkout.home().resolve("deploy/archive"), "");
+        installation.copyAll(checkout.clusterJars(), "lib");
+        installation.copyAll(java, "runtime");
+        installation.copyAll(checkout.home().resolve("examples"), "examples");
+        for (String file : List.of("LICENSE", "NOTICE")) {
+            copy(checkout.home().resolve(file), home.resolve(file));
+        }
+        installation.addLicences(checkout.clusterJars(), sbom);
+        installation.addCompletions();
+        return installation;
+    }
+
+    Path home() {
+        return home;
+    }
+
+    /** Trains a start-up cache with the installation's own launcher, so that both use the same JVM options. */
+    void addStartupCache(Path work, Consumer<String> warnings) throws IOException, InterruptedException {
+        // Relative, because the launcher splits its options at spaces.
+        Path cache = work.resolve("highlander.aot");
+        Path log = work.resolve("training.log");
+        int code = launcher("-XX:AOTCacheOutput=" + cache.getFileName(), "up", "--ephemeral", "--train", "--port", "0",
+                "--api-port", "0").directory(work.toFile()).redirectErrorStream(true).redirectOutput(log.toFile())
+                .start().waitFor();
+        StartupCache.check(cache, code, log, warnings);
+        Files.move(cache, home.resolve("lib/highlander.aot"));
+    }
+
+    private ProcessBuilder launcher(String javaOptions, String... arguments) {
+        ProcessBuilder builder = StartupCache.isolated(
+                Stream.concat(Stream.of(home.resolve("bin/highlander").toString()), Stream.of(arguments)).toList());
+        builder.environment().put("HIGHLANDER_JAVA_OPTS", javaOptions);
+        return builder;
+    }
+
+    private void addCompletions() throws IOException, InterruptedException {
+        Path file = Files.createDirectories(home.resolve("completions")).resolve("highlander.bash");
+        int code = launcher("", "completion").redirectOutput(file.toFile())
+                .redirectError(ProcessBuilder.Redirect.INHERIT).start().waitFor();
+        if (code != 0) {
+            throw new IOException(home.resolve("bin/highlander") + " completion failed with exit code " + code);
+        }
+    }
+
+    private void addLicences(Path jars, Sbom sbom) throws IOException {
+        Path folder = Files.createDirectories(home.resolve("licenses"));
+        Files.writeString(folder.resolve("THIRD-PARTY.txt"), """
+                Third-party software in this installation, all unmodified. The folders beside this file have the licence
+                and notice files that the jars contain; those of the Java runtime are in ../runtime/legal.
+
+                """ + String.join("\n", sbom.thirdParties()) + "\n");
+        for (Path jar : Folders.files(jars)) {
+            Path own = folder.resolve(jar.getFileName().toString().replaceFirst("\\.jar$", ""));
+            try (ZipFile zip = new ZipFile(jar.toFile())) {
+                for (ZipEntry entry : zip.stream().filter(each -> LICENCE_IN_JAR.matcher(each.getName()).matches())
+                        .toList()) {
+                    try (InputStream in = zip.getInputStream(entry)) {
+                        Files.copy(in, Files.createDirectories(own).resolve(Path.of(entry.getName()).getFileName()),
+                                StandardCopyOption.REPLACE_EXISTING);
+                    }
+                }
+            }
+        }
+    }
+
+    private void copyAll(Path folder, String name) throws IOException {
+        for (Path file : Folders.files(folder)) {
+            Path relative = folder.relativize(file);
+            if (!BUILD_OUTPUT.matcher(relative.toString()).find()) {
+                copy(file, home.resolve(name).resolve(relative));
+            }
+        }
+    }
+
+    private static void copy(Path from, Path to) throws IOException {
+        Files.createDirectories(to.resolve("..").normalize());
+        Files.copy(from, to, StandardCopyOption.COPY_ATTRIBUTES);
+    }
+}

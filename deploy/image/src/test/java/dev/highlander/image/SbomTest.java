@@ -1,0 +1,59 @@
+package dev.highlander.image;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class SbomTest {
+    @TempDir
+    Path folder;
+
+    private Path jars() throws IOException {
+        return Files.createDirectories(folder.resolve("lib"));
+    }
+
+    private Path mavenBom() throws IOException {
+        Files.writeString(jars().resolve("highlander-app-1.jar"), "ours");
+        Path theirs = Files.writeString(jars().resolve("theirs-2.jar"), "theirs");
+        return Files.writeString(folder.resolve("bom.json"),
+                """
+                        {"metadata": {"component": {"bom-ref": "app", "group": "dev.highlander", "name": "highlander-app", "version": "1"}},
+                         "components": [{"group": "org.example", "name": "theirs", "version": "2",
+                           "hashes": [{"alg": "SHA-256", "content": "%s"}], "licenses": [{"license": {"id": "MIT"}}]}],
+                         "dependencies": [{"ref": "app", "dependsOn": []}]}
+                        """
+                        .formatted(Checksums.sha256(theirs)));
+    }
+
+    @Test
+    void itListsTheRuntimeAndTheSumsOfOurOwnJars() throws IOException {
+        Sbom sbom = Sbom.of(mavenBom(), jars());
+
+        assertThat(sbom.thirdParties()).containsExactly(
+                "openjdk " + Runtime.version() + ": GPL-2.0-only WITH Classpath-exception-2.0",
+                "org.example:theirs 2: MIT");
+        assertThat(sbom.write(folder.resolve("out.json"))).content()
+                .contains(Checksums.sha256(jars().resolve("highlander-app-1.jar")));
+    }
+
+    @Test
+    void aModifiedThirdPartyJarIsNotShipped() throws IOException {
+        Path bom = mavenBom();
+        Files.writeString(jars().resolve("theirs-2.jar"), "rewritten");
+
+        assertThatThrownBy(() -> Sbom.of(bom, jars())).hasMessageContaining("theirs-2.jar differs");
+    }
+
+    @Test
+    void aJarThatIsNotListedIsNotShipped() throws IOException {
+        Path bom = mavenBom();
+        Files.writeString(jars().resolve("theirs-1.jar"), "left by an earlier build");
+
+        assertThatThrownBy(() -> Sbom.of(bom, jars())).hasMessageContainingAll("does not list", "theirs-1.jar");
+    }
+}

@@ -1,0 +1,167 @@
+package dev.highlander.app;
+
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import com.tngtech.archunit.core.importer.ImportOption;
+import dev.highlander.app.bench.LabCommands;
+import dev.highlander.app.up.ClusterCommands;
+import dev.highlander.controlplane.apiserver.http.pki.SigningRequest;
+import java.lang.management.MemoryMXBean;
+import java.security.spec.PKCS8EncodedKeySpec;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+/** The directions in which parts may know each other; {@code docs/architecture.md} draws them. */
+class ArchitectureTest {
+    private static final String ROOT = "dev.highlander.";
+
+    @SuppressWarnings("NullAway.Init") // filled before every test
+    private static JavaClasses classes;
+
+    @BeforeAll
+    static void read() {
+        classes = new ClassFileImporter()
+                .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
+                .importPackages("dev.highlander");
+    }
+
+    @Test
+    void librariesAndProductShipWithoutClusterAndLab() throws Exception {
+        assertThat(ModuleGraph.read().shipped()).contains("cluster/app -> product/app", "lab/app -> cluster/app")
+                .noneMatch(edge -> edge.matches("(libraries|product)/.* -> (cluster|lab|deploy).*"))
+                .noneMatch(edge -> edge.matches("libraries/.* -> product/(app|console|workloads|guard|pki)"));
+    }
+
+    @Test
+    void onlyTheLabUsesTheLabEvenInTests() throws Exception {
+        assertThat(ModuleGraph.read().all()).contains("product/app -> cluster/testkit")
+                .noneMatch(edge -> edge.matches("(libraries|product|cluster)/.* -> lab/.*"));
+    }
+
+    /** A full collection stops every thread, also the one that renews a lease. */
+    @Test
+    void theProductNeverAsksForAGarbageCollection() {
+        noClasses().that().doNotBelongToAnyOf(HeapLimit.class).and().resideOutsideOfPackage(ROOT + "bench..")
+                .should().callMethod(System.class, "gc").orShould().callMethod(Runtime.class, "gc")
+                .orShould().callMethod(MemoryMXBean.class, "gc").check(classes);
+        noClasses().that().doNotBelongToAnyOf(ClusterCommands.class, LabCommands.class)
+                .should().callMethod(HeapLimit.class, "watch").check(classes);
+    }
+
+    /** The pom of product/app says which models its image leaves out. */
+    @Test
+    void theProductNamesNothingThatItsImageLacks() {
+        String[] absent = Stream.of("discovery", "events", "flowcontrol", "gatewayapi", "networking", "resource",
+                "scheduling", "storage", "storagemigration")
+                .map(group -> "io.fabric8.kubernetes.api.model." + group + "..")
+                .toArray(String[]::new);
+        noClasses().that().resideOutsideOfPackages(ROOT + "controlplane..", ROOT + "bench..", ROOT + "testkit..",
+                ROOT + "app.up..", ROOT + "app.node..", ROOT + "app.envtest..", ROOT + "app.bench..")
+                .should().dependOnClassesThat().resideInAnyPackage(absent).check(classes);
+        noClasses().that().resideOutsideOfPackage(ROOT + "bench..").and().doNotBelongToAnyOf(SigningRequest.class)
+                .should().dependOnClassesThat().resideInAPackage("org.bouncycastle..").check(classes);
+    }
+
+    @Test
+    void privateKeysAreParsedInOnePlace() {
+        noClasses().that().resideOutsideOfPackage(ROOT + "tls..")
+                .should().dependOnClassesThat().belongToAnyOf(PKCS8EncodedKeySpec.class).check(classes);
+    }
+
+    @Test
+    void thePartsKnowEachOtherInTheAllowedDirectionsOnly() {
+        layeredArchitecture()
+                .consideringOnlyDependenciesInLayers()
+                .layer("app").definedBy(ROOT + "app..")
+                .layer("bench").definedBy(ROOT + "bench..")
+                .layer("console").definedBy(ROOT + "console..")
+                .layer("workloads").definedBy(ROOT + "workloads..")
+                .layer("guard").definedBy(ROOT + "guard..")
+                .layer("sharding").definedBy(ROOT + "sharding..")
+                .layer("operator").definedBy(ROOT + "operator..")
+                .layer("controlplane").definedBy(ROOT + "controlplane..")
+                .layer("simulator").definedBy(ROOT + "ownership.simulator..")
+                .layer("stores").definedBy(ROOT + "ownership.redis..", ROOT + "ownership.postgres..",
+                        ROOT + "ownership.kubernetes..", ROOT + "ownership.raft..")
+                .layer("reconcile").definedBy(ROOT + "reconcile..")
+                .layer("resources").definedBy(ROOT + "resources..")
+                .layer("testkit").definedBy(ROOT + "testkit..")
+                .layer("ownership").definedBy(ROOT + "ownership", ROOT + "ownership.time..", ROOT + "ownership.fence..",
+                        ROOT + "ownership.session..")
+                .whereLayer("app").mayNotBeAccessedByAnyLayer()
+                .whereLayer("bench").mayOnlyBeAccessedByLayers("app")
+                .whereLayer("console").mayOnlyBeAccessedByLayers("app")
+                .whereLayer("workloads").mayOnlyBeAccessedByLayers("app", "bench")
+                .whereLayer("guard").mayOnlyBeAccessedByLayers("app", "bench", "workloads")
+                .whereLayer("operator").mayOnlyBeAccessedByLayers("bench")
+                .whereLayer("sharding").mayOnlyBeAccessedByLayers("app", "bench", "operator")
+                // The fault suite breaks networks with the same proxy as the tests.
+                .whereLayer("testkit").mayOnlyBeAccessedByLayers("bench")
+                .whereLayer("controlplane").mayOnlyBeAccessedByLayers("app", "bench", "testkit")
+                .whereLayer("simulator").mayOnlyBeAccessedByLayers("app", "bench")
+                // The simulator runs the state machine and the rules that a Raft group runs.
+                .whereLayer("stores").mayOnlyBeAccessedByLayers("app", "bench", "simulator")
+                .whereLayer("reconcile")
+                .mayOnlyBeAccessedByLayers("app", "bench", "workloads", "sharding", "controlplane", "operator")
+                .whereLayer("resources")
+                .mayOnlyBeAccessedByLayers("app", "bench", "workloads", "sharding", "operator")
+                .whereLayer("ownership")
+                .mayOnlyBeAccessedByLayers("app", "bench", "workloads", "sharding", "controlplane", "simulator",
+                        "stores", "reconcile", "testkit", "operator", "guard")
+                .check(classes);
+    }
+
+    @Test
+    void whatEverythingStandsOnStandsAlone() {
+        noClasses().that().resideInAPackage(ROOT + "controlplane.store..")
+                .should().dependOnClassesThat().resideInAnyPackage(ROOT + "app..", ROOT + "reconcile..",
+                        ROOT + "ownership..", ROOT + "controlplane.apiserver..", ROOT + "resources..", "io.fabric8..",
+                        "com.fasterxml..")
+                .check(classes);
+        noClasses().that().resideInAnyPackage(ROOT + "ownership", ROOT + "ownership.time..", ROOT + "ownership.fence..",
+                ROOT + "ownership.session..")
+                .should().dependOnClassesThat().resideInAnyPackage(ROOT + "reconcile..", ROOT + "controlplane..",
+                        ROOT + "resources..", "io.fabric8..", "org.eclipse.jetty..")
+                .check(classes);
+        noClasses().that().resideInAPackage(ROOT + "cron..")
+                .should().dependOnClassesThat().resideInAnyPackage(ROOT + "app..", ROOT + "reconcile..",
+                        ROOT + "ownership..", ROOT + "controlplane..", ROOT + "resources..", "io.fabric8..")
+                .check(classes);
+    }
+
+    @Test
+    void thePartsOfTheControlPlaneMeetAtTheApiServerOnly() {
+        for (String part : new String[]{"scheduler", "controllers", "node"}) {
+            noClasses().that().resideInAPackage(ROOT + "controlplane." + part + "..")
+                    .should().dependOnClassesThat().resideInAnyPackage(ROOT + "controlplane.store..",
+                            ROOT + "controlplane.apiserver..")
+                    .check(classes);
+        }
+    }
+
+    @Test
+    void modulesHaveNoCycles() {
+        slices().matching("dev.highlander.(*)..").should().beFreeOfCycles().check(classes);
+        slices().matching("dev.highlander.controlplane.(*)..").should().beFreeOfCycles().check(classes);
+    }
+
+    @Test
+    void theRoomsOfAPartHaveNoCycles() {
+        for (String part : new String[]{"apiserver", "scheduler", "controllers", "node", "store"}) {
+            slices().matching("dev.highlander.controlplane." + part + ".(**)").should().beFreeOfCycles().check(classes);
+        }
+    }
+
+    @Test
+    void theTimeOfDayIsReadFromInjectedClocksOnly() {
+        noClasses().should().callMethod(System.class, "currentTimeMillis")
+                .orShould().callMethod(java.time.Instant.class, "now")
+                .check(classes);
+    }
+}

@@ -1,0 +1,100 @@
+package dev.highlander.bench;
+
+import dev.highlander.bench.cluster.ClusterOptions;
+import dev.highlander.bench.cluster.ClusterReport;
+import dev.highlander.bench.cluster.ClusterRun;
+import dev.highlander.bench.load.LoadException;
+import dev.highlander.bench.server.JvmFlags;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** Measures a whole cluster with many nodes. */
+@Command(name = "cluster", mixinStandardHelpOptions = true, description = {
+    "Benchmarks a whole cluster: scheduling on simulated nodes, a Deployment's rollout, memory and restart time.",
+    "It starts a temporary cluster in a separate process."}, footer = {
+        "", "Examples:",
+        "  highlander bench cluster                            1,000 nodes, 15,000 pods, in a minute or so",
+        "  highlander bench cluster --quick                    a tenth of everything",
+        "  highlander bench cluster --nodes 5000 --pods 20000 --total 30000",
+        "                                                      more of everything",
+        "  highlander bench cluster --out result.json          also as JSON", "",
+        "Exit code 0 if all was measured, whether or not the targets are met, 1 if the cluster failed, 2 if the",
+        "command line is invalid."})
+public final class ClusterCommand implements Callable<Integer> {
+    private static final int MOST = 1_000_000;
+
+    @Option(names = "--quick", description = "A tenth of everything.")
+    boolean quick;
+
+    @Option(names = "--nodes", paramLabel = "N", description = "How many simulated nodes. Default: 1000.")
+    @Nullable
+    Integer nodes;
+
+    @Option(names = "--pods", paramLabel = "N", description = "How many pods are bound. Default: 5000.")
+    @Nullable
+    Integer pods;
+
+    @Option(names = "--replicas", paramLabel = "N", description = "How many replicas the Deployment has; 0 for none. Default: 1000.")
+    @Nullable
+    Integer replicas;
+
+    @Option(names = "--total", paramLabel = "N", description = "How many pods exist before binding is measured; memory is reported for this number. Default: 10000.")
+    @Nullable
+    Integer total;
+
+    @Mixin
+    ResultFile out = new ResultFile();
+
+    @Option(names = "--jfr", paramLabel = "DIR", description = "Write a flight recording of each start there, named by process.")
+    @Nullable
+    Path recordings;
+
+    @Option(names = "--start-up-cache", negatable = true, defaultValue = "true", fallbackValue = "true", description = "Start the cluster with this process's start-up cache (AOT), as the launcher does. Default: on.")
+    boolean startUpCache = true;
+
+    @Spec
+    @SuppressWarnings("NullAway.Init") // picocli sets it before it calls
+    CommandSpec spec;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        ClusterOptions options = new ClusterOptions(number("--nodes", nodes, 1000, 1), number("--pods", pods, 5000, 1),
+                number("--replicas", replicas, 1000, 0), number("--total", total, 10_000, 1), flags());
+        out.check(spec);
+        return new ReportedRun(spec, out).call("highlander-bench-cluster-", "what the cluster logged is", place -> {
+            if (recordings != null) {
+                Files.createDirectories(recordings);
+            }
+            ClusterRun run = new ClusterRun(options, place.folder(), place.time(), InstantSource.system(),
+                    place.progress());
+            place.soFar().accept(() -> report(run.report()));
+            try {
+                return new ReportedRun.Outcome(report(run.run()), 0);
+            } catch (LoadException e) {
+                place.progress().accept("highlander: " + e.getMessage());
+                return new ReportedRun.Outcome(report(run.report()), 1);
+            }
+        });
+    }
+
+    private static ReportedRun.Report report(ClusterReport report) {
+        return new ReportedRun.Report(report.table(), report::json);
+    }
+
+    private List<String> flags() {
+        return JvmFlags.recorded(JvmFlags.inherited(startUpCache), recordings, "%p");
+    }
+
+    private int number(String option, @Nullable Integer given, int usual, int least) {
+        return new Arguments(spec).within(option, given != null ? given : quick ? usual / 10 : usual, least, MOST);
+    }
+}

@@ -1,0 +1,65 @@
+package dev.highlander.bench;
+
+import dev.highlander.bench.cluster.ClusterReport;
+import dev.highlander.bench.load.LoadException;
+import dev.highlander.bench.server.JvmFlags;
+import dev.highlander.bench.workloads.WorkloadsRun;
+import java.time.InstantSource;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** Measures the singleton controller with many workloads. */
+@Command(name = "workloads", mixinStandardHelpOptions = true, description = {
+    "Benchmarks the singleton controller with many process workloads: start, idle cost and takeover.",
+    "It starts a temporary cluster in a separate process."}, footer = {
+        "", "Examples:",
+        "  highlander bench workloads                          10,000 workloads, in two minutes or so",
+        "  highlander bench workloads --quick                  1,000",
+        "  highlander bench workloads --count 3000 --out result.json", "",
+        "Exit code 0 if all was measured, whether or not the targets are met, 1 if the cluster failed, 2 if the",
+        "command line is invalid."})
+public final class WorkloadsCommand implements Callable<Integer> {
+    private static final int USUAL = 10_000;
+    private static final int MOST = 100_000;
+
+    @Option(names = "--quick", description = "A tenth of the workloads.")
+    boolean quick;
+
+    @Option(names = "--count", paramLabel = "N", description = "How many workloads. Default: 10000.")
+    @Nullable
+    Integer count;
+
+    @Mixin
+    ResultFile out = new ResultFile();
+
+    @Spec
+    @SuppressWarnings("NullAway.Init") // picocli sets it before it calls
+    CommandSpec spec;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        int workloads = new Arguments(spec).within("--count", count != null ? count : quick ? USUAL / 10 : USUAL, 1,
+                MOST);
+        out.check(spec);
+        return new ReportedRun(spec, out).call("highlander-bench-workloads-", "what the cluster logged is", place -> {
+            WorkloadsRun run = new WorkloadsRun(workloads, JvmFlags.inherited(false), place.folder(), place.time(),
+                    InstantSource.system(), place.progress());
+            place.soFar().accept(() -> report(run.report()));
+            try {
+                return new ReportedRun.Outcome(report(run.run()), 0);
+            } catch (LoadException e) {
+                place.progress().accept("highlander: " + e.getMessage());
+                return new ReportedRun.Outcome(report(run.report()), 1);
+            }
+        });
+    }
+
+    private static ReportedRun.Report report(ClusterReport report) {
+        return new ReportedRun.Report(report.table(), report::json);
+    }
+}

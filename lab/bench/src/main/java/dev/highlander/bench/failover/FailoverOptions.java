@@ -1,0 +1,37 @@
+package dev.highlander.bench.failover;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * What a run does.
+ *
+ * @param workloads how many guarded workloads share each round
+ * @param rounds how often each fault is injected
+ * @param steady for how long the workloads run without a fault on busy cores
+ */
+public record FailoverOptions(List<Fault> faults, List<Extra> extras, int workloads, int rounds, Duration steady) {
+    /** The default lease, which the targets are about. */
+    static final Duration LEASE = Duration.ofSeconds(15);
+
+    /** What is measured besides guarded workloads. */
+    public enum Extra {
+        /** A Deployment and a StatefulSet without a guard. */
+        PLAIN,
+        /** {@code highlander lock}, and {@code etcdctl lock} where there is an etcd. */
+        LOCK,
+        /** Redis behind a Service, guarded by {@code highlander inject}. */
+        REDIS;
+
+        /** Its name in options. */
+        public String id() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /** How many nodes the run needs: the plain workloads lose one of their own. */
+    public int nodes() {
+        return extras.contains(Extra.PLAIN) ? 3 : 2;
+    }
+}

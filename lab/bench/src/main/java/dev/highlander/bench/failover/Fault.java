@@ -1,0 +1,50 @@
+package dev.highlander.bench.failover;
+
+import java.util.Locale;
+
+/** What is done to guarded workloads, in the order of a run. */
+public enum Fault {
+    /** The holder's agent gets SIGKILL. */
+    AGENT_KILLED,
+    /** The holder's agent gets SIGSTOP. */
+    AGENT_FROZEN,
+    /** The holder's pod is deleted without a grace period. */
+    FORCE_DELETION,
+    /** The Lease is deleted. */
+    LEASE_DELETED,
+    /** The only controller is killed, and then the agents of those holders that have a standby are frozen. */
+    CONTROLLERS_DEAD,
+    /** The workload's spec changes. */
+    UPDATE,
+    /** The holders' node is cordoned, and its pods are evicted. */
+    DRAIN,
+    /** The holders' node reaches nobody, and its programs run on. */
+    NODE_CUT_OFF,
+    /** All processes of the holders' node get SIGKILL. */
+    NODE_KILLED,
+    /** The kubelet of the holders' node gets SIGSTOP. */
+    KUBELET_FROZEN,
+    /** The API server is frozen for half a lease. */
+    API_AWAY_BRIEFLY,
+    /** The API server is frozen for one and a half leases. */
+    API_AWAY_LONG;
+
+    /** Its name in options and reports. */
+    public String id() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    /** Whether it hits a whole node, so that all holders have to be there. */
+    boolean hitsNode() {
+        return this == DRAIN || this == NODE_CUT_OFF || this == NODE_KILLED || this == KUBELET_FROZEN;
+    }
+
+    /** Whether it would disturb the plain workloads, which wait for minutes on a node of their own. */
+    boolean disturbsOthers() {
+        return hitsNode() || this == API_AWAY_BRIEFLY || this == API_AWAY_LONG;
+    }
+
+    boolean isPlanned() {
+        return this == UPDATE || this == DRAIN;
+    }
+}

@@ -1,0 +1,125 @@
+package dev.highlander.bench.failover;
+
+import static dev.highlander.bench.failover.FailoverOptions.LEASE;
+
+import dev.highlander.bench.election.ElectionException;
+import dev.highlander.bench.failover.GuardedWorkloads.Workload;
+import dev.highlander.bench.failover.Trial.Expected;
+import dev.highlander.workloads.guard.GuardedPod;
+import io.fabric8.kubernetes.api.model.Pod;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+
+/** Injects one fault into all guarded workloads at once, ends it, and waits until they have recovered. */
+record FaultRound(Testbed testbed, ClusterView cluster, Witness witness, Controller controller,
+        GuardedWorkloads workloads, RandomGenerator random) {
+    private static final Duration TAKEOVER_TIMEOUT = Duration.ofMinutes(3);
+    /** The fault goes on for so long after the last takeover, so that an old instance that still ran would be seen. */
+    private static final Duration AFTERMATH = Duration.ofSeconds(1);
+
+    /** A fault that has begun at some time. */
+    private record Injected(Duration at, Undo undo) {}
+
+    List<Trial> run(Fault fault) throws IOException, ElectionException, InterruptedException {
+        String node = fault.hitsNode() ? workloads.gather() : "";
+        // The last round has aligned the renewals, which come every sixth of the lease.
+        witness.pause(Duration.ofMillis(random.nextLong(LEASE.toMillis() / 6)));
+        workloads.awaitRecovery();
+        witness.ignoreSigterm(!fault.isPlanned());
+        Injected injected = inject(fault, node);
+        // An instance that never starts shows in its trial.
+        boolean _ = witness.within(TAKEOVER_TIMEOUT,
+                () -> workloads.all().stream().filter(workload -> expected(fault, workload) == Expected.RESTARTS)
+                        .allMatch(workload -> witness.startedAfter(workload.name(), injected.at)));
+        witness.pause(injected.at.plus(fault.isPlanned() ? Duration.ZERO : LEASE).minus(witness.now()));
+        witness.pause(AFTERMATH);
+        List<Workload> missed = workloads.all().stream()
+                .filter(workload -> expected(fault, workload) == Expected.RESTARTS
+                        && !witness.startedAfter(workload.name(), injected.at))
+                .toList();
+        List<Trial> failed = trials(fault, missed, injected.at);
+        injected.undo.run();
+        workloads.awaitRecovery();
+        witness.ignoreSigterm(false);
+        return Stream.concat(failed.stream(), trials(fault,
+                workloads.all().stream().filter(workload -> !missed.contains(workload)).toList(), injected.at).stream())
+                .toList();
+    }
+
+    private List<Trial> trials(Fault fault, List<Workload> some, Duration at) {
+        return some.stream().map(workload -> witness.trial(workload.subject(), fault.id(), workload.name(),
+                expected(fault, workload), at, cluster::created)).toList();
+    }
+
+    private static Expected expected(Fault fault, Workload workload) {
+        return switch (fault) {
+            // The kubelet's back-off may keep an agent down for longer than the lease.
+            case AGENT_KILLED -> Expected.EITHER;
+            case API_AWAY_BRIEFLY -> Expected.KEEPS_RUNNING;
+            case CONTROLLERS_DEAD -> workload.standby() ? Expected.RESTARTS : Expected.KEEPS_RUNNING;
+            case AGENT_FROZEN, FORCE_DELETION, LEASE_DELETED, UPDATE, DRAIN, NODE_CUT_OFF, NODE_KILLED, KUBELET_FROZEN,
+                    API_AWAY_LONG ->
+                Expected.RESTARTS;
+        };
+    }
+
+    private Injected inject(Fault fault, String node) throws IOException, InterruptedException {
+        List<ProcessHandle> agents = workloads.holdersAgents(workloads.all().stream()
+                .filter(workload -> workload.standby() || fault != Fault.CONTROLLERS_DEAD).toList());
+        Duration at = witness.now();
+        return new Injected(at, switch (fault) {
+            case AGENT_KILLED -> {
+                agents.forEach(ProcessHandle::destroyForcibly);
+                yield Undo.NOTHING;
+            }
+            case AGENT_FROZEN -> Processes.freeze(agents);
+            case FORCE_DELETION -> forEachHolder(pod -> cluster.client().resource(pod).withGracePeriod(0).delete());
+            case LEASE_DELETED -> forEachHolder(pod -> cluster.client().leases().inNamespace(cluster.namespace())
+                    .withName(GuardedPod.lease(pod).orElseThrow()).delete());
+            case CONTROLLERS_DEAD -> {
+                Undo restart = controller.kill();
+                Undo thaw = Processes.freeze(agents);
+                yield () -> {
+                    thaw.run();
+                    restart.run();
+                };
+            }
+            case UPDATE -> {
+                workloads.update();
+                yield Undo.NOTHING;
+            }
+            case DRAIN -> {
+                cluster.cordon(node, true);
+                for (Pod pod : cluster.podsOn(node)) {
+                    if (!cluster.client().pods().resource(pod).evict()) {
+                        throw new IOException("the eviction of pod " + pod.getMetadata().getName() + " was refused");
+                    }
+                }
+                yield () -> cluster.cordon(node, false);
+            }
+            case NODE_CUT_OFF -> testbed.cutOff(node, cluster.uidsOn(node));
+            case NODE_KILLED -> testbed.kill(node, cluster.uidsOn(node));
+            case KUBELET_FROZEN -> Processes.freeze(List.of(testbed.kubelet(node)));
+            case API_AWAY_BRIEFLY -> freezeApiServer(LEASE.dividedBy(2));
+            case API_AWAY_LONG -> freezeApiServer(LEASE.multipliedBy(3).dividedBy(2));
+        });
+    }
+
+    private Undo forEachHolder(Consumer<Pod> action) throws IOException {
+        for (Workload workload : workloads.all()) {
+            action.accept(workloads.holder(workload));
+        }
+        return Undo.NOTHING;
+    }
+
+    private Undo freezeApiServer(Duration length) throws IOException, InterruptedException {
+        Undo thaw = Processes.freeze(List.of(testbed.apiServer()));
+        witness.pause(length);
+        thaw.run();
+        return Undo.NOTHING;
+    }
+}

@@ -1,0 +1,157 @@
+package dev.highlander.bench.failover;
+
+import dev.highlander.bench.election.ElectionException;
+import dev.highlander.bench.failover.History.Instance;
+import dev.highlander.bench.failover.Trial.Subject;
+import dev.highlander.workloads.guard.Switchover;
+import io.fabric8.kubernetes.api.model.APIResourceList;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Pod;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/** The guarded workloads of a run, on two nodes. A standby is never on its holder's node. */
+final class GuardedWorkloads {
+    static final List<String> NODES = List.of("node-1", "node-2");
+    /** Kinds in turn; a {@code +} has a standby. */
+    private static final List<String> MIX = List.of("Process+", "Service+", "Process", "Process+", "Service+",
+            "Service",
+            "Process+", "Service+", "Persistent", "Process+");
+
+    private final ClusterView cluster;
+    private final Witness witness;
+    private final List<Workload> workloads = new ArrayList<>();
+    private int version;
+
+    record Workload(String name, boolean standby, HasMetadata resource) {
+        Subject subject() {
+            return standby ? Subject.STANDBY : Subject.NO_STANDBY;
+        }
+    }
+
+    GuardedWorkloads(ClusterView cluster, Witness witness) {
+        this.cluster = cluster;
+        this.witness = witness;
+    }
+
+    void create(int count, String image) throws ElectionException, InterruptedException {
+        witness.await("the controller to install its CRDs", () -> {
+            APIResourceList list = cluster.client().getApiResources("highlander.plexobject.io/v1");
+            return list != null && list.getResources().stream().map(resource -> resource.getKind()).toList()
+                    .containsAll(List.of("WorkloadProcess", "WorkloadService", "WorkloadPersistent"));
+        });
+        for (int i = 0; i < count; i++) {
+            boolean standby = MIX.get(i % MIX.size()).endsWith("+");
+            String kind = MIX.get(i % MIX.size()).replace("+", "");
+            String name = kind.toLowerCase(Locale.ROOT) + "-" + (i + 1);
+            String apart = "affinity: {podAntiAffinity: {requiredDuringSchedulingIgnoredDuringExecution:"
+                    + " [{topologyKey: kubernetes.io/hostname, labelSelector: {matchLabels: {witness: " + name
+                    + "}}}]}}";
+            workloads.add(new Workload(name, standby, cluster.create("""
+                    apiVersion: highlander.plexobject.io/v1
+                    kind: Workload%s
+                    metadata: {name: %s}
+                    spec:
+                      guard: {standbys: %d}
+                      gracePeriod: 5s
+                      env: {VERSION: '0'}
+                      template: %s
+                      %s
+                      %s
+                    """.formatted(kind, name, standby ? 1 : 0, witness.template(name, image),
+                    kind.equals("Process") ? "maxRestarts: -1" : "replicas: 1", standby ? apart : "")).getFirst()));
+        }
+        awaitRecovery();
+    }
+
+    List<Workload> all() {
+        return workloads;
+    }
+
+    /** The pod whose program has started last. */
+    Pod holder(Workload workload) throws IOException {
+        Optional<String> uid = witness.history(workload.name).latest().map(Instance::pod);
+        return cluster.podsOf(workload.name).stream().filter(pod -> uid.equals(Optional.of(pod.getMetadata().getUid())))
+                .findFirst().orElseThrow(() -> new IOException(workload.name + " has lost its pod without a fault"));
+    }
+
+    List<ProcessHandle> holdersAgents(List<Workload> some) throws IOException {
+        List<String> uids = new ArrayList<>();
+        for (Workload workload : some) {
+            uids.add(holder(workload).getMetadata().getUid());
+        }
+        List<ProcessHandle> agents = Processes.agentsOf(uids);
+        if (agents.size() != some.size()) {
+            throw new IOException("found " + agents.size() + " agent processes for " + some.size() + " holders");
+        }
+        return agents;
+    }
+
+    void update() {
+        version++;
+        workloads.forEach(workload -> cluster.client().resource(workload.resource).patch(ClusterView.MERGE,
+                "{\"spec\":{\"env\":{\"VERSION\":\"" + version + "\"}}}"));
+    }
+
+    /** Moves all holders to the node that has most of them, and returns it. */
+    String gather() throws IOException, ElectionException, InterruptedException {
+        boolean first = workloads.stream().filter(workload -> runsOn(workload, NODES.getFirst())).count()
+                * 2 >= workloads.size();
+        String node = NODES.get(first ? 0 : 1);
+        String other = NODES.get(first ? 1 : 0);
+        List<Workload> elsewhere = workloads.stream().filter(workload -> !runsOn(workload, node)).toList();
+        cluster.cordon(other, true);
+        for (Workload workload : elsewhere) {
+            if (workload.standby) {
+                try {
+                    Switchover.request(cluster.client(), cluster.podsOf(workload.name), Optional.empty());
+                } catch (Switchover.ImpossibleException e) {
+                    throw new IOException("cannot move " + workload.name + ": " + e.getMessage(), e);
+                }
+            } else {
+                cluster.client().resource(holder(workload)).delete();
+            }
+        }
+        witness.await("all holders to be on " + node, () -> workloads.stream().allMatch(each -> runsOn(each, node)));
+        cluster.cordon(other, false);
+        awaitRecovery();
+        return node;
+    }
+
+    /** Waits until both nodes are ready, every program runs in its newest version, and every standby asks for its lease. */
+    void awaitRecovery() throws ElectionException, InterruptedException {
+        for (Workload workload : workloads) {
+            witness.await(workload.name + " to run with all its pods", () -> hasRecovered(workload));
+        }
+        witness.await("the nodes and all workloads at once",
+                () -> workloads.stream().allMatch(this::hasRecovered) && NODES.stream().allMatch(cluster::isReady));
+    }
+
+    void delete() throws ElectionException, InterruptedException {
+        workloads.forEach(workload -> cluster.client().resource(workload.resource).delete());
+        witness.await("the workloads to be deleted", () -> workloads.stream().allMatch(
+                workload -> cluster.podsOf(workload.name).isEmpty()
+                        && cluster.client().resource(workload.resource).get() == null));
+    }
+
+    private boolean runsOn(Workload workload, String node) {
+        return witness.running(workload.name).filter(instance -> instance.node().equals(node)).isPresent();
+    }
+
+    private boolean hasRecovered(Workload workload) {
+        List<Pod> pods = cluster.podsOf(workload.name);
+        Optional<String> holder = witness.running(workload.name).map(Instance::pod);
+        return pods.size() == (workload.standby ? 2 : 1)
+                && pods.stream().anyMatch(pod -> holder.equals(Optional.of(pod.getMetadata().getUid())))
+                && pods.stream().allMatch(pod -> Switchover.isAtGate(pod) && isCurrent(pod));
+    }
+
+    private boolean isCurrent(Pod pod) {
+        return pod.getSpec().getContainers().getFirst().getEnv().stream().anyMatch(
+                variable -> variable.getName().equals("VERSION")
+                        && variable.getValue().equals(Integer.toString(version)));
+    }
+}

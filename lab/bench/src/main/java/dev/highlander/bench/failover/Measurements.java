@@ -1,0 +1,19 @@
+package dev.highlander.bench.failover;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/** What a run has measured so far. One thread writes; another may read when the run is interrupted. */
+final class Measurements {
+    final List<Trial> trials = new CopyOnWriteArrayList<>();
+    final List<Double> agentMebibytes = new CopyOnWriteArrayList<>();
+    final List<Double> controllerMebibytes = new CopyOnWriteArrayList<>();
+    final List<Double> loadAverages = new CopyOnWriteArrayList<>();
+    /** What was measured on, and whatever else a reader must know; a line each. */
+    final List<String> notes = new CopyOnWriteArrayList<>();
+    /** Of the guarded workloads from their first heartbeat on, so also between the trials. */
+    volatile Duration overlap = Duration.ZERO;
+    volatile Optional<RedisPartition.Result> redis = Optional.empty();
+}

@@ -1,0 +1,110 @@
+package dev.highlander.bench.failover;
+
+import dev.highlander.bench.election.AtExit;
+import dev.highlander.bench.election.Child;
+import dev.highlander.bench.server.JvmFlags;
+import dev.highlander.guard.agent.PodAgent;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Finds the processes of pods in {@code /proc}, by their pods' uids, and signals them. */
+final class Processes {
+    private static final Logger LOG = LoggerFactory.getLogger(Processes.class);
+
+    private Processes() {}
+
+    /** The command line of {@code highlander} with this JVM's flags. */
+    static List<String> highlander(List<String> arguments) {
+        return Stream.of(Child.bareJvm(JvmFlags.inherited(true), System.getProperty("java.class.path"), Processes.class,
+                List.of()).stream()
+                .map(word -> word.equals(Processes.class.getName()) ? "dev.highlander.app.Main" : word).toList(),
+                arguments).flatMap(List::stream).toList();
+    }
+
+    static List<ProcessHandle> agentsOf(Collection<String> pods) {
+        return withVariable("POD_UID", pods)
+                .filter(process -> read(process, "cmdline").contains(PodAgent.class.getName()))
+                .toList();
+    }
+
+    /** Gates and programs. */
+    static List<ProcessHandle> programsOf(Collection<String> pods) {
+        return withVariable("WITNESS_POD", pods).toList();
+    }
+
+    /** Empty if the process has ended. */
+    static Optional<Double> residentMebibytes(long pid) {
+        return ProcessHandle.of(pid).stream().flatMap(process -> read(process, "status").lines())
+                .filter(line -> line.startsWith("VmRSS:")).findFirst()
+                .map(line -> Long.parseLong(line.replaceAll("\\D", "")) / 1024.0);
+    }
+
+    /** Stops processes until the result is undone, or this process ends. */
+    static Undo freeze(List<ProcessHandle> processes) throws IOException, InterruptedException {
+        Undo thaw = undoAtExit(() -> signal("CONT", processes));
+        signal("STOP", processes);
+        return thaw;
+    }
+
+    /** Makes sure that a fault does not outlast an interrupted run. */
+    static Undo undoAtExit(Undo undo) {
+        AtExit.Pending pending = AtExit.add(() -> {
+            try {
+                undo.run();
+            } catch (IOException | InterruptedException e) {
+                LOG.warn("event=fault-not-undone", e);
+            }
+        });
+        return () -> {
+            if (pending.cancel()) {
+                undo.run();
+            }
+        };
+    }
+
+    /** Runs a command to its end, and returns its standard output. */
+    static String run(List<String> line, String input) throws IOException, InterruptedException {
+        Process process = new ProcessBuilder(line).redirectError(ProcessBuilder.Redirect.INHERIT).start();
+        try (OutputStream in = process.getOutputStream()) {
+            in.write(input.getBytes(StandardCharsets.UTF_8));
+        }
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        if (process.waitFor() != 0) {
+            throw new IOException(line.getFirst() + " failed with exit code " + process.exitValue());
+        }
+        return output;
+    }
+
+    /** A file of a process, with line breaks for NULs; empty if it has ended or is another user's. */
+    static String read(ProcessHandle process, String file) {
+        try {
+            return Files.readString(Path.of("/proc", Long.toString(process.pid()), file), StandardCharsets.ISO_8859_1)
+                    .replace('\0', '\n');
+        } catch (IOException _) {
+            return "";
+        }
+    }
+
+    private static void signal(String name, List<ProcessHandle> processes) throws IOException, InterruptedException {
+        run(Stream
+                .concat(Stream.of("bash", "-c", "for pid; do kill -$0 $pid || [ ! -e /proc/$pid ] || exit; done", name),
+                        processes.stream().filter(ProcessHandle::isAlive).map(process -> Long.toString(process.pid())))
+                .toList(),
+                "");
+    }
+
+    private static Stream<ProcessHandle> withVariable(String name, Collection<String> values) {
+        List<String> entries = values.stream().map(value -> name + "=" + value).toList();
+        return ProcessHandle.allProcesses()
+                .filter(process -> read(process, "environ").lines().anyMatch(entries::contains));
+    }
+}

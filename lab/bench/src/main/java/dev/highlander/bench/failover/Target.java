@@ -1,0 +1,81 @@
+package dev.highlander.bench.failover;
+
+import dev.highlander.bench.failover.Trial.Subject;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * A figure and its limit, both from one run.
+ *
+ * @param measured infinite if something never happened
+ */
+record Target(String name, double measured, double limit, String unit) {
+    private static final List<String> NODE_LOSS = List.of(Fault.NODE_CUT_OFF.id(), Fault.NODE_KILLED.id());
+    private static final List<String> PLANNED = List.of(Fault.DRAIN.id(), Fault.UPDATE.id());
+
+    boolean met() {
+        return measured <= limit;
+    }
+
+    /** Those for which a run has the figures. On node loss the slowest takeover counts, which is never shorter than the gap. */
+    static List<Target> of(Measurements run) {
+        List<Target> targets = new ArrayList<>();
+        double lease = 1.1 * seconds(FailoverOptions.LEASE);
+        targets.add(new Target("overlap", seconds(overlap(run)), 0, "s"));
+
+        Optional<Double> withStandby = select(run, Subject.STANDBY, NODE_LOSS, Target::takeover).stream()
+                .max(Double::compare);
+        withStandby.ifPresent(slowest -> {
+            targets.add(new Target("node loss with a standby <= 1.1 x lease", slowest, lease, "s"));
+            median(select(run, Subject.DEPLOYMENT, NODE_LOSS, Target::takeover)).ifPresent(plain -> targets
+                    .add(new Target("node loss with a standby <= Deployment / 20", slowest, plain / 20, "s")));
+        });
+        select(run, Subject.NO_STANDBY, NODE_LOSS,
+                trial -> new Target("node loss without <= 1.1 x lease + pod start", takeover(trial),
+                        lease + seconds(trial.podStart().orElse(Duration.ZERO)), "s"))
+                .stream().max(Comparator.comparingDouble(target -> target.measured / target.limit))
+                .ifPresent(targets::add);
+
+        median(select(run, Subject.STANDBY, PLANNED, trial -> seconds(trial.gap()))).ifPresent(ours -> median(
+                select(run, Subject.STATEFUL_SET, List.of(Trial.POD_DELETED), trial -> seconds(trial.gap())))
+                .ifPresent(plain -> targets
+                        .add(new Target("planned hand-over <= StatefulSet / 4", ours, plain / 4, "s"))));
+
+        run.trials.stream().filter(trial -> trial.fault().equals(Trial.BUSY)).map(trial -> trial.successors().size())
+                .reduce(Integer::sum).ifPresent(stops -> targets.add(new Target("false stops", stops, 0, "")));
+        median(run.agentMebibytes).ifPresent(agent -> median(run.controllerMebibytes).ifPresent(controller -> targets
+                .add(new Target("agent's memory <= controller's / 3", agent, controller / 3, "MiB"))));
+        return targets;
+    }
+
+    /** Of all that Highlander keeps running. */
+    static Duration overlap(Measurements run) {
+        return run.trials.stream().filter(trial -> trial.subject() == Subject.LOCK).map(Trial::overlap)
+                .reduce(run.overlap, Duration::plus);
+    }
+
+    static Optional<Double> median(List<Double> values) {
+        List<Double> sorted = values.stream().sorted().toList();
+        return sorted.isEmpty()
+                ? Optional.empty()
+                : Optional.of((sorted.get((sorted.size() - 1) / 2) + sorted.get(sorted.size() / 2)) / 2);
+    }
+
+    static double seconds(Duration duration) {
+        return duration.toMillis() / 1000.0;
+    }
+
+    private static double takeover(Trial trial) {
+        return trial.takeover().map(Target::seconds).orElse(Double.POSITIVE_INFINITY);
+    }
+
+    private static <T> List<T> select(Measurements run, Subject subject, List<String> faults,
+            Function<Trial, T> figure) {
+        return run.trials.stream().filter(trial -> trial.subject() == subject && faults.contains(trial.fault()))
+                .map(figure).toList();
+    }
+}

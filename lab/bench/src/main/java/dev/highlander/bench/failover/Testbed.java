@@ -1,0 +1,36 @@
+package dev.highlander.bench.failover;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/** A cluster on this machine with the nodes {@code node-1}, {@code node-2}, …, and no Highlander controller. */
+sealed interface Testbed extends AutoCloseable permits UpTestbed, KubernetesTestbed {
+    String name();
+
+    Path kubeconfig();
+
+    /** The name of an image that holds a program of this machine. */
+    String imageOf(String program) throws IOException, InterruptedException;
+
+    ProcessHandle apiServer() throws IOException;
+
+    ProcessHandle kubelet(String node) throws IOException;
+
+    /**
+     * Silences a node, whose programs run on.
+     *
+     * @param pods the uids of its pods
+     */
+    Undo cutOff(String node, List<String> pods) throws IOException, InterruptedException;
+
+    /** Silences a node and kills its pods. */
+    Undo kill(String node, List<String> pods) throws IOException, InterruptedException;
+
+    /** An {@code etcdctl} that reaches an etcd without options. */
+    Optional<Path> etcdctl();
+
+    @Override
+    void close();
+}

@@ -1,0 +1,63 @@
+package dev.highlander.bench.failover;
+
+import dev.highlander.bench.failover.History.Instance;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What one program did from a fault until all had recovered.
+ *
+ * @param program the name of its heartbeat file
+ * @param at when the fault began
+ * @param instances those that ran in that time
+ * @param podStart from the creation of the successor's pod to the start of its gate, if that pod is newer than the fault
+ */
+record Trial(Subject subject, String fault, String program, Expected expected, Duration at, Duration until,
+        List<Instance> instances, Optional<Duration> podStart) {
+    static final String BUSY = "none, cores busy";
+    static final String POD_DELETED = "pod-deleted";
+
+    /** What keeps the program running. */
+    enum Subject {
+        STANDBY("guard, standby"), NO_STANDBY("guard, no standby"), DEPLOYMENT("plain Deployment"),
+        STATEFUL_SET("plain StatefulSet"), LOCK("highlander lock"), ETCDCTL("etcdctl lock");
+
+        final String title;
+
+        Subject(String title) {
+            this.title = title;
+        }
+
+        boolean isOurs() {
+            return this == STANDBY || this == NO_STANDBY || this == LOCK;
+        }
+    }
+
+    /** What the documentation promises. */
+    enum Expected {
+        KEEPS_RUNNING, RESTARTS, EITHER
+    }
+
+    /** The instances that started after the fault. */
+    List<Instance> successors() {
+        return instances.stream().filter(each -> each.first().compareTo(at) > 0).toList();
+    }
+
+    Duration overlap() {
+        return History.overlap(instances);
+    }
+
+    Duration gap() {
+        return History.gap(instances, at, until);
+    }
+
+    /** From the fault to the first heartbeat of a successor. */
+    Optional<Duration> takeover() {
+        return successors().stream().findFirst().map(successor -> successor.first().minus(at));
+    }
+
+    boolean asExpected() {
+        return expected == Expected.EITHER || successors().isEmpty() == (expected == Expected.KEEPS_RUNNING);
+    }
+}

@@ -1,0 +1,143 @@
+package dev.highlander.bench.failover;
+
+import dev.highlander.bench.election.ElectionException;
+import dev.highlander.bench.election.Waiting;
+import dev.highlander.bench.failover.History.Instance;
+import dev.highlander.bench.failover.Trial.Expected;
+import dev.highlander.bench.failover.Trial.Subject;
+import dev.highlander.ownership.time.TimeSource;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** A folder to which programs append their heartbeats, past every partition. Not thread-safe. */
+final class Witness {
+    private static final String SCRIPT = "heartbeat.sh";
+    private static final Duration POLL = Duration.ofMillis(250);
+    private static final Duration FRESH = Duration.ofSeconds(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(8);
+
+    private final Path folder;
+    private final TimeSource time;
+    private final Map<String, History> histories = new HashMap<>();
+    private final Map<String, Long> offsets = new HashMap<>();
+
+    Witness(Path folder, TimeSource time) throws IOException {
+        this.folder = Files.createDirectories(folder);
+        this.time = time;
+        try (InputStream script = Objects.requireNonNull(Witness.class.getResourceAsStream(SCRIPT))) {
+            Files.copy(script, folder.resolve(SCRIPT));
+        }
+    }
+
+    /** The program, outside a pod. */
+    List<String> command(String program) {
+        return List.of("bash", folder.resolve(SCRIPT).toString(), program);
+    }
+
+    /** The program as a pod template in YAML, with the label {@code witness}. */
+    String template(String program, String image) {
+        return """
+                {metadata: {labels: {witness: %1$s}}, spec: {
+                  volumes: [{name: witness, hostPath: {path: '%2$s'}}],
+                  containers: [{name: main, image: '%3$s', command: [bash, /witness/%4$s, %1$s], resources: {requests: {cpu: 20m}},
+                    volumeMounts: [{name: witness, mountPath: /witness}],
+                    env: [{name: WITNESS_POD, valueFrom: {fieldRef: {fieldPath: metadata.uid}}},
+                      {name: WITNESS_NODE, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}]}]}}"""
+                .formatted(program, folder, image, SCRIPT).replace('\n', ' ');
+    }
+
+    /** Whether all programs ignore SIGTERM from now on, so that only a kill ends them, or end at once. */
+    void ignoreSigterm(boolean ignore) throws IOException {
+        Path flag = folder.resolve("ignore-sigterm");
+        if (ignore) {
+            Files.writeString(flag, "");
+        } else {
+            Files.deleteIfExists(flag);
+        }
+    }
+
+    /** The clock of the heartbeats. */
+    Duration now() {
+        try {
+            return History.ticks(Files.readString(Path.of("/proc/uptime")).split(" ", -1)[0].replace(".", ""));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** All that a program has written until now. */
+    History history(String program) {
+        History history = histories.computeIfAbsent(program, _ -> new History());
+        if (Files.exists(folder.resolve(program))) {
+            try (InputStream file = Files.newInputStream(folder.resolve(program))) {
+                file.skipNBytes(offsets.getOrDefault(program, 0L));
+                String text = new String(file.readAllBytes(), StandardCharsets.ISO_8859_1);
+                int complete = text.lastIndexOf('\n') + 1;
+                text.substring(0, complete).lines().forEach(history::add);
+                offsets.merge(program, (long) complete, Long::sum);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+        return history;
+    }
+
+    /** The newest instance, if it runs. */
+    Optional<Instance> running(String program) {
+        Duration lately = now().minus(FRESH);
+        return history(program).latest().filter(instance -> instance.last().compareTo(lately) > 0);
+    }
+
+    boolean startedAfter(String program, Duration at) {
+        return history(program).latest().filter(instance -> instance.first().compareTo(at) > 0).isPresent();
+    }
+
+    /**
+     * What a program has done since a fault.
+     *
+     * @param created when a pod with some uid was created
+     */
+    Trial trial(Subject subject, String fault, String program, Expected expected, Duration at,
+            Function<String, Optional<Duration>> created) {
+        Duration until = now();
+        List<Instance> instances = history(program).between(at, until);
+        return new Trial(subject, fault, program, expected, at, until, instances,
+                instances.stream().filter(each -> each.first().compareTo(at) > 0).findFirst()
+                        .flatMap(successor -> created.apply(successor.pod()).filter(when -> when.compareTo(at) >= 0)
+                                .map(successor.gateStart()::minus)));
+    }
+
+    /** Waits for a condition, and fails if that takes minutes. */
+    void await(String what, Waiting.Condition condition) throws ElectionException, InterruptedException {
+        if (!within(TIMEOUT, condition)) {
+            throw new ElectionException("timed out after " + TIMEOUT.toMinutes() + " min waiting for " + what, null);
+        }
+    }
+
+    /** Waits for a condition, and returns whether it came true in time. */
+    boolean within(Duration limit, Waiting.Condition condition) throws ElectionException, InterruptedException {
+        long began = time.nanos();
+        while (!condition.holds()) {
+            if (time.since(began).compareTo(limit) > 0) {
+                return false;
+            }
+            pause(POLL);
+        }
+        return true;
+    }
+
+    void pause(Duration length) throws InterruptedException {
+        Waiting.pause(time, length);
+    }
+}

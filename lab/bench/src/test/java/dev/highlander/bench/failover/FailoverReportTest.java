@@ -1,0 +1,55 @@
+package dev.highlander.bench.failover;
+
+import static dev.highlander.bench.failover.HistoryTest.trial;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.highlander.bench.failover.Trial.Expected;
+import dev.highlander.bench.failover.Trial.Subject;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class FailoverReportTest {
+    private final Measurements run = new Measurements();
+    private final FailoverReport report = new FailoverReport(run);
+
+    @Test
+    void theSlowestTakeoverIsJudgedAgainstTheLeaseAndTheDeployment() {
+        run.trials.add(trial(Subject.STANDBY, "node-cut-off", Expected.RESTARTS, "a:0 a:2200 b:2300 b:3000"));
+        run.trials.add(trial(Subject.STANDBY, "node-killed", Expected.RESTARTS, "a:0 a:1000 b:2700 b:3000"));
+        run.trials.add(trial(Subject.DEPLOYMENT, "node-cut-off", Expected.EITHER, "a:0 b:36000 a:36500 b:36500"));
+
+        assertThat(Target.of(run)).extracting(Target::measured, Target::limit, Target::met)
+                .extracting(Object::toString)
+                .containsExactly("(0.0, 0.0, true)", "(17.0, 16.5, false)", "(17.0, 17.5, true)");
+        assertThat(report.passed()).as("neither speed nor the Deployment's overlap counts").isTrue();
+    }
+
+    @Test
+    void anOverlapOfOursFailsTheRunAndShowsInTheTimeline() {
+        Trial trial = trial(Subject.LOCK, "lock-killed", Expected.RESTARTS, "a:0 b:1110 a:1111 b:1200 c:1300 c:3000");
+        run.trials.add(trial);
+
+        assertThat(report.passed()).isFalse();
+        assertThat(Timeline.cells(trial)).startsWith("======X#..####");
+        assertThat(report.text()).containsPattern("overlap +0.01 s +0.00 s +MISSED");
+    }
+
+    @Test
+    void aStopWithoutCauseFailsTheRun() {
+        run.trials.add(trial(Subject.STANDBY, Trial.BUSY, Expected.KEEPS_RUNNING, "a:0 a:2000 b:2100 b:3000"));
+
+        assertThat(report.passed()).isFalse();
+        assertThat(Target.of(run)).contains(new Target("false stops", 1, 0, ""));
+    }
+
+    @Test
+    void aRedisClientCountsFailuresAndChangesOfServer() {
+        Optional<String> failed = Optional.empty();
+
+        assertThat(
+                RedisPartition.Result.of(List.of(Optional.of("a"), failed, Optional.of("b"), failed, Optional.of("a"))))
+                .isEqualTo(new RedisPartition.Result(5, 2, Duration.ofMillis(300), 2));
+    }
+}

@@ -1,0 +1,234 @@
+package dev.highlander.release;
+
+import static dev.highlander.release.Workloads.names;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.apps.ControllerRevision;
+import io.fabric8.kubernetes.api.model.apps.Deployment;
+import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.readiness.Readiness;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.assertj.core.api.SoftAssertions;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The release runs workloads of every kind with real processes, and the working tree takes over. */
+class UpgradeTest {
+    private static final String PROGRAM = "highlander.plexobject.io/program";
+    /** These name the leader, so their values change with it. */
+    private static final Set<String> LEADER_MARKS = Set.of("controller-id", "highlander.plexobject.io/epoch");
+    private static final List<Class<? extends HasMetadata>> KINDS = List.of(Pod.class, Deployment.class,
+            ReplicaSet.class, StatefulSet.class, ControllerRevision.class, CronJob.class, Job.class, Service.class,
+            PersistentVolumeClaim.class);
+    /** How long a new leader must report every workload as healthy before the cluster is compared. */
+    private static final Duration OBSERVATION = Duration.ofSeconds(3);
+
+    private Cluster cluster;
+    private Workloads workloads;
+
+    /** What the release left, which an upgrade must keep. */
+    private record Before(SortedSet<String> objects, SortedSet<String> marks, Map<String, Integer> starts,
+            Map<String, String> phases, Inventory status, long epoch) {}
+
+    @BeforeEach
+    void writeConfig(@TempDir Path directory) throws IOException {
+        cluster = new Cluster(directory);
+        workloads = new Workloads(directory);
+        workloads.writeConfig(cluster.config());
+    }
+
+    @AfterEach
+    void stop() {
+        workloads.close();
+    }
+
+    @Test
+    void aNewControllerRestartsNoPodAndUsesTheNewRenderingForTheNextPod() throws Exception {
+        Build release = Release.build();
+        try (Child _ = cluster.up(Build.current(), "--controllers", 0); KubernetesClient client = cluster.client()) {
+            Before before;
+            try (Child old = cluster.controller(release, "old")) {
+                before = run(new ConsoleClient(old), client);
+            }
+            try (Child first = cluster.controller(Build.current(), "first")) {
+                assertUndisturbed(before, new ConsoleClient(first), client);
+            }
+            // The second one finds objects that both versions have written to.
+            try (Child second = cluster.controller(Build.current(), "second")) {
+                ConsoleClient console = new ConsoleClient(second);
+                assertUndisturbed(before, console, client);
+
+                List<String> replaced = names("daemon", "always", "service", "set");
+                names("daemon", "always")
+                        .forEach(name -> pods(client, name).forEach(pod -> client.resource(pod).delete()));
+                // Kubernetes would make the successor of a deleted pod from the old template, before any controller can change that.
+                for (String name : names("service", "set")) {
+                    console.post(name, "restart");
+                }
+                assertReplacedOnce(replaced, before, console, client);
+            }
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aNewUpAdoptsEveryPodAndUsesTheNewRenderingAtARestart() throws Exception {
+        Before before;
+        try (Child old = cluster.up(Release.build()); KubernetesClient client = cluster.client()) {
+            before = run(new ConsoleClient(old), client);
+            old.kill();
+        }
+        try (Child up = cluster.up(Build.current()); KubernetesClient client = cluster.client()) {
+            ConsoleClient console = new ConsoleClient(up);
+            assertUndisturbed(before, console, client);
+
+            List<String> replaced = names("daemon", "always", "service", "rolling", "set");
+            for (String name : replaced) {
+                console.post(name, "restart");
+            }
+            assertReplacedOnce(replaced, before, console, client);
+        }
+    }
+
+    /** Waits until the release runs everything, including one run of each cron job. */
+    private Before run(ConsoleClient console, KubernetesClient client) throws Exception {
+        workloads.createResources(client);
+        eventually().untilAsserted(() -> assertHealthy(console));
+        for (String cron : names("cron")) {
+            console.post(cron, "run");
+        }
+        Map<String, Integer> starts = new TreeMap<>();
+        names("daemon", "always", "done", "cron", "service", "set").forEach(name -> starts.put(name, 1));
+        names("rolling").forEach(name -> starts.put(name, 2));
+        eventually().untilAsserted(() -> {
+            assertThat(workloads.starts()).isEqualTo(starts);
+            assertThat(names("done")).extracting(phases(console)::get).containsOnly("Completed");
+            assertThat(names("cron"))
+                    .allSatisfy(cron -> assertThat(pods(client, cron)).anyMatch(Readiness::isPodReady));
+            assertHealthy(console);
+        });
+        assertThat(client.pods().inNamespace("default").list().getItems()).noneMatch(UpgradeTest::hasNewRendering);
+        return new Before(objects(client), marks(client), starts, phases(console), status(console),
+                console.json("/status").path("epoch").asLong());
+    }
+
+    private void assertUndisturbed(Before before, ConsoleClient console, KubernetesClient client) throws Exception {
+        eventually().until(() -> console.json("/status").path("isLeader").asBoolean());
+        eventually().during(OBSERVATION).untilAsserted(() -> assertHealthy(console));
+        SoftAssertions softly = new SoftAssertions();
+        softly.assertThat(console.json("/status").path("epoch").asLong()).isGreaterThan(before.epoch());
+        SortedSet<String> objects = objects(client);
+        softly.assertThat(difference(before.objects(), objects)).as("objects that are gone").isEmpty();
+        // A suspended service has no pod to lose, so it may take the new rendering at once, in an empty ReplicaSet.
+        softly.assertThat(difference(objects, before.objects())).as("new objects")
+                .allMatch(object -> object.matches("ReplicaSet [a-z]+-suspended-.*"));
+        softly.assertThat(workloads.starts()).as("starts of scripts").isEqualTo(before.starts());
+        softly.assertThat(phases(console)).isEqualTo(before.phases());
+        softly.assertThat(difference(before.marks(), marks(client))).as("lost labels and annotations")
+                .allMatch(mark -> mark.matches("Deployment [a-z]+-suspended deployment.kubernetes.io/revision=1"));
+        softly.assertThat(before.status().breaksIn(status(console))).as("status fields and metrics").isEmpty();
+        softly.assertAll();
+    }
+
+    private void assertReplacedOnce(List<String> replaced, Before before, ConsoleClient console,
+            KubernetesClient client) throws IOException {
+        Map<String, Integer> starts = new TreeMap<>(before.starts());
+        replaced.forEach(name -> starts.computeIfPresent(name, (_, replicas) -> 2 * replicas));
+        eventually().untilAsserted(() -> {
+            assertThat(replaced.stream().filter(name -> pods(client, name).isEmpty()
+                    || !pods(client, name).stream().allMatch(pod -> hasNewRendering(pod) && Readiness.isPodReady(pod))))
+                    .as("workloads without ready pods of the new rendering").isEmpty();
+            assertThat(workloads.starts()).allSatisfy(
+                    (name, count) -> assertThat(count).as(name).isGreaterThanOrEqualTo(starts.get(name)));
+            assertHealthy(console);
+        });
+        assertThat(workloads.starts()).as("starts of scripts").isEqualTo(starts);
+    }
+
+    private static void assertHealthy(ConsoleClient console) throws IOException, InterruptedException {
+        assertThat(console.workloads())
+                .containsOnlyKeys(names("daemon", "always", "done", "cron", "service", "rolling", "suspended", "set"))
+                .allSatisfy((_, status) -> assertThat(status.path("healthy").asBoolean()).as("%s", status).isTrue());
+    }
+
+    private static Map<String, String> phases(ConsoleClient console) throws IOException, InterruptedException {
+        Map<String, String> phases = new TreeMap<>();
+        console.workloads().forEach((name, status) -> phases.put(name, status.path("phase").asText()));
+        // The release wrongly says Scheduled during a run that was started by hand.
+        names("cron").forEach(phases::remove);
+        return phases;
+    }
+
+    private static List<String> difference(Set<String> all, Set<String> without) {
+        return all.stream().filter(item -> !without.contains(item)).toList();
+    }
+
+    /** What only a running controller shows: the details of each kind of workload, and that its gauges are served. */
+    private static Inventory status(ConsoleClient console) throws IOException, InterruptedException {
+        Inventory inventory = new Inventory();
+        for (Map.Entry<String, JsonNode> workload : console.workloads().entrySet()) {
+            inventory.addFields(workload.getKey(), workload.getValue());
+        }
+        console.get("/metrics").lines().filter(line -> line.matches("# TYPE .* gauge")).forEach(inventory::add);
+        return inventory;
+    }
+
+    private static SortedSet<String> objects(KubernetesClient client) {
+        SortedSet<String> objects = new TreeSet<>();
+        all(client).forEach(object -> objects.add(name(object) + " " + object.getMetadata().getUid()
+                + (object.isMarkedForDeletion() ? " terminating" : "")));
+        return objects;
+    }
+
+    private static SortedSet<String> marks(KubernetesClient client) {
+        SortedSet<String> marks = new TreeSet<>();
+        all(client).forEach(object -> Stream.of(object.getMetadata().getLabels(), object.getMetadata().getAnnotations())
+                .forEach(map -> map.forEach(
+                        (key, value) -> marks
+                                .add(name(object) + " " + key + (LEADER_MARKS.contains(key) ? "" : "=" + value)))));
+        return marks;
+    }
+
+    private static Stream<HasMetadata> all(KubernetesClient client) {
+        return KINDS.stream().flatMap(kind -> client.resources(kind).inNamespace("default").list().getItems().stream());
+    }
+
+    private static String name(HasMetadata object) {
+        return object.getKind() + " " + object.getMetadata().getName();
+    }
+
+    private static List<Pod> pods(KubernetesClient client, String workload) {
+        return client.pods().inNamespace("default").withLabel("app", workload).list().getItems();
+    }
+
+    private static boolean hasNewRendering(Pod pod) {
+        return pod.getMetadata().getAnnotations().containsKey(PROGRAM);
+    }
+
+    private static ConditionFactory eventually() {
+        return await().atMost(Child.TIMEOUT).pollInterval(Duration.ofMillis(500));
+    }
+}

@@ -1,0 +1,96 @@
+package dev.highlander.ownership.simulator;
+
+import dev.highlander.ownership.Elector;
+import dev.highlander.ownership.Epoch;
+import dev.highlander.ownership.LeaseAnswer;
+import dev.highlander.ownership.LeaseName;
+import dev.highlander.ownership.LeaseRequest;
+import dev.highlander.ownership.LeaseStore;
+import dev.highlander.ownership.session.SessionLeaseStore;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+
+/** Kubernetes' objects once more, with all leases held in sessions: the real {@link SessionLeaseStore} between each elector and the API. */
+final class SessionStore implements StoreModel {
+    private static final Duration WINDOW = Duration.ofMillis(50);
+
+    private final Stage stage;
+    private final KubernetesStore api;
+    private final LeaseStore operator;
+
+    SessionStore(Stage stage) {
+        this.stage = stage;
+        this.api = new KubernetesStore(stage);
+        stage.leases().forEach(stage.witness()::excused);
+        Machine desk = new Machine(stage.world(), "operator", 0, 0);
+        this.operator = inSessions(api.connect(desk, new Network.Link(), new Network.Link()), desk);
+    }
+
+    @Override
+    public Connection connect(Machine client, Network.Link toStore, Network.Link fromStore) {
+        Connection connection = api.connect(client, toStore, fromStore);
+        return new InSessions(connection, inSessions(connection, client));
+    }
+
+    /** As it is done with the command line: by who knows of sessions. */
+    @Override
+    public void advance(LeaseName lease, Epoch atLeast) {
+        var _ = operator.advance(lease, atLeast);
+    }
+
+    @Override
+    public void strike() {
+        api.strike();
+    }
+
+    @Override
+    public void recover() {
+        api.recover();
+    }
+
+    @Override
+    public long overhang() {
+        return api.overhang();
+    }
+
+    private LeaseStore inSessions(Connection connection, Machine machine) {
+        return new SessionLeaseStore(stage.candidates().beneathSessions(connection), machine, machine.name(),
+                stage.world().random(), WINDOW);
+    }
+
+    /** A process's connection, and what its electors see of it. */
+    private record InSessions(Connection connection, LeaseStore store) implements Connection {
+        @Override
+        public CompletionStage<List<LeaseAnswer>> submit(List<LeaseRequest> batch) {
+            return store.submit(batch);
+        }
+
+        @Override
+        public Subscription changes(Collection<LeaseName> leases, Consumer<LeaseName> listener) {
+            return store.changes(leases, listener);
+        }
+
+        @Override
+        public void close() {
+            store.close();
+        }
+
+        @Override
+        public void crashed() {
+            connection.crashed();
+        }
+
+        @Override
+        public void elects(LeaseName lease, Elector elector) {
+            connection.elects(lease, elector);
+        }
+
+        @Override
+        public void wakeForNothing() {
+            connection.wakeForNothing();
+        }
+    }
+}

@@ -1,0 +1,53 @@
+package dev.highlander.operator;
+
+import dev.highlander.reconcile.connection.Kubeconfigs;
+import dev.highlander.sharding.worker.Identity;
+import io.fabric8.kubernetes.client.Config;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+
+/**
+ * One replica of an operator.
+ *
+ * @param connection the way to the API server
+ * @param identity what it belongs to, and its name there
+ * @param patience how long it goes on at most when it is to end and others do not take its objects over; less than its pod's grace period
+ */
+public record Replica(Config connection, Identity identity, Duration patience) {
+    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final int RANDOM_LETTERS = 8;
+
+    /**
+     * This process as a replica: reaches the cluster as kubectl does, by a kubeconfig or the pod's service account. In a pod it has the pod's name, and
+     * {@code POD_UID}, if set from the field {@code metadata.uid}, lets a container that is started again go on at once. Elsewhere each process has a new name.
+     *
+     * @param config name of the ShardConfig by which the replicas find each other, in the namespace of the connection; made if there is none
+     */
+    public static Replica of(String config) {
+        return of(config, Kubeconfigs.ambient());
+    }
+
+    /** The same with another connection. */
+    public static Replica of(String config, Config connection) {
+        return of(config, connection, System.getenv());
+    }
+
+    static Replica of(String config, Config connection, Map<String, String> variables) {
+        boolean pod = variables.containsKey("KUBERNETES_SERVICE_HOST");
+        String own = config + "-" + UUID.randomUUID().toString().substring(0, RANDOM_LETTERS);
+        String name = variables.getOrDefault("POD_NAME", pod ? variables.getOrDefault("HOSTNAME", own) : own);
+        String namespace = variables.getOrDefault("POD_NAMESPACE",
+                Objects.requireNonNullElse(connection.getNamespace(), "default"));
+        return new Replica(connection,
+                new Identity(namespace, config, name, variables.getOrDefault("POD_UID", ""), ""), PATIENCE);
+    }
+
+    /** The same replica under another name, which it must keep when it is started again, and which no other may have. */
+    public Replica named(String name) {
+        return new Replica(connection,
+                new Identity(identity.namespace(), identity.config(), name, identity.podUid(), identity.zone()),
+                patience);
+    }
+}

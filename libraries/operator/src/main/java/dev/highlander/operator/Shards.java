@@ -1,0 +1,127 @@
+package dev.highlander.operator;
+
+import dev.highlander.ownership.ElectorConfig;
+import dev.highlander.ownership.time.SystemTime;
+import dev.highlander.ownership.time.TimeSource;
+import dev.highlander.reconcile.connection.ReconnectingClientFactory;
+import dev.highlander.sharding.ring.KeyRule;
+import dev.highlander.sharding.worker.Identity;
+import dev.highlander.sharding.worker.ShardWorker;
+import dev.highlander.sharding.worker.Tenure;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.client.ConfigBuilder;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientBuilder;
+import io.fabric8.kubernetes.client.utils.HttpClientUtils;
+import java.time.InstantSource;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The place of this replica among those of an operator: objects are divided among all that have joined, each object to exactly one, and when one comes,
+ * goes or dies the others take over.
+ *
+ * <p>For operators that have a loop of their own. It is told what comes to this replica, and asks before each reconciliation:
+ *
+ * <pre>{@code
+ * Shards shards = new Shards(Replica.of("sites"));
+ * shards.share().follow(keys);                       // what is to be reconciled when it comes to this replica
+ * shards.join(10);                                   // once the informers are filled; up to 10 reconciliations at once
+ * …
+ * Optional<Permit> permit = shards.share().enter(site);
+ * if (permit.isEmpty()) {
+ *     return;                                        // it is another replica's
+ * }
+ * boolean success = false;
+ * try {
+ *     reconcile(site, shards.client());
+ *     success = true;
+ * } finally {
+ *     shards.share().leave(permit.get(), success);   // until then the object cannot be handed over
+ * }
+ * }</pre>
+ */
+public final class Shards implements AutoCloseable {
+    private final Replica replica;
+    private final SystemTime time = new SystemTime("shards-timer");
+    private final Share share;
+    /** Not fenced: it renews the very lease that the fence asks for. */
+    private final KubernetesClient own;
+    private final KubernetesClient client;
+    private volatile @Nullable Tenure tenure;
+    /** Of the thread that joins and closes. */
+    private @Nullable ShardWorker worker;
+
+    /** A replica that has not joined yet. */
+    public Shards(Replica replica) {
+        this.replica = replica;
+        this.share = new Share(time::nanos);
+        ReconnectingClientFactory transport = new ReconnectingClientFactory(HttpClientUtils.getHttpClientFactory(),
+                ElectorConfig.DEFAULT_TTL);
+        this.own = new KubernetesClientBuilder().withHttpClientFactory(transport).withConfig(
+                new ConfigBuilder(replica.connection()).withRequestRetryBackoffLimit(0).build()).build();
+        Identity identity = replica.identity();
+        FencedWrites fence = new FencedWrites(identity.namespace() + "/" + identity.shard(),
+                () -> Optional.ofNullable(tenure));
+        this.client = new KubernetesClientBuilder().withHttpClientFactory(transport).withConfig(replica.connection())
+                .withHttpClientBuilderConsumer(http -> http.addOrReplaceInterceptor("shards", fence)).build();
+    }
+
+    /** What this replica owns. */
+    public Share share() {
+        return share;
+    }
+
+    /** The client for the operator's work: nothing that it is told to write leaves after the replica's lease has ended. Closed with this. */
+    public KubernetesClient client() {
+        return client;
+    }
+
+    /**
+     * Joins: from now on objects may come to this replica. To be called once, when it knows them and can reconcile.
+     *
+     * @param concurrency reconciliations that it can have under way at once, at least 1
+     * @throws IllegalStateException it cannot, with the reason and what to do
+     */
+    public void join(int concurrency) {
+        join(Optional.empty(), (reached, place, clock) -> ShardWorker.startDuty(reached, place, given -> {
+            tenure = given;
+            return share.begin(given, KeyRule.parse(place.wanted().keyBy()), concurrency);
+        }, clock, InstantSource.system()));
+    }
+
+    /** Starts what works for a shard. */
+    @FunctionalInterface
+    interface Start {
+        ShardWorker worker(KubernetesClient client, ShardWorker.Place place, TimeSource time);
+    }
+
+    /** Joins with a worker of another kind. */
+    void join(Optional<Class<? extends HasMetadata>> kind, Start start) {
+        ShardWorker joined = start.worker(own, OperatorConfig.place(own, replica, kind), time);
+        tenure = joined.tenure();
+        worker = joined;
+    }
+
+    /** Whether the fence of {@link #client} knows by now for whom it writes. */
+    boolean isFenced() {
+        return tenure != null;
+    }
+
+    /** Lets others take its objects over, and looks after them until they have. From then on it owns nothing. */
+    public void leave() {
+        if (worker != null) {
+            worker.close();
+            worker = null;
+        }
+    }
+
+    /** Leaves, and closes what it has opened. */
+    @Override
+    public void close() {
+        leave();
+        own.close();
+        client.close();
+        time.close();
+    }
+}

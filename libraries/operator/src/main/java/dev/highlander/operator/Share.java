@@ -1,0 +1,130 @@
+package dev.highlander.operator;
+
+import dev.highlander.resources.shard.ShardInstanceStatus;
+import dev.highlander.sharding.ring.KeyRule;
+import dev.highlander.sharding.ring.SlotSet;
+import dev.highlander.sharding.worker.Duty;
+import dev.highlander.sharding.worker.LoadMeter;
+import dev.highlander.sharding.worker.Membership;
+import dev.highlander.sharding.worker.Permit;
+import dev.highlander.sharding.worker.Tenure;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+
+/**
+ * What one replica of an operator owns: asked before each reconciliation, and telling the operator what has come to it. Owns nothing until it has
+ * {@linkplain #begin begun}. Thread-safe.
+ */
+public final class Share implements Duty {
+    private final List<Keys> keys = new CopyOnWriteArrayList<>();
+    private final LongSupplier clock;
+    private final LongAdder processed = new LongAdder();
+    private final LongAdder failed = new LongAdder();
+    private volatile Optional<Holding> holding = Optional.empty();
+    /** What the operator has been told of; of the thread that drives the membership alone. */
+    private SlotSet told = SlotSet.NONE;
+
+    private record Holding(Tenure tenure, KeyRule rule, int capacity, LoadMeter load) {
+        int slotOf(HasMetadata object) {
+            return SlotSet.slotOf(rule.position(object));
+        }
+    }
+
+    /**
+     * Nothing is owned yet.
+     *
+     * @param clock a monotonic clock, in nanoseconds
+     */
+    public Share(LongSupplier clock) {
+        this.clock = clock;
+    }
+
+    /**
+     * From now on the tenure says what is owned, and the rule where an object belongs.
+     *
+     * @param capacity reconciliations that the operator can have under way at once, at least 1
+     */
+    public Share begin(Tenure tenure, KeyRule rule, int capacity) {
+        holding = Optional.of(new Holding(tenure, rule, capacity, new LoadMeter(capacity, clock)));
+        return this;
+    }
+
+    /** Tells these objects when they come to this replica. To be called before it begins. */
+    public void follow(Keys more) {
+        keys.add(more);
+    }
+
+    /**
+     * Whether an object is this replica's to look after. Cheap enough to be asked for each event; to act on it, {@link #enter} is needed, which also
+     * counts the lease.
+     */
+    public boolean isMine(HasMetadata object) {
+        Optional<Holding> now = holding;
+        return now.isPresent() && now.get().tenure().owned().contains(now.get().slotOf(object));
+    }
+
+    /**
+     * Asks for leave to reconcile an object, on this thread.
+     *
+     * @return a permit, to be given to {@link #leave} when all that follows from the reconciliation is written; nothing if the object is another's, or may be
+     */
+    public Optional<Permit> enter(HasMetadata object) {
+        Optional<Permit> permit = holding.flatMap(now -> now.tenure().enter(now.slotOf(object)));
+        permit.ifPresent(ignored -> begun().load().add(1));
+        return permit;
+    }
+
+    /**
+     * Gives leave back.
+     *
+     * @param success whether the object was reconciled; for people
+     */
+    public void leave(Permit permit, boolean success) {
+        permit.close();
+        begun().load().add(-1);
+        (success ? processed : failed).increment();
+    }
+
+    @Override
+    public void owns(SlotSet owned, SlotSet arriving) {
+        SlotSet gained = owned.minus(told);
+        if (!gained.isEmpty()) {
+            Holding now = begun();
+            keys.forEach(some -> some.gained(object -> gained.contains(now.slotOf(object))));
+        }
+        told = owned;
+    }
+
+    @Override
+    public Membership.Figures figures() {
+        List<String> sample = mine().limit(ShardInstanceStatus.SAMPLE).map(Share::name).toList();
+        Holding now = begun();
+        return new Membership.Figures(now.load().read(), now.capacity(), 0, (int) mine().count(), sample,
+                processed.sum(),
+                failed.sum(), List.of());
+    }
+
+    /** Only who has begun can be asked what this is for. */
+    private Holding begun() {
+        return holding.orElseThrow(() -> new IllegalStateException("this replica has not joined yet"));
+    }
+
+    private Stream<? extends HasMetadata> mine() {
+        return keys.stream().flatMap(Keys::all).filter(this::isMine);
+    }
+
+    private static String name(HasMetadata object) {
+        String namespace = Objects.requireNonNullElse(object.getMetadata().getNamespace(), "");
+        return object.getKind() + "/" + (namespace.isEmpty() ? "" : namespace + "/") + object.getMetadata().getName();
+    }
+
+    /** Nothing is held here: what is under way ends by itself, or is interrupted. */
+    @Override
+    public void close() {}
+}

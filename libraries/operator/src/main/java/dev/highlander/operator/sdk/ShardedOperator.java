@@ -1,0 +1,116 @@
+package dev.highlander.operator.sdk;
+
+import dev.highlander.operator.Replica;
+import dev.highlander.operator.Share;
+import dev.highlander.operator.Shards;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.javaoperatorsdk.operator.Operator;
+import io.javaoperatorsdk.operator.RegisteredController;
+import io.javaoperatorsdk.operator.api.config.ConfigurationService;
+import io.javaoperatorsdk.operator.api.config.ConfigurationServiceOverrider;
+import io.javaoperatorsdk.operator.api.config.ControllerConfiguration;
+import io.javaoperatorsdk.operator.api.config.ControllerConfigurationOverrider;
+import io.javaoperatorsdk.operator.api.config.informer.InformerConfiguration;
+import io.javaoperatorsdk.operator.api.reconciler.Reconciler;
+import io.javaoperatorsdk.operator.processing.Controller;
+import io.javaoperatorsdk.operator.processing.event.source.filter.OnAddFilter;
+import io.javaoperatorsdk.operator.processing.event.source.filter.OnUpdateFilter;
+import java.util.function.Consumer;
+
+/**
+ * An {@link Operator} of which all replicas act, each primary resource with exactly one of them. Instead of {@code new Operator()}:
+ *
+ * <pre>{@code
+ * Operator operator = new ShardedOperator("sites");
+ * operator.register(new SiteReconciler());
+ * operator.start();
+ * }</pre>
+ *
+ * <p>Reconcilers, cleaners, workflows and event sources stay as they are. Without leader election: there is no leader. A replica joins when its caches are filled,
+ * and lets others take over before it stops, so stop it: {@link #installShutdownHook}.
+ */
+public final class ShardedOperator extends Operator {
+    private final Shards shards;
+
+    /**
+     * This process as a replica, as {@link Replica#of(String)} describes it.
+     *
+     * @param config name of the ShardConfig by which the replicas find each other
+     */
+    public ShardedOperator(String config) {
+        this(Replica.of(config), ignored -> {});
+    }
+
+    /**
+     * A replica with further settings.
+     *
+     * @param settings as for {@link Operator#Operator(Consumer)}, but for the client: that comes from the replica's connection
+     */
+    public ShardedOperator(Replica replica, Consumer<ConfigurationServiceOverrider> settings) {
+        this(new Shards(replica), settings);
+    }
+
+    private ShardedOperator(Shards shards, Consumer<ConfigurationServiceOverrider> settings) {
+        super(configuration(shards, settings));
+        this.shards = shards;
+    }
+
+    private static ConfigurationService configuration(Shards shards, Consumer<ConfigurationServiceOverrider> settings) {
+        try {
+            Consumer<ConfigurationServiceOverrider> connected = ours -> ours.withKubernetesClient(shards.client())
+                    .withCloseClientOnStop(false);
+            ConfigurationService theirs = ConfigurationService
+                    .newOverriddenConfigurationService(settings.andThen(connected));
+            if (theirs.getLeaderElectionConfiguration().isPresent()) {
+                throw new IllegalArgumentException(
+                        "a leader election is configured; expected none, for all replicas of a sharded operator act");
+            }
+            // What a second layer does not name it takes from the first, but for the client and the cloner.
+            return ConfigurationService.newOverriddenConfigurationService(theirs,
+                    connected.andThen(ours -> ours.withResourceCloner(theirs.getResourceCloner())
+                            .withMetrics(new OwnedWork(shards.share(), theirs.getMetrics()))));
+        } catch (RuntimeException e) {
+            shards.close();
+            throw e;
+        }
+    }
+
+    @Override
+    public <P extends HasMetadata> RegisteredController<P> register(Reconciler<P> reconciler,
+            ControllerConfiguration<P> configuration) {
+        Share share = shards.share();
+        InformerConfiguration<P> informer = configuration.getInformerConfig();
+        OnAddFilter<? super P> add = informer.getOnAddFilter();
+        OnUpdateFilter<? super P> update = informer.getOnUpdateFilter();
+        // Not deletions: they clear what is remembered of an object that was this replica's once.
+        ControllerConfiguration<P> ours = ControllerConfigurationOverrider.override(configuration)
+                .withOnAddFilter(object -> share.isMine(object) && (add == null || add.accept(object)))
+                .withOnUpdateFilter((object, before) -> share.isMine(object)
+                        && (update == null || update.accept(object, before)))
+                .build();
+        RegisteredController<P> registered = super.register(reconciler, ours);
+        if (registered instanceof Controller<P> controller) {
+            share.follow(new PrimaryKeys<>(controller));
+        }
+        return registered;
+    }
+
+    @Override
+    public synchronized void start() {
+        super.start();
+        try {
+            shards.join(getConfigurationService().concurrentReconciliationThreads());
+        } catch (RuntimeException e) {
+            // Its threads would go on for ever, with nothing to do.
+            stop();
+            throw e;
+        }
+    }
+
+    @Override
+    public void stop() {
+        shards.leave();
+        super.stop();
+        shards.close();
+    }
+}

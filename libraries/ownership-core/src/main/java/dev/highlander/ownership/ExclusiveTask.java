@@ -1,0 +1,16 @@
+package dev.highlander.ownership;
+
+/**
+ * Work for {@link Ownerships#tryRun} and {@link Ownerships#runOnce}.
+ *
+ * @param <E> what it may throw
+ */
+@FunctionalInterface
+public interface ExclusiveTask<E extends Exception> {
+    /**
+     * Does the work on the caller's thread, which is interrupted if the ownership ends first.
+     *
+     * @param ownership whose epoch each effect carries
+     */
+    void run(Ownership ownership) throws E;
+}

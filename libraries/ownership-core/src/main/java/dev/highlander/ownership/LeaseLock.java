@@ -1,0 +1,163 @@
+package dev.highlander.ownership;
+
+import java.time.Duration;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One ownership from {@link Ownerships#tryTake}. It is renewed until it is closed or lost; either way, this process does not ask for the
+ * lease again. Thread-safe.
+ */
+public final class LeaseLock implements AutoCloseable {
+    private final ElectorConfig config;
+    private final Elector elector;
+    /** Null if the elector stopped without gaining the lease. */
+    private final CompletableFuture<@Nullable Ownership> gained = new CompletableFuture<>();
+    private final Worker worker = new Worker();
+
+    /** Begins the attempt. */
+    LeaseLock(ElectorConfig config, Surroundings around) {
+        this.config = config;
+        this.elector = Elector.start(new OneAttempt(config, new SplittableRandom(around.random().nextLong())), around,
+                new OwnershipListener() {
+                    @Override
+                    public void gained(Ownership ownership) {
+                        gained.complete(ownership);
+                    }
+
+                    @Override
+                    public void lost(Ownership ownership, Loss loss) {
+                        worker.interruptAndAwait();
+                    }
+                });
+        elector.stopped().whenComplete((ignored, failure) -> gained.complete(null));
+    }
+
+    /** The epoch, and whether the lease is still held. */
+    public Ownership ownership() {
+        Ownership ownership = gained.getNow(null);
+        if (ownership == null) {
+            throw new IllegalStateException("lease " + config.lease() + ": it was not granted");
+        }
+        return ownership;
+    }
+
+    /** Releases the lease and waits for the store's answer, as {@link Elector#close} does. Idempotent. */
+    @Override
+    public void close() {
+        elector.close();
+    }
+
+    Elector elector() {
+        return elector;
+    }
+
+    /**
+     * Waits for the outcome of the attempt.
+     *
+     * @return whether the lease was gained; false if another holds it
+     * @throws LeaseStoreException if that could not be found out
+     */
+    boolean await() throws InterruptedException {
+        try {
+            if (outcome() != null) {
+                return true;
+            }
+        } catch (InterruptedException e) {
+            elector.stop();
+            throw e;
+        }
+        ElectorStatus status = elector.status();
+        if (status.lastLease() != null && !status.lastLease().isFree()) {
+            return false;
+        }
+        String reason = status.trouble();
+        if (status.regression() != null) {
+            reason = status.regression().message();
+        }
+        throw new LeaseStoreException("lease " + config.lease() + ": could not be taken: "
+                + (reason == null
+                        ? "the store or the fence did not answer in time, or the ownerships were closed"
+                        : reason));
+    }
+
+    /** Runs a task on this thread, and interrupts it if the ownership ends first. */
+    <E extends Exception> void run(ExclusiveTask<E> task) throws E {
+        Ownership ownership = ownership();
+        worker.enter();
+        try {
+            ownership.require(Duration.ZERO);
+            task.run(ownership);
+        } catch (StaleEpochException e) {
+            ownership.refused(e);
+            throw e;
+        } finally {
+            worker.exit();
+        }
+    }
+
+    private @Nullable Ownership outcome() throws InterruptedException {
+        while (true) {
+            try {
+                return gained.get(config.ttl().toNanos(), TimeUnit.NANOSECONDS);
+            } catch (TimeoutException e) {
+                // Every other state ends by itself; a regression must run its course, or no later attempt could succeed.
+                if (elector.status().state() == ElectorState.WAITING) {
+                    elector.stop();
+                }
+            } catch (ExecutionException e) {
+                throw new IllegalStateException("lease " + config.lease() + ": the attempt failed", e);
+            }
+        }
+    }
+
+    private static final class OneAttempt extends ElectorRules {
+        OneAttempt(ElectorConfig config, RandomGenerator random) {
+            super(config, random);
+        }
+
+        @Override
+        boolean triesOnce() {
+            return true;
+        }
+    }
+
+    /** The caller's thread while it runs a task. */
+    private static final class Worker {
+        private final CompletableFuture<Void> done = new CompletableFuture<>();
+        // Guarded by this.
+        private @Nullable Thread thread;
+        private boolean interrupted;
+
+        synchronized void enter() {
+            thread = Thread.currentThread();
+        }
+
+        /** Our interrupt was meant for the task, not for what the thread does next. */
+        void exit() {
+            synchronized (this) {
+                thread = null;
+                if (interrupted) {
+                    Thread.interrupted();
+                }
+            }
+            done.complete(null);
+        }
+
+        void interruptAndAwait() {
+            synchronized (this) {
+                if (thread == null) {
+                    return;
+                }
+                interrupted = true;
+                thread.interrupt();
+            }
+            done.join();
+        }
+    }
+}

@@ -1,0 +1,13 @@
+package dev.highlander.ownership;
+
+/** What {@link Ownerships#runOnce} did with a scheduled time. */
+public enum RunOutcome {
+    /** This call ran the task. */
+    RAN,
+    /** Skipped: a run for this time has been started before, here or elsewhere. */
+    ALREADY_STARTED,
+    /** Skipped: a run for a later time has been started. If this persists, some process's clock is or was ahead. */
+    OUTDATED,
+    /** Skipped: the lease is held, by a run for this time or by an earlier one that has not ended. */
+    BUSY
+}

@@ -1,0 +1,141 @@
+package dev.highlander.ownership.session;
+
+import dev.highlander.ownership.LeaseStoreException;
+import dev.highlander.ownership.time.TimeSource;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One request for all who ask at the same time. Everybody is answered by one that began <em>after</em> he asked: what an earlier one found
+ * may be out of date. Thread-safe; never blocks.
+ *
+ * @param <T> what is answered
+ */
+final class Rounds<T> {
+    private enum Phase {
+        RESTING, GATHERING, ASKING
+    }
+
+    private final Supplier<CompletionStage<T>> request;
+    private final TimeSource time;
+    private final Duration window;
+    private final Duration patience;
+
+    // Guarded by this.
+    private Phase phase = Phase.RESTING;
+    private CompletableFuture<T> next = new CompletableFuture<>();
+    private boolean isAwaited;
+    private boolean isPressing;
+    private TimeSource.Cancellable gathering = () -> {};
+
+    /**
+     * Begins at rest.
+     *
+     * @param request made once for each round, never two at a time
+     * @param window how long those who have time wait for others
+     * @param patience how long an answer is awaited, so that one that is lost holds nobody up for ever
+     */
+    Rounds(Supplier<CompletionStage<T>> request, TimeSource time, Duration window, Duration patience) {
+        this.request = request;
+        this.time = time;
+        this.window = window;
+        this.patience = patience;
+    }
+
+    /**
+     * Asks.
+     *
+     * @param isUrgent whether the next round begins as soon as it can, for all who wait for it
+     */
+    CompletionStage<T> ask(boolean isUrgent) {
+        CompletableFuture<T> mine;
+        boolean begins;
+        synchronized (this) {
+            mine = next;
+            isAwaited = true;
+            isPressing |= isUrgent || window.isZero();
+            begins = phase != Phase.ASKING && isPressing;
+            if (begins) {
+                gathering.cancel();
+                phase = Phase.ASKING;
+            } else if (phase == Phase.RESTING) {
+                gather();
+            }
+        }
+        if (begins) {
+            begin();
+        }
+        return mine;
+    }
+
+    /** Under the lock. */
+    private void gather() {
+        phase = Phase.GATHERING;
+        gathering = time.after(window, this::gathered);
+    }
+
+    private void gathered() {
+        synchronized (this) {
+            if (phase != Phase.GATHERING) {
+                return;
+            }
+            phase = Phase.ASKING;
+        }
+        begin();
+    }
+
+    private void begin() {
+        CompletableFuture<T> round;
+        synchronized (this) {
+            round = next;
+            next = new CompletableFuture<>();
+            isAwaited = false;
+            isPressing = false;
+        }
+        TimeSource.Cancellable watch = time.after(patience, () -> round.completeExceptionally(
+                new LeaseStoreException("session: no answer within " + patience.toMillis() + " ms")));
+        var ignored = round.whenComplete((unused, ignoredFailure) -> {
+            watch.cancel();
+            ended();
+        });
+        CompletionStage<T> answer;
+        try {
+            answer = request.get();
+        } catch (RuntimeException e) {
+            answer = CompletableFuture.failedFuture(e);
+        }
+        answer.whenComplete((found, failure) -> settle(round, found, failure));
+    }
+
+    private static <T> void settle(CompletableFuture<T> round, T found, @Nullable Throwable failure) {
+        if (failure == null) {
+            round.complete(found);
+        } else {
+            round.completeExceptionally(
+                    failure instanceof CompletionException && failure.getCause() != null
+                            ? failure.getCause()
+                            : failure);
+        }
+    }
+
+    private void ended() {
+        boolean goesOn;
+        synchronized (this) {
+            goesOn = isPressing;
+            if (goesOn) {
+                phase = Phase.ASKING;
+            } else if (isAwaited) {
+                gather();
+            } else {
+                phase = Phase.RESTING;
+            }
+        }
+        if (goesOn) {
+            begin();
+        }
+    }
+}

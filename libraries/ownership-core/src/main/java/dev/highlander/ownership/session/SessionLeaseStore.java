@@ -1,0 +1,396 @@
+package dev.highlander.ownership.session;
+
+import dev.highlander.ownership.Epoch;
+import dev.highlander.ownership.HolderId;
+import dev.highlander.ownership.Lease;
+import dev.highlander.ownership.LeaseAnswer;
+import dev.highlander.ownership.LeaseName;
+import dev.highlander.ownership.LeaseRequest;
+import dev.highlander.ownership.LeaseStore;
+import dev.highlander.ownership.time.TimeSource;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
+import java.util.function.Consumer;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds thousands of leases for the price of one, on a store where each renewal costs: Kubernetes above all, which has to write an object.
+ *
+ * <pre>{@code
+ * LeaseStore store = SessionLeaseStore.over(new KubernetesLeaseStore(client, options, time, clock), time, "pod-a");
+ * Ownerships ownerships = Ownerships.over(store, time).as("pod-a").open();
+ * }</pre>
+ *
+ * <h2>The protocol</h2>
+ * <ol>
+ * <li>A process holds a lease of its own, its {@linkplain Session session}, and renews it whenever one of its electors wants to renew anything.
+ * <li>A lease is taken under a claim that names the session, and for {@value #LONG} times its time to live: the store is told again only every few
+ * minutes.
+ * <li>Whoever finds a lease held looks at the session. While that stands, so does the lease. If it has expired, he first <em>ends</em> it by taking
+ * its lease, and then gives up, in the name of the dead, what he wants to have.
+ * <li>A lease that its elector renews no more, though the session goes on, is given back by the process itself.
+ * </ol>
+ *
+ * <h2>Why no two own at once</h2>
+ *
+ * Every answer by which an elector may rely on a lease is given after a renewal of the session that was <em>sent after the elector had asked</em>. So
+ * the session lasts for at least as long, by the store's clock, as the lease would have lasted that had been renewed itself, and {@link LeaseStore}'s
+ * contract makes the deadline come before its end. Nobody releases another's lease before that session has ended for good: its lease was granted to
+ * somebody else, after which the store refuses to renew it. A process that is told so renews nothing that it held in it. What is under way at that time
+ * is harmless: a late {@code acquire} brings a lease into a session that is over, where everybody may take it; a late {@code release} names holder
+ * and epoch.
+ *
+ * <h2>Limits</h2>
+ *
+ * All candidates of a lease should use sessions. Others are excluded just as well, but see a lease that lasts long: after a crash they wait
+ * {@value #LONG} times the time to live. A session that is lost takes all its leases along: that is what a process which stood still finds, and what
+ * {@link #advance} over another process's lease brings about. Deleting a session's lease at the store is the loss of data for all leases in it. A store that has
+ * lost a lease, but not its session, tells the owner so only when the lease is written anew, which is after up to 14 times its time to live; until then only the fence holds.
+ *
+ * <p>Thread-safe; never blocks.
+ */
+public final class SessionLeaseStore implements LeaseStore {
+    /** How many times its time to live a lease is written to last. */
+    static final int LONG = 20;
+    /** Everything that was held by the time of a first look may have been taken by others before the second. */
+    private static final int TRIES = 8;
+    private static final Duration LONGEST_WINDOW = Duration.ofMillis(50);
+    /** A renewal may wait for so small a part of the time to live. */
+    private static final int WINDOWS = 100;
+    /** Nobody's name: a session that was dissolved is kept back for it. */
+    private static final String NOBODY = "-";
+    private static final CompletionStage<Void> DONE = CompletableFuture.completedStage(null);
+
+    private final LeaseStore store;
+    private final TimeSource time;
+    private final SessionClaims claims;
+    private final Duration longestWindow;
+    private final ConcurrentMap<Duration, SessionKeeper> own = new ConcurrentHashMap<>();
+    private final Holds holds;
+    /** Looks at other processes' sessions. */
+    private final ConcurrentMap<Session, Rounds<Duration>> looks = new ConcurrentHashMap<>();
+    private final ConcurrentMap<LeaseName, Subscription> watched = new ConcurrentHashMap<>();
+
+    /** Who holds a lease in a session. */
+    private record Tenant(HolderId claim, Session session) {
+        /** That of a lease; null if nobody holds it, or not in a session. */
+        static @Nullable Tenant of(Lease lease) {
+            HolderId claim = lease.holder();
+            Session session = claim == null ? null : Session.of(claim);
+            return claim == null || session == null ? null : new Tenant(claim, session);
+        }
+    }
+
+    /**
+     * Puts sessions before a store.
+     *
+     * @param store where the leases are; closed with this
+     * @param time the exact clock
+     * @param holder the name of this process among the holders
+     */
+    public static SessionLeaseStore over(LeaseStore store, TimeSource time, String holder) {
+        return new SessionLeaseStore(store, time, holder, new SecureRandom(), LONGEST_WINDOW);
+    }
+
+    /**
+     * The same with a source of chance and a window of one's own.
+     *
+     * @param random makes claims that are unlike any other; thread-safe
+     * @param longestWindow how long a renewal may wait for others, zero for not at all; at most a hundredth of the time to live in any case
+     */
+    public SessionLeaseStore(LeaseStore store, TimeSource time, String holder, RandomGenerator random,
+            Duration longestWindow) {
+        this.store = store;
+        this.time = time;
+        this.claims = new SessionClaims(store, holder, random);
+        this.longestWindow = longestWindow;
+        this.holds = new Holds(time);
+    }
+
+    @Override
+    public CompletionStage<List<LeaseAnswer>> submit(List<LeaseRequest> batch) {
+        Map<LeaseName, CompletableFuture<LeaseAnswer>> newest = new HashMap<>();
+        List<CompletableFuture<LeaseAnswer>> answers = new ArrayList<>(batch.size());
+        for (LeaseRequest request : batch) {
+            // Each step sees those before it.
+            CompletableFuture<LeaseAnswer> before = newest.get(request.lease());
+            CompletableFuture<LeaseAnswer> answer = (before == null
+                    ? submit(request)
+                    : before.thenCompose(ignored -> submit(request))).toCompletableFuture();
+            newest.put(request.lease(), answer);
+            answers.add(answer);
+        }
+        return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
+                .thenApply(ignored -> answers.stream().map(CompletableFuture::join).toList());
+    }
+
+    @Override
+    public CompletionStage<LeaseAnswer> submit(LeaseRequest request) {
+        return switch (request) {
+            case LeaseRequest.Acquire acquire -> acquire(acquire, TRIES);
+            case LeaseRequest.Renew renew -> renew(renew);
+            case LeaseRequest.Release release -> release(release);
+            case LeaseRequest.Read(LeaseName lease) -> seen(lease).thenApply(LeaseAnswer.State::new);
+            case LeaseRequest.Advance advance -> advance(advance);
+        };
+    }
+
+    @Override
+    public Subscription changes(Collection<LeaseName> leases, Consumer<LeaseName> listener) {
+        return store.changes(leases, listener);
+    }
+
+    @Override
+    public void close() {
+        watched.values().forEach(Subscription::close);
+        store.close();
+    }
+
+    // ---- One's own leases
+
+    private CompletionStage<LeaseAnswer> acquire(LeaseRequest.Acquire request, int tries) {
+        long asked = time.nanos();
+        return renewed(request.ttl(), true).thenCompose(session -> {
+            Hold hold = holds.ask(request.lease(), request.holder(), session, asked);
+            if (hold.isOver() || tries == 0) {
+                // Its own epoch, and not what is there by now: the elector would take a later grant of its own for another's.
+                return CompletableFuture.completedFuture(new LeaseAnswer.Spent(
+                        new Lease(request.lease(), hold.epoch(), null, null, Duration.ZERO)));
+            }
+            if (!hold.epoch().equals(Epoch.NONE)) {
+                // Granted before, and as the session stands, nobody has taken it since.
+                return kept(hold).thenApply(answer -> answer instanceof LeaseAnswer.Lost(Lease lease)
+                        ? new LeaseAnswer.Spent(lease)
+                        : new LeaseAnswer.Granted(hold.epoch()));
+            }
+            return store.acquire(request.lease(), hold.claim(), session.ttl().multipliedBy(LONG))
+                    .thenCompose(answer -> acquired(request, hold, answer, tries));
+        });
+    }
+
+    private CompletionStage<LeaseAnswer> acquired(LeaseRequest.Acquire request, Hold hold, LeaseAnswer answer,
+            int tries) {
+        return switch (answer) {
+            case LeaseAnswer.Granted(Epoch epoch) -> holds.granted(hold, epoch)
+                    ? CompletableFuture.completedFuture(answer)
+                    // It has been given up in the meantime, perhaps for another hold of the same elector.
+                    : store.release(request.lease(), hold.claim(), epoch)
+                            .thenCompose(ignored -> acquire(request, tries - 1));
+            case LeaseAnswer.Held(Lease lease) -> {
+                holds.refused(hold);
+                yield contest(request, lease, tries);
+            }
+            case LeaseAnswer.Spent ignored -> {
+                holds.returned(hold);
+                yield acquire(request, tries - 1);
+            }
+            default ->
+                throw new IllegalStateException("answer of the lease store to an acquire: " + answer);
+        };
+    }
+
+    private CompletionStage<LeaseAnswer> renew(LeaseRequest.Renew request) {
+        if (!holds.knows(request.lease(), request.holder())) {
+            return store.submit(request).thenCompose(this::shown);
+        }
+        long asked = time.nanos();
+        return renewed(request.ttl(), false).thenCompose(session -> {
+            Hold hold = holds.renew(request.lease(), request.holder(), request.epoch(), session, asked);
+            if (hold == null) {
+                return seen(request.lease()).thenApply(LeaseAnswer.Lost::new);
+            }
+            return kept(hold);
+        });
+    }
+
+    /** Of what is held in a session that was renewed just now: renewed as well, or lost. */
+    private CompletionStage<LeaseAnswer> kept(Hold hold) {
+        if (!holds.isToBeWritten(hold)) {
+            return CompletableFuture.completedFuture(new LeaseAnswer.Renewed());
+        }
+        long sent = time.nanos();
+        return store.renew(hold.lease(), hold.claim(), hold.epoch(), hold.session().ttl().multipliedBy(LONG))
+                .thenCompose(answer -> {
+                    if (answer instanceof LeaseAnswer.Renewed) {
+                        holds.written(hold, sent);
+                    } else {
+                        holds.returned(hold);
+                    }
+                    return shown(answer);
+                });
+    }
+
+    private CompletionStage<LeaseAnswer> release(LeaseRequest.Release request) {
+        Hold hold = holds.end(request.lease(), request.holder(), request.epoch());
+        if (hold == null) {
+            return store.submit(request);
+        }
+        return store.submit(new LeaseRequest.Release(request.lease(), hold.claim(), request.epoch(),
+                request.successor(), request.courtesy())).thenApply(answer -> {
+                    holds.returned(hold);
+                    return answer;
+                });
+    }
+
+    /** The own session, which lasts from now on for at least a time to live. */
+    private CompletionStage<Session> renewed(Duration ttl, boolean isUrgent) {
+        Duration length = Duration.ofMillis(Math.ceilDiv(ttl.toNanos(), 1_000_000));
+        SessionKeeper keeper = own.computeIfAbsent(length,
+                ignored -> new SessionKeeper(claims, time, length, window(length)));
+        return keeper.renewed(isUrgent).thenApply(session -> {
+            holds.neglected(session.ttl()).forEach(this::giveBack);
+            return session;
+        });
+    }
+
+    private Duration window(Duration ttl) {
+        Duration share = ttl.dividedBy(WINDOWS);
+        return share.compareTo(longestWindow) < 0 ? share : longestWindow;
+    }
+
+    /** Gives back what no elector renews. Tried again with the next renewals if it fails. */
+    private void giveBack(Hold hold) {
+        // Of a claim whose grant was never heard of, only the store knows the epoch.
+        var ignored = store.read(hold.lease())
+                .thenCompose(lease -> store.release(hold.lease(), hold.claim(), lease.epoch()))
+                .thenAccept(unused -> holds.returned(hold));
+    }
+
+    // ---- Others' leases
+
+    private CompletionStage<LeaseAnswer> contest(LeaseRequest.Acquire request, Lease lease, int tries) {
+        Tenant tenant = Tenant.of(lease);
+        if (tenant == null) {
+            return CompletableFuture.completedFuture(new LeaseAnswer.Held(lease));
+        }
+        HolderId claim = tenant.claim();
+        if (Session.bare(claim).equals(request.holder()) && holds.left(lease.name(), claim) != null) {
+            // An earlier try of the same elector hears of what a later one was granted.
+            return acquire(request, tries - 1);
+        }
+        CompletionStage<Duration> left = isPresent(tenant.session())
+                ? CompletableFuture.completedFuture(holds.contest(lease.name(), claim))
+                : look(tenant.session()).ask(true);
+        return left.thenCompose(lasts -> lasts.isPositive() || tries <= 1
+                ? CompletableFuture.completedFuture(new LeaseAnswer.Held(shown(lease, lasts)))
+                // "Gives up, in the name of the dead, what he wants to have."
+                : store.release(lease.name(), claim, lease.epoch())
+                        .thenCompose(ignored -> acquire(request, tries - 1)));
+    }
+
+    /** Whether this process holds that session now. */
+    private boolean isPresent(Session session) {
+        SessionKeeper keeper = own.get(session.ttl());
+        return keeper != null && keeper.has(session);
+    }
+
+    private Rounds<Duration> look(Session session) {
+        if (!watched.containsKey(session.lease())) {
+            // Who judges by what he has seen must see each renewal.
+            Subscription watch = store.changes(List.of(session.lease()), ignored -> {});
+            if (watched.putIfAbsent(session.lease(), watch) != null) {
+                watch.close();
+            }
+        }
+        return looks.computeIfAbsent(session,
+                ignored -> new Rounds<>(() -> judge(session), time, Duration.ZERO, session.ttl().dividedBy(3)));
+    }
+
+    /** How long a session will last unless it is renewed. One that has expired is ended: then it is over for good. */
+    private CompletionStage<Duration> judge(Session session) {
+        return store.read(session.lease()).thenCompose(read -> {
+            Duration left = session.left(read);
+            return left.isPositive() || session.isOver(read)
+                    ? CompletableFuture.completedFuture(left)
+                    : end(session, read);
+        }).thenApply(left -> {
+            if (!left.isPositive()) {
+                looks.remove(session);
+            }
+            return left;
+        });
+    }
+
+    private CompletionStage<Duration> end(Session session, Lease read) {
+        if (session.epoch().isAfter(read.epoch())) {
+            // The store has lost its newest data. Were this epoch granted again, nobody could tell that the session is over.
+            return store.advance(session.lease(), session.epoch()).thenCompose(raised -> end(session, raised));
+        }
+        return claims.end(session.lease(), session.ttl()).thenApply(answer -> switch (answer) {
+            case LeaseAnswer.Released ignored -> Duration.ZERO;
+            // Its holder was faster and goes on, or somebody else has ended it.
+            case LeaseAnswer.Held(Lease lease) -> session.left(lease);
+            default -> throw new IllegalStateException("answer of the lease store to the end of a session: " + answer);
+        });
+    }
+
+    /** Whose lease is taken away must hear of it, though he renews nothing but his session. */
+    private CompletionStage<LeaseAnswer> advance(LeaseRequest.Advance request) {
+        return store.read(request.lease()).thenCompose(found -> {
+            Tenant tenant = request.atLeast().isAfter(found.epoch()) ? Tenant.of(found) : null;
+            return tenant == null || holds.revoke(found.name(), tenant.claim()) ? DONE : dissolve(tenant.session());
+        }).thenCompose(ignored -> store.submit(request)).thenCompose(this::shown);
+    }
+
+    /** Ends a session whose holder lives, and keeps it back from everybody until he can't rely on it any more. */
+    private CompletionStage<Void> dissolve(Session session) {
+        return store.read(session.lease()).thenCompose(read -> {
+            HolderId claim = read.holder();
+            return claim == null || !claim.token().equals(session.token())
+                    ? DONE
+                    : store.submit(new LeaseRequest.Release(session.lease(), claim, session.epoch(), NOBODY,
+                            session.ttl())).thenAccept(ignored -> {});
+        });
+    }
+
+    // ---- What others see
+
+    private CompletionStage<LeaseAnswer> shown(LeaseAnswer answer) {
+        return switch (answer) {
+            case LeaseAnswer.Held(Lease lease) -> seen(lease).thenApply(LeaseAnswer.Held::new);
+            case LeaseAnswer.Spent(Lease lease) -> seen(lease).thenApply(LeaseAnswer.Spent::new);
+            case LeaseAnswer.Lost(Lease lease) -> seen(lease).thenApply(LeaseAnswer.Lost::new);
+            case LeaseAnswer.State(Lease lease) -> seen(lease).thenApply(LeaseAnswer.State::new);
+            case LeaseAnswer.Granted ignored ->
+                CompletableFuture.completedFuture(answer);
+            case LeaseAnswer.Renewed ignored ->
+                CompletableFuture.completedFuture(answer);
+            case LeaseAnswer.Released ignored ->
+                CompletableFuture.completedFuture(answer);
+        };
+    }
+
+    private CompletionStage<Lease> seen(LeaseName lease) {
+        return store.read(lease).thenCompose(this::seen);
+    }
+
+    /** A lease as it would look if it had been renewed by itself. */
+    private CompletionStage<Lease> seen(Lease lease) {
+        Tenant tenant = Tenant.of(lease);
+        if (tenant == null) {
+            return CompletableFuture.completedFuture(lease);
+        }
+        Duration relied = holds.left(lease.name(), tenant.claim());
+        return relied == null
+                ? store.read(tenant.session().lease()).thenApply(read -> shown(lease, tenant.session().left(read)))
+                : CompletableFuture.completedFuture(shown(lease, relied));
+    }
+
+    private static Lease shown(Lease lease, Duration lasts) {
+        HolderId claim = lease.holder();
+        Duration left = lasts.compareTo(lease.remaining()) < 0 ? lasts : lease.remaining();
+        return claim == null || !left.isPositive()
+                ? new Lease(lease.name(), lease.epoch(), null, null, Duration.ZERO)
+                : new Lease(lease.name(), lease.epoch(), Session.bare(claim), null, left);
+    }
+}

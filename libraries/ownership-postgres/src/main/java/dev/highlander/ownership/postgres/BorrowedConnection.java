@@ -1,0 +1,56 @@
+package dev.highlander.ownership.postgres;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+
+/**
+ * A connection set up for the store: auto-commit, read committed, with a timeout. Closing restores its settings, because not every pool
+ * does.
+ */
+record BorrowedConnection(Connection connection, boolean autoCommit, int isolation, int networkTimeout)
+        implements
+            AutoCloseable {
+    /** Takes over a connection; closes it if that fails. */
+    static BorrowedConnection of(Connection connection, Duration timeout) throws SQLException {
+        try {
+            String product = connection.getMetaData().getDatabaseProductName();
+            if (!product.equals("PostgreSQL")) {
+                throw new SQLException("the DataSource connects to " + product + ", expected PostgreSQL", "0A000");
+            }
+            int networkTimeout = connection.getNetworkTimeout();
+            Database.bound(connection, timeout);
+            boolean autoCommit = connection.getAutoCommit();
+            connection.setAutoCommit(true);
+            int isolation = connection.getTransactionIsolation();
+            if (isolation != Connection.TRANSACTION_READ_COMMITTED) {
+                // Each statement must see what was committed while it waited for a lock.
+                connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
+            }
+            return new BorrowedConnection(connection, autoCommit, isolation, networkTimeout);
+        } catch (SQLException | RuntimeException e) {
+            try (connection) {
+                throw e;
+            }
+        }
+    }
+
+    /** Rolls back an open transaction. */
+    @Override
+    public void close() throws SQLException {
+        try (Connection borrowed = connection) {
+            if (borrowed.isClosed()) {
+                return;
+            }
+            if (!borrowed.getAutoCommit()) {
+                borrowed.rollback();
+                borrowed.setAutoCommit(true);
+            }
+            if (isolation != Connection.TRANSACTION_READ_COMMITTED) {
+                borrowed.setTransactionIsolation(isolation);
+            }
+            borrowed.setAutoCommit(autoCommit);
+            borrowed.setNetworkTimeout(Runnable::run, networkTimeout);
+        }
+    }
+}

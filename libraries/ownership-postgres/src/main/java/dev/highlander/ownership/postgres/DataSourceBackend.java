@@ -1,0 +1,136 @@
+package dev.highlander.ownership.postgres;
+
+import dev.highlander.ownership.LeaseAnswer;
+import dev.highlander.ownership.LeaseName;
+import dev.highlander.ownership.LeaseRequest;
+import dev.highlander.ownership.LeaseStoreException;
+import dev.highlander.ownership.time.TimeSource;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Works on the application's data source and holds no connection between calls. So it cannot listen: it polls the leases that somebody
+ * here waits for. Nor can it have a session: a pool closes connections whenever it likes, which would look like a crash.
+ */
+final class DataSourceBackend implements Backend, Backend.Channel {
+    private final Database database;
+    private final Schema schema;
+    private final Subscriptions subscriptions;
+    private final Status status;
+    private final TimeSource time;
+    /** The subscribed leases that were held by others when this process last asked. */
+    private final Set<String> awaited = ConcurrentHashMap.newKeySet();
+    private final CountDownLatch closed = new CountDownLatch(1);
+
+    DataSourceBackend(Database database, Schema schema, Subscriptions subscriptions, Status status, TimeSource time) {
+        this.database = database;
+        this.schema = schema;
+        this.subscriptions = subscriptions;
+        this.status = status;
+        this.time = time;
+    }
+
+    @Override
+    public void start() {
+        Thread.ofVirtual().name("lease-poll").start(this::run);
+    }
+
+    @Override
+    public Channel channel() {
+        return this;
+    }
+
+    @Override
+    public List<LeaseCall.Found> call(List<LeaseRequest> steps, Duration timeout, boolean afterFailure)
+            throws SQLException {
+        List<LeaseCall.Found> found;
+        try (BorrowedConnection borrowed = database.borrow()) {
+            if (afterFailure) {
+                LeaseCall.requireNoneWaiting(borrowed.connection(), timeout);
+            }
+            found = new LeaseCall(database).carryOut(borrowed.connection(), steps, timeout, null);
+        }
+        for (LeaseRequest step : steps) {
+            if (step instanceof LeaseRequest.Release || step instanceof LeaseRequest.Advance) {
+                subscriptions.wake(step.lease().value());
+            }
+        }
+        return found;
+    }
+
+    @Override
+    public boolean holdsConnection() {
+        return false;
+    }
+
+    @Override
+    public void attempted(LeaseName lease, LeaseCall.Found found) {
+        if (found.answer() instanceof LeaseAnswer.Held) {
+            awaited.add(lease.value());
+        } else {
+            forget(lease);
+        }
+    }
+
+    @Override
+    public void forget(LeaseName lease) {
+        awaited.remove(lease.value());
+    }
+
+    @Override
+    public void close() {
+        closed.countDown();
+    }
+
+    private void run() {
+        PostgresLeaseStoreConfig config = database.config();
+        long polledAt = time.nanos() - config.heartbeat().toNanos();
+        try {
+            do {
+                if (!awaited.isEmpty() || time.since(polledAt).compareTo(config.heartbeat()) >= 0) {
+                    polledAt = time.nanos();
+                    poll();
+                }
+            } while (!closed.await(config.pollInterval().toNanos(), TimeUnit.NANOSECONDS));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void poll() {
+        try {
+            schema.ensure();
+            Set<String> free = freeAmong(Set.copyOf(awaited));
+            status.reached();
+            free.forEach(subscriptions::wake);
+        } catch (LeaseStoreException e) {
+            status.failed(String.valueOf(e.getMessage()));
+        } catch (SQLException | RuntimeException e) {
+            status.failed(String.valueOf(database.failure("poll leases", e).getMessage()));
+        }
+    }
+
+    private Set<String> freeAmong(Set<String> leases) throws SQLException {
+        Set<String> free = new HashSet<>(leases);
+        try (BorrowedConnection borrowed = database.borrow();
+                PreparedStatement statement = borrowed.connection().prepareStatement("select key from "
+                        + database.qualified("leader_locks") + " where key = any (?) and expires_at > clock_timestamp()"
+                        + " and not (released and own_expires_at = expires_at)")) {
+            statement.setArray(1, borrowed.connection().createArrayOf("text", leases.toArray(String[]::new)));
+            try (ResultSet held = statement.executeQuery()) {
+                while (held.next()) {
+                    free.remove(held.getString(1));
+                }
+            }
+        }
+        return free;
+    }
+}

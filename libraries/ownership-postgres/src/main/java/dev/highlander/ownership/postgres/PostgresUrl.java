@@ -1,0 +1,49 @@
+package dev.highlander.ownership.postgres;
+
+import dev.highlander.postgres.ConnectionString;
+import java.util.Map;
+import java.util.Map.Entry;
+
+/**
+ * A database as PostgreSQL's users write it, or as JDBC's do.
+ *
+ * @param hosts one or more {@code host[:port]}, separated by commas
+ * @param database the database's name
+ * @param properties the driver's properties, with user and password if the URL has them
+ */
+public record PostgresUrl(String hosts, String database, Map<String, String> properties) {
+    /**
+     * Reads a connection string as libpq does: a URL or {@code key=value} pairs, completed by this process's {@code PG*} variables.
+     *
+     * @throws IllegalArgumentException if it is not one, without its password
+     */
+    public static PostgresUrl parse(String text) {
+        return parse(text, System.getenv());
+    }
+
+    /** Like {@link #parse(String)}, with the {@code PG*} variables of another environment. */
+    public static PostgresUrl parse(String text, Map<String, String> environment) {
+        try {
+            ConnectionString parsed = ConnectionString.parse(text, environment);
+            return new PostgresUrl(parsed.hosts(), parsed.database(), parsed.properties());
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("databaseURL: " + e.getMessage(), e);
+        }
+    }
+
+    /** What the driver takes; properties are given to it apart. */
+    public String jdbcUrl() {
+        return new ConnectionString(hosts, database, properties).jdbcUrl();
+    }
+
+    /** Fit for logs: no password. */
+    @Override
+    public String toString() {
+        return new ConnectionString(hosts, database, properties).toString();
+    }
+
+    /** Whether a property's value may be shown. */
+    static boolean isSecret(Entry<String, String> property) {
+        return property.getKey().equals("password") || property.getKey().equals("sslpassword");
+    }
+}

@@ -1,0 +1,95 @@
+package dev.highlander.ownership.postgres;
+
+import dev.highlander.ownership.LeaseAnswer;
+import dev.highlander.ownership.LeaseRequest;
+import java.net.SocketTimeoutException;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Makes one worker's calls, and repeats those that met a conflict or a connection that had died idle. */
+final class RetryingCaller implements LeaseQueue.Caller {
+    private static final int TRIES = 3;
+
+    /** What the store wants to know of each call. */
+    interface Observer {
+        /** A call succeeded: what each step found. */
+        void answered(List<LeaseRequest> steps, List<LeaseCall.Found> found);
+
+        /** A call failed. */
+        void failed(String reason);
+    }
+
+    private final Database database;
+    private final Schema schema;
+    private final Backend.Channel channel;
+    private final Observer observer;
+    private boolean failed;
+
+    RetryingCaller(Database database, Schema schema, Backend.Channel channel, Observer observer) {
+        this.database = database;
+        this.schema = schema;
+        this.channel = channel;
+        this.observer = observer;
+    }
+
+    @Override
+    public List<LeaseAnswer> call(List<LeaseRequest> steps) {
+        List<LeaseCall.Found> found;
+        try {
+            schema.ensure();
+            found = carryOut(steps, longest(database.config(), steps));
+        } catch (SQLException e) {
+            RuntimeException failure = database.failure("carry out " + steps.size() + " steps on leases", e);
+            observer.failed(String.valueOf(failure.getMessage()));
+            throw failure;
+        } catch (RuntimeException e) {
+            observer.failed(String.valueOf(e.getMessage()));
+            throw e;
+        }
+        observer.answered(steps, found);
+        List<LeaseAnswer> answers = new ArrayList<>(found.size());
+        found.forEach(each -> answers.add(each.answer()));
+        return answers;
+    }
+
+    /** How long a call of these steps may take: never more than a third of the shortest life that it gives. */
+    static Duration longest(PostgresLeaseStoreConfig config, List<LeaseRequest> steps) {
+        Duration longest = config.answerTimeout();
+        for (LeaseRequest step : steps) {
+            Duration third = switch (step) {
+                case LeaseRequest.Acquire acquire -> acquire.ttl().dividedBy(3);
+                case LeaseRequest.Renew renew -> renew.ttl().dividedBy(3);
+                case LeaseRequest.Release ignored -> longest;
+                case LeaseRequest.Read ignored -> longest;
+                case LeaseRequest.Advance ignored -> longest;
+            };
+            if (third.compareTo(longest) < 0) {
+                longest = third;
+            }
+        }
+        return longest;
+    }
+
+    private List<LeaseCall.Found> carryOut(List<LeaseRequest> steps, Duration longest) throws SQLException {
+        for (int tried = 1;; tried++) {
+            boolean reused = channel.holdsConnection();
+            try {
+                List<LeaseCall.Found> found = channel.call(steps, longest, failed);
+                failed = false;
+                return found;
+            } catch (SQLException e) {
+                failed = true;
+                String state = String.valueOf(e.getSQLState());
+                boolean conflict = state.equals("40P01") || state.equals("40001");
+                // Steps may be carried out twice without harm, so a connection that died idle is no failure.
+                boolean diedIdle = reused && Database.isConnectionFailure(e)
+                        && !(e.getCause() instanceof SocketTimeoutException);
+                if (!(conflict || diedIdle) || tried == TRIES) {
+                    throw e;
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,470 @@
+package dev.highlander.ownership.raft;
+
+import dev.highlander.ownership.Lease;
+import dev.highlander.ownership.LeaseListeners;
+import dev.highlander.ownership.LeaseName;
+import dev.highlander.ownership.LeaseStore;
+import dev.highlander.ownership.raft.election.ElectionLog;
+import dev.highlander.ownership.raft.state.Command;
+import dev.highlander.ownership.raft.state.CommandCodec;
+import dev.highlander.ownership.raft.state.GroupState;
+import dev.highlander.ownership.raft.state.Reply;
+import dev.highlander.ownership.raft.state.ReplyCodec;
+import dev.highlander.ownership.raft.state.Succession;
+import dev.highlander.ownership.time.TimeSource;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.EnumSet;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftClientReply;
+import org.apache.ratis.protocol.RaftClientRequest;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.protocol.SnapshotManagementRequest;
+import org.apache.ratis.protocol.TransferLeadershipRequest;
+import org.apache.ratis.protocol.exceptions.NotLeaderException;
+import org.apache.ratis.rpc.CallId;
+import org.apache.ratis.server.DivisionInfo;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.util.LifeCycle;
+import org.jspecify.annotations.Nullable;
+
+/** One node's part in one group: its state as this node knows it, and the way to change it. Thread-safe; nothing here blocks. */
+public final class RaftReplica {
+    /** Two members heard within the same span are as good as each other. */
+    private static final long HEARTBEATS_MILLIS = 500;
+    /** The log is still being opened: Ratis tells nothing of it. */
+    private static final Set<LifeCycle.State> BEFORE_ITS_LOG = EnumSet.of(LifeCycle.State.NEW,
+            LifeCycle.State.STARTING);
+    private static final long SHORTEST_TRANSFER_MILLIS = 1_000;
+    /** How Ratis refuses a transfer during a membership change; it has no exception type or query for that. */
+    private static final String RECONFIGURING = "reconfiguration in progress";
+    private static final Executor AFTER_REFUSAL = CompletableFuture.delayedExecutor(20, TimeUnit.MILLISECONDS);
+
+    private final String name;
+    private final RaftGroupId id;
+    private final RaftServer server;
+    private final GroupMachine machine;
+    private final Duration timeout;
+    private final LeaderRoute route;
+    private final WriteBatcher batcher;
+    private final ClientId self = ClientId.randomId();
+
+    private volatile boolean closed;
+
+    /**
+     * A part in a group.
+     *
+     * @param timeout of each request
+     * @param route brings commands to the leader
+     */
+    RaftReplica(String name, RaftServer server, GroupMachine machine, Duration timeout, LeaderRoute route,
+            TimeSource time) {
+        this.name = name;
+        this.id = RatisSettings.groupId(name);
+        this.server = server;
+        this.machine = machine;
+        this.timeout = timeout;
+        this.route = route;
+        this.batcher = new WriteBatcher(this::append, time);
+    }
+
+    /** The group's name. */
+    public String group() {
+        return name;
+    }
+
+    /** The group's leases. */
+    public RaftLeaseStore leases() {
+        return new RaftLeaseStore(this);
+    }
+
+    /**
+     * The group's leases for owners that shall be where the group's leader is: on another node nothing is granted. {@link RaftNode#lead} uses
+     * them.
+     */
+    public LeaseStore leaderLeases() {
+        return new LeaderLeaseStore(this);
+    }
+
+    /** The group's map. */
+    public ReplicatedMap map() {
+        return new ReplicatedMap(this);
+    }
+
+    /** Whether this node leads the group and takes commands, as far as it knows: another may already lead in a higher term. */
+    public boolean leads() {
+        DivisionInfo info = info();
+        return info != null && info.isLeader() && info.isLeaderReady();
+    }
+
+    /** This node's term; 0 before it takes part. */
+    public long term() {
+        DivisionInfo info = info();
+        return info == null ? 0 : info.getCurrentTerm();
+    }
+
+    /** Whom this node follows, or itself; null if it knows of no leader. */
+    public @Nullable String leader() {
+        DivisionInfo info = info();
+        RaftPeerId leader = info == null ? null : info.getLeaderId();
+        return leader == null ? null : leader.toString();
+    }
+
+    /** What this node is in the group; costs next to nothing, unlike all of {@link #status}. */
+    public RaftStatus.Role role() {
+        DivisionInfo info = info();
+        return info == null || BEFORE_ITS_LOG.contains(info.getLifeCycleState())
+                ? RaftStatus.Role.STARTING
+                : GroupInfo.role(info.getCurrentRole());
+    }
+
+    /** The group as this node sees it. */
+    public RaftStatus status() {
+        RaftServer.Division division = division();
+        String node = server.getId().toString();
+        if (division == null || role() == RaftStatus.Role.STARTING) {
+            return new RaftStatus(name, node, RaftStatus.Role.STARTING, 0, null, -1, -1, List.of());
+        }
+        return GroupInfo.of(division).status(name, node).in(division.getInfo().getCurrentTerm());
+    }
+
+    /** Whether Ratis has a part of this node in the group, be it at its end. */
+    boolean isThere() {
+        return division() != null;
+    }
+
+    /** Whether Ratis carries this node's part on. */
+    boolean isOpen() {
+        DivisionInfo info = info();
+        return info != null && !info.getLifeCycleState().isClosingOrClosed();
+    }
+
+    /**
+     * Whether it was started with a log that ended before its admission, and has got that since. Ratis lets it neither vote nor answer until the
+     * leader says that it has caught up, which no leader says of one that it has let in as a listener (LeaderStateImpl.checkStaging, 3.3.0).
+     */
+    boolean isAdmittedButStillStarting() {
+        RaftServer.Division division = division();
+        return division != null && division.getInfo().getLifeCycleState() == LifeCycle.State.STARTING
+                && division.getRaftConf().getPeer(server.getId(), RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER) != null;
+    }
+
+    /** The others that vote or learn, as this node knows them. */
+    Collection<RaftPeerId> others() {
+        RaftServer.Division division = division();
+        if (division == null) {
+            return List.of();
+        }
+        List<RaftPeerId> others = new ArrayList<>();
+        division.getRaftConf().getAllPeers(RaftPeerRole.FOLLOWER).forEach(peer -> others.add(peer.getId()));
+        division.getRaftConf().getAllPeers(RaftPeerRole.LISTENER).forEach(peer -> others.add(peer.getId()));
+        others.remove(server.getId());
+        return others;
+    }
+
+    /** The newest changes of owners in this group as this node knows them, the newest last. */
+    public List<Succession> history() {
+        return machine.look((state, ignored) -> state.history());
+    }
+
+    /** A lease as this node knows it: perhaps not the newest. */
+    public Lease lease(LeaseName lease) {
+        return machine.look((state, now) -> state.lease(lease, now));
+    }
+
+    /**
+     * Puts a command into the log, by way of the leader.
+     *
+     * @return its reply once a majority has it and it has been carried out; fails with {@link RaftException} if there is no leader or no
+     *         answer in time: then it may or may not have been, or still be, carried out
+     */
+    public CompletionStage<Reply> propose(Command command) {
+        boolean batches = version() >= CommandCodec.BATCHES;
+        if (batches && command instanceof Command.Put put) {
+            return batcher.write(put, put.key().length() + put.value().length());
+        }
+        if (batches && command instanceof Command.Remove remove) {
+            return batcher.write(remove, remove.key().length());
+        }
+        // Steps on leases never wait behind the map's writes.
+        return append(List.of(command)).thenApply(List::getFirst);
+    }
+
+    private CompletionStage<List<Reply>> append(List<Command> commands) {
+        Message message = Message.valueOf(ByteString.copyFrom(CommandCodec.encodeAll(commands, version())));
+        return ask(message, RaftClientRequest.writeRequestType())
+                .thenApply(
+                        reply -> ReplyCodec.decodeAll(reply.getMessage().getContent().toByteArray(), commands.size()));
+    }
+
+    /**
+     * Looks at the state once everything is in it that had been committed when this was called, by whomever: a linearizable read.
+     *
+     * @return what the looker has found; fails with {@link RaftException} if there is no leader or no answer in time
+     */
+    <T> CompletionStage<T> read(Function<GroupState, T> looker) {
+        return ask(Message.EMPTY, RaftClientRequest.readRequestType())
+                .thenApply(ignored -> machine.look((state, unused) -> looker.apply(state)));
+    }
+
+    /**
+     * Hands leadership over.
+     *
+     * @param to the next leader's id; null for whoever is first
+     * @return complete once another leads; fails with {@link RaftException} if nobody could take over in time, or this node does not lead
+     */
+    public CompletionStage<Void> transfer(@Nullable String to) {
+        Duration longest = timeout.toMillis() < SHORTEST_TRANSFER_MILLIS
+                ? Duration.ofMillis(SHORTEST_TRANSFER_MILLIS)
+                : timeout;
+        return to == null
+                ? transfer(successor(), longest).exceptionally(this::unlessAnotherLeads)
+                : transfer(RaftPeerId.valueOf(to), longest);
+    }
+
+    /** Who was asked to take over may lose the election to a third one: nobody in particular was wanted. */
+    private @Nullable Void unlessAnotherLeads(Throwable failed) {
+        String leader = leader();
+        if (leader == null || leader.equals(server.getId().toString())) {
+            throw failure(failed);
+        }
+        return null;
+    }
+
+    /**
+     * Hands leadership over if there is somebody who was heard lately, and waits for that no longer than an election takes, or a second.
+     *
+     * <p>A membership change in flight is finished first. It needs a majority of the old voters too, and if those are two, the group could
+     * elect nobody after this node has left.
+     */
+    CompletionStage<Void> leave(Duration election) {
+        return leave(election, System.nanoTime() + timeout.toNanos());
+    }
+
+    private CompletionStage<Void> leave(Duration election, long deadline) {
+        return transferToSuccessor(election).exceptionallyCompose(failed -> {
+            boolean changing = String.valueOf(failed.getMessage()).contains(RECONFIGURING);
+            return changing && System.nanoTime() - deadline < 0
+                    ? CompletableFuture.supplyAsync(() -> leave(election, deadline), AFTER_REFUSAL)
+                            .thenCompose(Function.identity())
+                    : CompletableFuture.failedFuture(failure(failed));
+        });
+    }
+
+    private CompletionStage<Void> transferToSuccessor(Duration election) {
+        RaftPeerId next = successor();
+        long millis = Math.max(election.toMillis(), SHORTEST_TRANSFER_MILLIS);
+        boolean heard = next != null && status().members().stream()
+                .anyMatch(peer -> peer.id().equals(next.toString()) && peer.silentMillis() <= millis);
+        return heard
+                ? transfer(next, Duration.ofMillis(millis))
+                : CompletableFuture.failedFuture(failure("no member is available to take over"));
+    }
+
+    private CompletionStage<Void> transfer(@Nullable RaftPeerId next, Duration longest) {
+        TransferLeadershipRequest request = new TransferLeadershipRequest(self, server.getId(), id,
+                CallId.getAndIncrement(), next, longest.toMillis());
+        try {
+            return bounded(server.transferLeadershipAsync(request), longest).thenApply(ignored -> null);
+        } catch (IOException e) {
+            return CompletableFuture.failedFuture(failure(e));
+        }
+    }
+
+    /**
+     * Keeps the state as it is on this node, and trims its log behind it.
+     *
+     * @return the place in the log up to which it is kept; fails with {@link RaftException}
+     */
+    public CompletionStage<Long> snapshot() {
+        SnapshotManagementRequest request = SnapshotManagementRequest.newCreate(self, server.getId(), id,
+                CallId.getAndIncrement(), timeout.toMillis(), 1);
+        return bounded(server.snapshotManagementAsync(request)).thenApply(RaftClientReply::getLogIndex);
+    }
+
+    /** How often this node has seen another leader than before. */
+    public long leaderChanges() {
+        return machine.leaderChanges();
+    }
+
+    /**
+     * The version of commands that the group uses, as this node knows it: a newer one only when all members have announced that they read it.
+     */
+    public int version() {
+        return machine.look((state, ignored) -> state.version());
+    }
+
+    /** The newest version that each member reads, by its id, as far as it has announced it and this node knows. */
+    public Map<String, Integer> versions() {
+        return machine.look((state, ignored) -> state.announced());
+    }
+
+    /** The newest version that this node reads. */
+    int reads() {
+        return machine.reads();
+    }
+
+    /** The newest version that all members of the group read, as this node knows them. */
+    int readByAll() {
+        return machine.look((state, ignored) -> state.readBy(membersAndSelf()));
+    }
+
+    boolean usesMap() {
+        return machine.look((state, ignored) -> state.usesMap());
+    }
+
+    /** Everybody who belongs to the group, also before or after a change that is under way. */
+    Set<String> membersAndSelf() {
+        Set<String> members = new HashSet<>();
+        others().forEach(peer -> members.add(peer.toString()));
+        members.add(server.getId().toString());
+        return members;
+    }
+
+    /** Why this node can't go on, if it has met a version that it does not read; else empty. */
+    String tooNew() {
+        return machine.tooNew();
+    }
+
+    /** How often this node was elected. */
+    public long electionsWon() {
+        return machine.electionsWon();
+    }
+
+    /** How often this node has stood for election since it last began to take part, whatever came of it. */
+    public long electionsBegun() {
+        RaftServer.Division division = division();
+        return division == null ? 0 : ElectionLog.begun(division.getMemberId());
+    }
+
+    /**
+     * Takes how long each command took from its proposal at this node to its commit: told where this node leads.
+     *
+     * @param listener called on a thread of Ratis, which must not be held up
+     */
+    public void onCommitted(Consumer<Duration> listener) {
+        machine.onCommitted(nanos -> listener.accept(Duration.ofNanos(nanos)));
+    }
+
+    /** Does something whenever this node learns that another one leads the group; on a thread of Ratis, which must not be held up. */
+    public void onAnotherLeads(Runnable action) {
+        String own = server.getId().toString();
+        machine.onLeader(leader -> {
+            if (!leader.equals(own)) {
+                action.run();
+            }
+        });
+    }
+
+    LeaseListeners listeners() {
+        return machine.listeners();
+    }
+
+    void close() {
+        closed = true;
+    }
+
+    private @Nullable RaftPeerId successor() {
+        return status().members().stream()
+                .filter(peer -> peer.votes() && !peer.id().equals(server.getId().toString()) && peer.match() >= 0)
+                // Who does not answer can't take over, how much of the log it may have.
+                .min(Comparator.comparingLong((RaftStatus.Peer peer) -> peer.silentMillis() / HEARTBEATS_MILLIS)
+                        .thenComparing(Comparator.comparingLong(RaftStatus.Peer::match).reversed()))
+                .map(peer -> RaftPeerId.valueOf(peer.id())).orElse(null);
+    }
+
+    // ---- Asking
+
+    private CompletableFuture<RaftClientReply> ask(Message message, RaftClientRequest.Type type) {
+        if (closed) {
+            return CompletableFuture.failedFuture(failure("closed"));
+        }
+        RaftClientRequest request = RaftClientRequest.newBuilder().setClientId(self).setServerId(server.getId())
+                .setGroupId(id).setCallId(CallId.getAndIncrement()).setMessage(message).setType(type).build();
+        return bounded(route.ask(request).thenApply(reply -> {
+            NotLeaderException elsewhere = reply.getNotLeaderException();
+            if (elsewhere != null && elsewhere.getSuggestedLeader() == null) {
+                throw failure(leaderless());
+            }
+            return reply;
+        }));
+    }
+
+    /** Names the voters: a node that was started with other members than before goes on with those that it remembers. */
+    private String leaderless() {
+        RaftServer.Division division = division();
+        return division == null
+                ? "no leader"
+                : "no leader; more than half of its voters must be there to elect one: " + division.getRaftConf()
+                        .getAllPeers(RaftPeerRole.FOLLOWER).stream().map(peer -> peer.getId().toString()).sorted()
+                        .collect(Collectors.joining(", "));
+    }
+
+    private CompletableFuture<RaftClientReply> bounded(CompletableFuture<RaftClientReply> asked) {
+        return bounded(asked, timeout);
+    }
+
+    private CompletableFuture<RaftClientReply> bounded(CompletableFuture<RaftClientReply> asked, Duration longest) {
+        return asked.orTimeout(longest.toMillis(), TimeUnit.MILLISECONDS).handle((reply, failed) -> {
+            if (failed != null) {
+                throw failed instanceof TimeoutException
+                        ? failure("no answer within " + longest.toMillis() + " ms")
+                        : failure(failed);
+            }
+            if (!reply.isSuccess()) {
+                throw failure(
+                        reply.getException() == null ? "refused" : String.valueOf(reply.getException().getMessage()));
+            }
+            return reply;
+        });
+    }
+
+    private RaftException failure(Throwable failed) {
+        Throwable cause = failed instanceof CompletionException && failed.getCause() != null
+                ? failed.getCause()
+                : failed;
+        return cause instanceof RaftException already
+                ? already
+                : new RaftException("raft group " + name + ": " + cause.getMessage(), cause);
+    }
+
+    private RaftException failure(String reason) {
+        return new RaftException("raft group " + name + ": " + reason);
+    }
+
+    // ---- Looking
+
+    private RaftServer.@Nullable Division division() {
+        try {
+            return server.getDivision(id);
+        } catch (IOException e) {
+            // Not there yet, or not there any more.
+            return null;
+        }
+    }
+
+    private @Nullable DivisionInfo info() {
+        RaftServer.Division division = division();
+        return division == null ? null : division.getInfo();
+    }
+}

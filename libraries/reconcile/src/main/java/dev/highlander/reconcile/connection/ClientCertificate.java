@@ -1,0 +1,68 @@
+package dev.highlander.reconcile.connection;
+
+import dev.highlander.tls.PemCertificates;
+import dev.highlander.tls.PemKeys;
+import io.fabric8.kubernetes.client.Config;
+import io.fabric8.kubernetes.client.internal.CertUtils;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The client certificate of a kubeconfig with its key, whether they are in it or in files that it names.
+ *
+ * @param chain in PEM
+ * @param key in PEM
+ */
+record ClientCertificate(String chain, String key, X509Certificate leaf) {
+    /** The last twentieth of a year is 18 days: whatever renews in the last month has done so by then. */
+    private static final int LAST_PART = 20;
+
+    /**
+     * Reads them; empty if the kubeconfig has none.
+     *
+     * @throws IOException if they are unreadable
+     */
+    static Optional<ClientCertificate> of(Config config) throws IOException {
+        if ((config.getClientCertData() == null && config.getClientCertFile() == null)
+                || (config.getClientKeyData() == null && config.getClientKeyFile() == null)) {
+            return Optional.empty();
+        }
+        String chain = text(config.getClientCertData(), config.getClientCertFile());
+        String key = text(config.getClientKeyData(), config.getClientKeyFile());
+        return Optional
+                .of(new ClientCertificate(chain, key, PemCertificates.parse("client-certificate", chain).getFirst()));
+    }
+
+    /** Fails if key and certificate are no pair, as between the replacement of two files. */
+    void checkPair() throws IOException {
+        if (!PemKeys.belongsTo(PemKeys.parse("client-key", key, leaf.getPublicKey(), null), leaf)) {
+            throw new IOException("client-key is not the key of client-certificate");
+        }
+    }
+
+    private static String text(@Nullable String data, @Nullable String file) throws IOException {
+        try (InputStream in = CertUtils.getInputStreamFromDataOrFile(data, file)) {
+            return new String(in.readAllBytes(), StandardCharsets.US_ASCII);
+        }
+    }
+
+    Instant expiry() {
+        return leaf.getNotAfter().toInstant();
+    }
+
+    boolean expiresSoon(Instant now) {
+        Duration life = Duration.between(leaf.getNotBefore().toInstant(), expiry());
+        return now.isAfter(expiry().minus(life.dividedBy(LAST_PART)));
+    }
+
+    @Override
+    public String toString() {
+        return "ClientCertificate[" + leaf.getSubjectX500Principal() + "]";
+    }
+}

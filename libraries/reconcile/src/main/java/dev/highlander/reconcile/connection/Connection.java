@@ -1,0 +1,148 @@
+package dev.highlander.reconcile.connection;
+
+import io.fabric8.kubernetes.client.http.AsyncBody;
+import io.fabric8.kubernetes.client.http.HttpResponse;
+import io.fabric8.kubernetes.client.http.StandardHttpClient;
+import io.fabric8.kubernetes.client.http.StandardHttpRequest;
+import io.fabric8.kubernetes.client.http.StandardWebSocketBuilder;
+import io.fabric8.kubernetes.client.http.WebSocket;
+import io.fabric8.kubernetes.client.http.WebSocketResponse;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
+
+/** One HTTP client of the transport with everything that is in flight on it, which fails when it is closed. Thread-safe. */
+final class Connection {
+    private final StandardHttpClient<?, ?, ?> http;
+    /**
+     * Watches wait for the first probe. Each that finds no connection would open one of its own, which could die without any probe
+     * noticing.
+     */
+    private final CompletableFuture<Void> opened = new CompletableFuture<>();
+    private final Set<Consumer<IOException>> inFlight = ConcurrentHashMap.newKeySet();
+    private volatile @Nullable IOException closedBecause;
+
+    Connection(StandardHttpClient<?, ?, ?> http) {
+        this.http = http;
+    }
+
+    /** False if the server stays silent. Any response counts, and so does an error such as a refused connection: that one is not kept. */
+    boolean responds(String url, Duration timeout) throws InterruptedException {
+        try {
+            http.sendAsync(http.newHttpRequestBuilder().uri(url).build(), byte[].class).get(timeout.toMillis(),
+                    TimeUnit.MILLISECONDS);
+            return true;
+        } catch (ExecutionException ignored) {
+            // Requests meet the same error, and report it.
+            return true;
+        } catch (TimeoutException ignored) {
+            return false;
+        } finally {
+            opened.complete(null);
+        }
+    }
+
+    /**
+     * Sends a request.
+     *
+     * @param status told the response's status code before the caller is
+     */
+    CompletableFuture<HttpResponse<AsyncBody>> send(StandardHttpRequest request,
+            AsyncBody.Consumer<List<ByteBuffer>> consumer, IntConsumer status) {
+        CompletableFuture<HttpResponse<AsyncBody>> response = new CompletableFuture<>();
+        CompletableFuture<Void> ended = new CompletableFuture<>();
+        track(ended, ended::completeExceptionally);
+        var ignored = ended.exceptionally(failure -> {
+            response.completeExceptionally(failure);
+            return null;
+        });
+        CompletableFuture<Void> ready = request.isForStreaming() ? opened : CompletableFuture.completedFuture(null);
+        var unused = ready.thenCompose(open -> http.consumeBytesDirect(request, consumer))
+                .whenComplete((head, failure) -> {
+                    if (failure != null) {
+                        ended.completeExceptionally(failure);
+                        return;
+                    }
+                    AsyncBody body = head.body();
+                    var unusedEnd = body.done().whenComplete((result, error) -> ended.complete(null));
+                    var unusedAbort = ended.exceptionally(reason -> {
+                        body.done().completeExceptionally(reason);
+                        body.cancel();
+                        return null;
+                    });
+                    status.accept(head.code());
+                    response.complete(head);
+                });
+        return response;
+    }
+
+    CompletableFuture<WebSocketResponse> openWebSocket(StandardWebSocketBuilder request, WebSocket.Listener listener) {
+        return http.buildWebSocketDirect(request, new TrackedSocket(listener));
+    }
+
+    /** Idempotent. */
+    void close(IOException reason) {
+        closedBecause = reason;
+        inFlight.forEach(abort -> abort.accept(reason));
+        http.close();
+    }
+
+    private void track(CompletableFuture<Void> ended, Consumer<IOException> abort) {
+        inFlight.add(abort);
+        var ignored = ended.whenComplete((unused, ignoredFailure) -> inFlight.remove(abort));
+        IOException reason = closedBecause;
+        if (reason != null) {
+            abort.accept(reason);
+        }
+    }
+
+    /** fabric8's own watches are WebSockets; an error makes them connect again. */
+    private final class TrackedSocket implements WebSocket.Listener {
+        private final WebSocket.Listener listener;
+        private final CompletableFuture<Void> ended = new CompletableFuture<>();
+
+        TrackedSocket(WebSocket.Listener listener) {
+            this.listener = listener;
+        }
+
+        @Override
+        public void onOpen(WebSocket socket) {
+            listener.onOpen(socket);
+            track(ended, reason -> onError(socket, reason));
+        }
+
+        @Override
+        public void onMessage(WebSocket socket, String text) {
+            listener.onMessage(socket, text);
+        }
+
+        @Override
+        public void onMessage(WebSocket socket, ByteBuffer bytes) {
+            listener.onMessage(socket, bytes);
+        }
+
+        @Override
+        public void onClose(WebSocket socket, int code, String reason) {
+            if (ended.complete(null)) {
+                listener.onClose(socket, code, reason);
+            }
+        }
+
+        @Override
+        public void onError(WebSocket socket, Throwable error) {
+            if (ended.complete(null)) {
+                listener.onError(socket, error);
+            }
+        }
+    }
+}

@@ -1,0 +1,76 @@
+package dev.highlander.reconcile.connection;
+
+import io.fabric8.kubernetes.client.OAuthTokenProvider;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** A user's current credential, fetched again when it expires or the API server rejects it. Thread-safe. */
+final class Credentials implements OAuthTokenProvider {
+    /** So that a burst of requests does not run a failing or rejected plugin once each. */
+    private static final Duration RETRY = Duration.ofSeconds(1);
+
+    private final Supplier<Credential> source;
+    private final InstantSource clock;
+
+    private volatile Credential current;
+    private volatile boolean rejected;
+    // Guarded by this.
+    private Instant fetchedAt;
+    private @Nullable KubeconfigException failure;
+
+    /**
+     * Fetches the first one.
+     *
+     * @throws KubeconfigException if there is none
+     */
+    Credentials(Supplier<Credential> source, InstantSource clock) {
+        this.source = source;
+        this.clock = clock;
+        this.current = source.get();
+        this.fetchedAt = clock.instant();
+    }
+
+    @Override
+    public @Nullable String getToken() {
+        return get().token();
+    }
+
+    /**
+     * The credential to use now.
+     *
+     * @throws KubeconfigException if it cannot be fetched: a request must fail rather than be sent anonymously
+     */
+    synchronized Credential get() {
+        Instant now = clock.instant();
+        boolean due = rejected || !now.isBefore(current.expiry());
+        if (due && Duration.between(fetchedAt, now).abs().compareTo(RETRY) >= 0) {
+            try {
+                current = source.get();
+                rejected = false;
+                failure = null;
+            } catch (KubeconfigException e) {
+                failure = e;
+            }
+            fetchedAt = clock.instant();
+        }
+        if (failure != null) {
+            throw new KubeconfigException(String.valueOf(failure.getMessage()));
+        }
+        return current;
+    }
+
+    /** The last one that was fetched. Never blocks. */
+    Credential last() {
+        return current;
+    }
+
+    /** The API server has answered 401 to a request with this {@code Authorization} header. Never blocks. */
+    void rejected(@Nullable String authorization) {
+        if (authorization == null || authorization.equals("Bearer " + current.token())) {
+            rejected = true;
+        }
+    }
+}

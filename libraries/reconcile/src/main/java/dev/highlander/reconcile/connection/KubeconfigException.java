@@ -1,0 +1,12 @@
+package dev.highlander.reconcile.connection;
+
+import io.fabric8.kubernetes.client.KubernetesClientException;
+
+/** A kubeconfig cannot be used, or its credentials cannot be had. Neither the message nor a cause quotes a credential. */
+public final class KubeconfigException extends KubernetesClientException {
+    private static final long serialVersionUID = 1L;
+
+    KubeconfigException(String message) {
+        super(message);
+    }
+}

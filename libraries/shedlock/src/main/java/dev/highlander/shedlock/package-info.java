@@ -1,0 +1,7 @@
+/** For applications that use ShedLock: {@link dev.highlander.shedlock.HighlanderLockProvider}. */
+@NullMarked
+@Supported
+package dev.highlander.shedlock;
+
+import dev.highlander.ownership.Supported;
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,5 @@
+/** Tests. */
+@NullMarked
+package dev.highlander.shedlock;
+
+import org.jspecify.annotations.NullMarked;

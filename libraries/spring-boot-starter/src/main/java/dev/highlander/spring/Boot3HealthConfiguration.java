@@ -1,0 +1,28 @@
+package dev.highlander.spring;
+
+import dev.highlander.ownership.LeaseStore;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.actuate.health.Health;
+import org.springframework.boot.actuate.health.HealthIndicator;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+
+/** The health indicator {@code highlander} on Spring Boot 3. */
+@Configuration(proxyBeanMethods = false)
+@ConditionalOnClass(HealthIndicator.class)
+@ConditionalOnMissingClass("org.springframework.boot.health.contributor.HealthIndicator")
+@ConditionalOnProperty(name = "management.health.highlander.enabled", matchIfMissing = true)
+final class Boot3HealthConfiguration {
+    @Bean
+    HealthIndicator highlanderHealthIndicator(LeaseStore store, LeaseNames names,
+            ObjectProvider<Leadership> leadership) {
+        StoreCheck check = new StoreCheck(store, names, leadership.getIfAvailable());
+        return () -> {
+            StoreCheck.Result result = check.run();
+            return (result.up() ? Health.up() : Health.down()).withDetails(result.details()).build();
+        };
+    }
+}

@@ -1,0 +1,77 @@
+package dev.highlander.spring;
+
+import dev.highlander.ownership.Fence;
+import dev.highlander.ownership.LeaseStore;
+import dev.highlander.ownership.Ownerships;
+import dev.highlander.ownership.time.SystemTime;
+import dev.highlander.ownership.time.TimeSource;
+import java.lang.management.ManagementFactory;
+import java.time.InstantSource;
+import java.util.Objects;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.sql.init.dependency.DependsOnDatabaseInitialization;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Import;
+import org.springframework.core.env.Environment;
+
+/**
+ * Provides the beans {@link LeaseStore}, {@link Ownerships}, {@link TimeSource} and {@link Leadership}, and makes {@link RunOnce} work. An
+ * application may replace the first three with its own, and add a {@link Fence} bean, which is raised before each owner acts.
+ */
+@AutoConfiguration
+@EnableConfigurationProperties(HighlanderProperties.class)
+@Import({RunOnceConfiguration.class, MetricsConfiguration.class, Boot3HealthConfiguration.class,
+    Boot4HealthConfiguration.class})
+public final class HighlanderAutoConfiguration {
+    @Bean
+    @ConditionalOnMissingBean(TimeSource.class)
+    SystemTime highlanderTime() {
+        return new SystemTime("highlander-timer");
+    }
+
+    @Bean
+    LeaseNames highlanderLeaseNames(HighlanderProperties properties, Environment environment) {
+        return LeaseNames.of(properties.group(), environment);
+    }
+
+    /** After the application's migrations: Flyway refuses to start on a schema that already has our tables. */
+    @Bean
+    @ConditionalOnMissingBean
+    @DependsOnDatabaseInitialization
+    LeaseStore highlanderLeaseStore(ApplicationContext context, HighlanderProperties properties, TimeSource time) {
+        return new LeaseStores(context, properties).open(time);
+    }
+
+    @Bean
+    @ConditionalOnMissingBean
+    Ownerships highlanderOwnerships(LeaseStore store, TimeSource time, HighlanderProperties properties,
+            ObjectProvider<Fence> fence) {
+        String holder = Objects.requireNonNullElseGet(properties.holder(),
+                () -> ManagementFactory.getRuntimeMXBean().getName());
+        Ownerships.Builder builder = Ownerships.over(store, time).as(holder).fencedBy(fence.getIfAvailable(Fence::none))
+                .with(config -> config.ttl(properties.ttl()));
+        try {
+            return builder.open();
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("highlander." + e.getMessage(), e);
+        }
+    }
+
+    @Bean
+    JobRunner highlanderJobRunner(Ownerships ownerships, LeaseNames names, ObjectProvider<RunListener> listeners,
+            TimeSource time) {
+        return new JobRunner(ownerships, names, listeners.stream().toList(), time, InstantSource.system());
+    }
+
+    @Bean
+    @ConditionalOnProperty(name = "highlander.leadership.enabled", matchIfMissing = true)
+    Leadership highlanderLeadership(Ownerships ownerships, LeaseNames names, ApplicationEventPublisher events) {
+        return new Leadership(ownerships, names.leader(), events);
+    }
+}

@@ -1,0 +1,67 @@
+package dev.highlander.spring;
+
+import dev.highlander.ownership.Elector;
+import dev.highlander.ownership.Loss;
+import dev.highlander.ownership.Ownership;
+import dev.highlander.ownership.OwnershipListener;
+import dev.highlander.ownership.Ownerships;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.context.SmartLifecycle;
+
+/**
+ * Elects one leader among the application's replicas while the context runs, and publishes {@link LeadershipAcquiredEvent} and
+ * {@link LeadershipLostEvent}. Independent of {@link RunOnce}, which runs on any replica. Thread-safe.
+ */
+public final class Leadership implements SmartLifecycle {
+    private final Ownerships ownerships;
+    private final String lease;
+    private final ApplicationEventPublisher events;
+    private volatile @Nullable Elector elector;
+
+    Leadership(Ownerships ownerships, String lease, ApplicationEventPublisher events) {
+        this.ownerships = ownerships;
+        this.lease = lease;
+        this.events = events;
+    }
+
+    /** Whether this replica is the leader at this instant. */
+    public boolean isLeader() {
+        return ownership().isPresent();
+    }
+
+    /** The leader's lease with its epoch; empty on the other replicas. */
+    public Optional<Ownership> ownership() {
+        return ownerships.ownership(lease);
+    }
+
+    @Override
+    public void start() {
+        elector = ownerships.announce(lease, new OwnershipListener() {
+            @Override
+            public void gained(Ownership ownership) {
+                events.publishEvent(new LeadershipAcquiredEvent(ownership));
+            }
+
+            @Override
+            public void lost(Ownership ownership, Loss loss) {
+                events.publishEvent(new LeadershipLostEvent(ownership, loss));
+            }
+        });
+    }
+
+    @Override
+    public void stop() {
+        Elector running = elector;
+        if (running != null) {
+            running.close();
+            elector = null;
+        }
+    }
+
+    @Override
+    public boolean isRunning() {
+        return elector != null;
+    }
+}

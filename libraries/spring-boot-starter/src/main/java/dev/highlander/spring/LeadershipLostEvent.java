@@ -1,0 +1,13 @@
+package dev.highlander.spring;
+
+import dev.highlander.ownership.Loss;
+import dev.highlander.ownership.Ownership;
+
+/**
+ * This replica is no longer the leader. Listeners should return when their work has stopped: in a planned hand-over, the lease is released
+ * after that.
+ *
+ * @param ownership the one that was acquired
+ * @param reason why it ended
+ */
+public record LeadershipLostEvent(Ownership ownership, Loss reason) {}

@@ -1,0 +1,32 @@
+package dev.highlander.spring;
+
+import dev.highlander.ownership.LeaseName;
+import org.jspecify.annotations.Nullable;
+import org.springframework.core.env.Environment;
+
+/** The names of an application's leases. The group keeps applications that share a store apart. */
+record LeaseNames(String group) {
+    static LeaseNames of(@Nullable String configured, Environment environment) {
+        String group = configured != null ? configured : environment.getProperty("spring.application.name", "");
+        if (group.isEmpty()) {
+            throw new IllegalArgumentException(
+                    "highlander.group: not set, expected a name that this application's replicas share"
+                            + " and other applications do not; set it or spring.application.name");
+        }
+        try {
+            LeaseName.of(group);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("highlander.group (by default spring.application.name): '" + group
+                    + "', expected letters, digits or '. _ : / -', beginning with a letter or digit", e);
+        }
+        return new LeaseNames(group);
+    }
+
+    String leader() {
+        return group + "/leader";
+    }
+
+    String job(String name) {
+        return group + "/jobs/" + name;
+    }
+}

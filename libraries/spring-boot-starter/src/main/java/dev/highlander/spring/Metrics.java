@@ -1,0 +1,48 @@
+package dev.highlander.spring;
+
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Timer;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
+import java.time.Duration;
+import org.springframework.beans.factory.ObjectProvider;
+
+/** The Micrometer meters. */
+final class Metrics implements MeterBinder, RunListener {
+    private final CompositeMeterRegistry registries = new CompositeMeterRegistry();
+    private final ObjectProvider<Leadership> leadership;
+
+    Metrics(ObjectProvider<Leadership> leadership) {
+        this.leadership = leadership;
+    }
+
+    @Override
+    public void bindTo(MeterRegistry registry) {
+        registries.add(registry);
+        // Looked up when read: the registry may be a dependency of the DataSource, and so of the election.
+        Gauge.builder("highlander.leader", () -> epoch() > 0 ? 1 : 0).description("1 while this replica is the leader")
+                .register(registry);
+        Gauge.builder("highlander.leader.epoch", this::epoch)
+                .description("The epoch with which this replica leads, or 0")
+                .register(registry);
+    }
+
+    @Override
+    public void ran(String job, boolean succeeded, Duration duration) {
+        Timer.builder("highlander.job.runs").description("Runs of a @RunOnce method on this replica")
+                .tags("name", job, "outcome", succeeded ? "success" : "failure").register(registries).record(duration);
+    }
+
+    @Override
+    public void skipped(String job, String reason) {
+        Counter.builder("highlander.job.skips").description("Scheduled times that this replica did not run")
+                .tags("name", job, "reason", reason).register(registries).increment();
+    }
+
+    private long epoch() {
+        Leadership election = leadership.getIfAvailable();
+        return election == null ? 0 : election.ownership().map(held -> held.epoch().value()).orElse(0L);
+    }
+}

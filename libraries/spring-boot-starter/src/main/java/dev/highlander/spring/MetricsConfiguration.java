@@ -1,0 +1,17 @@
+package dev.highlander.spring;
+
+import io.micrometer.core.instrument.binder.MeterBinder;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+
+/** Meters, if the application has Micrometer. */
+@Configuration(proxyBeanMethods = false)
+@ConditionalOnClass(MeterBinder.class)
+final class MetricsConfiguration {
+    @Bean
+    Metrics highlanderMetrics(ObjectProvider<Leadership> leadership) {
+        return new Metrics(leadership);
+    }
+}

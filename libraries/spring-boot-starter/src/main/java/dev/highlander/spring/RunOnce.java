@@ -1,0 +1,25 @@
+package dev.highlander.spring;
+
+import java.lang.annotation.Documented;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+
+/**
+ * Runs a {@code @Scheduled} method at most once for each scheduled time across all replicas, and never beside an earlier run.
+ *
+ * <p>With {@code cron}, the scheduled times are those of the expression. With {@code fixedRate} or {@code fixedDelay}, they are the
+ * multiples of the period since 1970. The lease is renewed while the method runs; if it is lost, the thread is interrupted.
+ * {@link ScheduledRun#current()} gives the epoch and the scheduled time.
+ *
+ * <p>The method must return {@code void} and be neither private, static nor final. A call from another bean counts as a run for the
+ * latest scheduled time, and is skipped if that has been run.
+ */
+@Documented
+@Retention(RetentionPolicy.RUNTIME)
+@Target(ElementType.METHOD)
+public @interface RunOnce {
+    /** The job's name, unique in the application: letters, digits and {@code . _ : / -}. May contain placeholders. */
+    String value();
+}

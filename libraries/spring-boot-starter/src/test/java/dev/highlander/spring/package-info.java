@@ -1,0 +1,5 @@
+/** Tests. */
+@NullMarked
+package dev.highlander.spring;
+
+import org.jspecify.annotations.NullMarked;

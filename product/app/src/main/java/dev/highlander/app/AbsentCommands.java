@@ -1,0 +1,39 @@
+package dev.highlander.app;
+
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import picocli.CommandLine.Model.CommandSpec;
+
+/** Hidden stand-ins for the commands of groups that an installation may lack. Each says where its command is to be had. */
+final class AbsentCommands {
+    private static final String CLUSTER = "the embedded cluster, which this installation does not include; "
+            + "use the release archive, the Debian package, or an image that was made without --product";
+    private static final String LAB = "the benchmarks, which this installation does not include; "
+            + "use ./highlander in a clone of the sources";
+    private static final Map<String, String> NEEDS = Stream.concat(
+            Stream.of("up", "apiserver", "scheduler", "controller-manager", "node", "kubeconfig", "store", "envtest")
+                    .map(name -> Map.entry(name, CLUSTER)),
+            Stream.of(Map.entry("bench", LAB)))
+            .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, Map.Entry::getValue));
+
+    private AbsentCommands() {}
+
+    /** The commands that come from other modules. */
+    static List<String> names() {
+        return NEEDS.keySet().stream().sorted().toList();
+    }
+
+    /** Returns a command that takes any arguments and fails with an explanation. */
+    static CommandSpec standIn(String name) {
+        String explanation = "the command " + name + " needs " + NEEDS.get(name);
+        Runnable refusal = () -> {
+            throw new UserError(explanation);
+        };
+        CommandSpec command = CommandSpec.wrapWithoutInspection(refusal).name(name);
+        command.usageMessage().hidden(true).description(explanation);
+        command.parser().unmatchedArgumentsAllowed(true);
+        return command;
+    }
+}

@@ -1,0 +1,128 @@
+package dev.highlander.app;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import dev.highlander.app.lifecycle.JsonLines;
+import dev.highlander.resources.config.LoadedConfig;
+import dev.highlander.resources.config.LogFormat;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+import picocli.CommandLine.Option;
+
+/** The settings that a command line may say, which win over environment and file; for every command that reads a configuration. */
+public final class ConfigOptions {
+    @Option(names = "--id", paramLabel = "NAME", description = "This controller's identity. Default: the host name.")
+    @Nullable
+    String id;
+
+    @Option(names = "--tenant", paramLabel = "NAME", description = "The tenant: the group of controllers that share a leader. Default: default.")
+    @Nullable
+    String tenant;
+
+    @Option(names = "--namespace", paramLabel = "NAME", description = "Namespace of workloads that name none. Default: default.")
+    @Nullable
+    String namespace;
+
+    @Option(names = "--all-namespaces", paramLabel = "BOOLEAN", arity = "0..1", fallbackValue = "true", description = "Serve custom resources without a tenant label in every namespace. Default: only in --namespace.")
+    @Nullable
+    String allNamespaces;
+
+    @Option(names = "--prune", paramLabel = "BOOLEAN", arity = "0..1", fallbackValue = "true", description = "Remove workloads that the file no longer lists. Default: true; for up without --config, only where no other file has run.")
+    @Nullable
+    String prune;
+
+    @Option(names = "--cluster-name", paramLabel = "NAME", description = "The cluster's name in labels and metrics. Default: default.")
+    @Nullable
+    String clusterName;
+
+    @Option(names = "--port", paramLabel = "PORT", description = "The console's port; 0 picks a free one. Default: 8080.")
+    @Nullable
+    String port;
+
+    @Option(names = "--console-bind", paramLabel = "ADDRESS", description = "The console's listen address; a non-loopback address requires a token file or a client CA. Default: 127.0.0.1.")
+    @Nullable
+    String consoleBind;
+
+    @Option(names = "--console-read-token-file", paramLabel = "FILE", description = "A file of tokens, one on each line, for the console's read role.")
+    @Nullable
+    String consoleReadTokens;
+
+    @Option(names = "--console-operate-token-file", paramLabel = "FILE", description = "A file of tokens, one on each line, for the console's operate role.")
+    @Nullable
+    String consoleOperateTokens;
+
+    @Option(names = "--console-tls-dir", paramLabel = "DIR", description = "A directory with the console's tls.crt and tls.key. Default: none, plain HTTP.")
+    @Nullable
+    String consoleTls;
+
+    @Option(names = "--console-client-ca", paramLabel = "FILE", description = "The CA of client certificates (mTLS), whose role is O=highlander:read or O=highlander:operate.")
+    @Nullable
+    String consoleClientCa;
+
+    @Option(names = "--console-open-metrics", paramLabel = "BOOLEAN", arity = "0..1", fallbackValue = "true", description = "Serve metrics without authentication.")
+    @Nullable
+    String consoleOpenMetrics;
+
+    @Option(names = "--log-level", paramLabel = "LEVEL", description = "The level of the log on standard error: debug, info, warn or error. Default: warn.")
+    @Nullable
+    String logLevel;
+
+    /**
+     * Reads the configuration: these options, this process's environment, and a file.
+     *
+     * @param file the file, or null for the usual place
+     * @throws UserError with a line for each problem
+     */
+    public LoadedConfig load(@Nullable Path file) {
+        return load(file, Map.of());
+    }
+
+    /**
+     * The same with more options.
+     *
+     * @param file the file, or null for the usual place
+     * @param more what other options of the command line say, by flag; these options win
+     * @throws UserError with a line for each problem
+     */
+    public LoadedConfig load(@Nullable Path file, Map<String, String> more) {
+        Map<String, String> flags = new LinkedHashMap<>(more);
+        flags.putAll(given());
+        LoadedConfig loaded = Configuration.load(file, flags);
+        if (logLevel != null && LoggerFactory.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME) instanceof Logger root) {
+            root.setLevel(Level.valueOf(logLevel));
+        }
+        if (loaded.config().logging().format() == LogFormat.json) {
+            JsonLines.begin();
+        }
+        return loaded;
+    }
+
+    private Map<String, String> given() {
+        Map<String, String> flags = new LinkedHashMap<>();
+        put(flags, "--id", id);
+        put(flags, "--tenant", tenant);
+        put(flags, "--namespace", namespace);
+        put(flags, "--all-namespaces", allNamespaces);
+        put(flags, "--prune", prune);
+        put(flags, "--cluster-name", clusterName);
+        put(flags, "--port", port);
+        put(flags, "--console-bind", consoleBind);
+        put(flags, "--console-read-token-file", consoleReadTokens);
+        put(flags, "--console-operate-token-file", consoleOperateTokens);
+        put(flags, "--console-tls-dir", consoleTls);
+        put(flags, "--console-client-ca", consoleClientCa);
+        put(flags, "--console-open-metrics", consoleOpenMetrics);
+        put(flags, "--log-level", logLevel);
+        return flags;
+    }
+
+    /** Adds an option, if it was given, to what was given by flag. */
+    public static void put(Map<String, String> flags, String flag, @Nullable String value) {
+        if (value != null) {
+            flags.put(flag, value);
+        }
+    }
+}

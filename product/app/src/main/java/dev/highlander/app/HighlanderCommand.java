@@ -1,0 +1,114 @@
+package dev.highlander.app;
+
+import dev.highlander.app.controller.ControllerCommand;
+import dev.highlander.app.controller.EpochCommand;
+import dev.highlander.app.doctor.DoctorCommand;
+import dev.highlander.app.guard.InjectCommand;
+import dev.highlander.app.guard.LockCommand;
+import dev.highlander.app.operate.DescribeCommand;
+import dev.highlander.app.operate.EventsCommand;
+import dev.highlander.app.operate.HistoryCommand;
+import dev.highlander.app.operate.LeaderCommand;
+import dev.highlander.app.operate.LogsCommand;
+import dev.highlander.app.operate.OrderCommand;
+import dev.highlander.app.operate.PodsCommand;
+import dev.highlander.app.operate.StatusCommand;
+import dev.highlander.app.operate.StepDownCommand;
+import dev.highlander.app.operate.SwitchoverCommand;
+import dev.highlander.app.operate.WorkloadsCommand;
+import dev.highlander.app.raft.RaftCommand;
+import dev.highlander.app.shards.ShardsCommand;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.HelpCommand;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.UsageMessageSpec;
+import picocli.CommandLine.Spec;
+
+/** The root of all commands. */
+@Command(name = "highlander", mixinStandardHelpOptions = true, versionProvider = Version.class, description = "Exactly one owner: for controllers, workloads and shards.", footer = {
+    "", "Examples:",
+    "  highlander up                                starts a local cluster with two singletons",
+    "  highlander up --ephemeral                    the same, and keeps no data",
+    "  highlander controller --config my.yaml       runs the controller for an existing cluster",
+    "  highlander --config my.yaml                  the same: options without a command are the controller's",
+    "  highlander workloads                         lists the workloads and their state",
+    "  highlander describe heartbeat                shows why it is down, and whether it ever ran twice",
+    "  highlander suspend heartbeat                 stops a workload; see also resume, restart and logs",
+    "  highlander lock reports -- ./report.sh       runs a program on one machine at a time",
+    "  highlander step-down                         hands leadership over",
+    "  highlander raft status                       shows each Raft member's role",
+    "  highlander validate examples/quickstart.yaml checks a configuration file",
+    "  highlander doctor --config my.yaml           checks the store and the cluster",
+    "  highlander bench api --quick                 benchmarks the API server",
+    "  source <(highlander completion)              completions for this shell", "",
+    "\"highlander COMMAND --help\" shows the details."})
+final class HighlanderCommand implements Runnable {
+    private static final List<Class<?>> PRODUCT = List.of(ControllerCommand.class,
+            StatusCommand.class, WorkloadsCommand.class, DescribeCommand.class, EventsCommand.class, PodsCommand.class,
+            LeaderCommand.class, HistoryCommand.class,
+            OrderCommand.Suspend.class, OrderCommand.Resume.class, OrderCommand.Restart.class, OrderCommand.Run.class,
+            SwitchoverCommand.class, LockCommand.class, InjectCommand.class, LogsCommand.class, StepDownCommand.class,
+            EpochCommand.class, RaftCommand.class, ValidateCommand.class, DoctorCommand.class, ShardsCommand.class);
+    /** These look at all others. */
+    private static final List<Class<?>> CURIOUS = List.of(CompletionCommand.class, HelpCommand.class);
+    /** The help lists it first where it is installed. */
+    private static final String QUICK_START = "up";
+    private static final Set<String> OWN_OPTIONS = Set.of("--", "--help", "--version");
+
+    @Spec
+    CommandSpec spec;
+
+    /**
+     * Returns the root with the commands that these arguments may be about: the one that they name, or all. To read what options a command
+     * has takes longer than many a command.
+     */
+    static CommandLine with(List<CommandGroup> groups, String... arguments) {
+        CommandLine root = new CommandLine(new HighlanderCommand());
+        List<Class<?>> installed = Stream
+                .concat(PRODUCT.stream(), groups.stream().flatMap(group -> group.commands().stream()))
+                .sorted(Comparator.comparing(command -> !name(command).equals(QUICK_START))).toList();
+        Optional<Class<?>> named = named(installed, arguments);
+        if (named.isPresent()) {
+            return root.addSubcommand(named.get());
+        }
+        installed.forEach(root::addSubcommand);
+        CURIOUS.forEach(root::addSubcommand);
+        UsageMessageSpec usage = root.getCommandSpec().usageMessage();
+        for (String name : AbsentCommands.names()) {
+            if (!root.getSubcommands().containsKey(name)) {
+                root.addSubcommand(AbsentCommands.standIn(name));
+                usage.footer(Stream.of(usage.footer()).filter(line -> !line.startsWith("  highlander " + name + " "))
+                        .toArray(String[]::new));
+            }
+        }
+        return root;
+    }
+
+    /** The one of these commands that the first argument names. */
+    static Optional<Class<?>> named(List<Class<?>> commands, String... arguments) {
+        return commands.stream().filter(command -> arguments.length > 0 && name(command).equals(arguments[0]))
+                .findFirst();
+    }
+
+    private static String name(Class<?> command) {
+        return command.getAnnotation(Command.class).name();
+    }
+
+    /** Options without a command are those of {@code controller}: the Go controller has no commands. */
+    static String[] withDefaultCommand(String... arguments) {
+        return arguments.length > 0 && arguments[0].startsWith("--") && !OWN_OPTIONS.contains(arguments[0])
+                ? Stream.concat(Stream.of("controller"), Stream.of(arguments)).toArray(String[]::new)
+                : arguments;
+    }
+
+    @Override
+    public void run() {
+        spec.commandLine().usage(spec.commandLine().getOut());
+    }
+}

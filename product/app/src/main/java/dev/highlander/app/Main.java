@@ -1,0 +1,57 @@
+package dev.highlander.app;
+
+import java.util.List;
+import java.util.ServiceLoader;
+import picocli.CommandLine;
+
+/** Where the JVM begins. */
+public final class Main {
+    /** Examples stand in one line each, as they are typed. */
+    private static final int HELP_WIDTH = 110;
+
+    private Main() {}
+
+    /** Runs a command and exits with its code. */
+    public static void main(String[] arguments) {
+        DnsCache.shorten();
+        groups().stream().filter(group -> HighlanderCommand.named(group.commands(), arguments).isPresent())
+                .forEach(CommandGroup::prepareProcess);
+        System.exit(run(arguments));
+    }
+
+    /** Runs a command and returns its exit code. */
+    static int run(String... arguments) {
+        String[] complete = HighlanderCommand.withDefaultCommand(arguments);
+        // The words of a locked command are its own, even if one begins with @.
+        return commandLine(complete).setExpandAtFiles(complete.length == 0 || !complete[0].equals("lock"))
+                .execute(complete);
+    }
+
+    /** All commands, ready to run. */
+    public static CommandLine commandLine() {
+        return commandLine(new String[0]);
+    }
+
+    /** Those that these arguments may be about. */
+    private static CommandLine commandLine(String[] arguments) {
+        PlainErrors errors = new PlainErrors();
+        CommandLine commands = HighlanderCommand.with(groups(), arguments);
+        commands.setExecutionExceptionHandler(errors)
+                .setParameterExceptionHandler(errors)
+                .setUsageHelpWidth(HELP_WIDTH)
+                .setCaseInsensitiveEnumValuesAllowed(true);
+        tellVersion(commands);
+        return commands;
+    }
+
+    private static List<CommandGroup> groups() {
+        return ServiceLoader.load(CommandGroup.class, Main.class.getClassLoader()).stream()
+                .map(ServiceLoader.Provider::get).toList();
+    }
+
+    /** Every command has {@code --version}, and all have the same. */
+    private static void tellVersion(CommandLine command) {
+        command.getCommandSpec().versionProvider(new Version());
+        command.getSubcommands().values().forEach(Main::tellVersion);
+    }
+}

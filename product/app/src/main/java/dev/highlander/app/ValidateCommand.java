@@ -1,0 +1,68 @@
+package dev.highlander.app;
+
+import dev.highlander.resources.config.ConfigReader;
+import dev.highlander.resources.config.LoadedConfig;
+import dev.highlander.resources.config.Truncation;
+import dev.highlander.resources.custom.Manifests;
+import dev.highlander.resources.document.Problem;
+import dev.highlander.resources.document.Problems;
+import dev.highlander.resources.document.Value;
+import dev.highlander.resources.document.YamlDocument;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Says what is wrong with a configuration file or a file of custom resources, all of it, or what it amounts to. */
+@Command(name = "validate", mixinStandardHelpOptions = true, description = "Checks a configuration file, or a file of custom resources, and reports every problem.", footer = {
+    "", "Examples:", "  highlander validate examples/quickstart.yaml",
+    "  highlander validate examples/process.yaml        custom resources, without a cluster",
+    "  highlander validate config.yaml --tenant blue    as a controller of that tenant would read it", "",
+    "Exit code 0 if it is valid, 2 if not."})
+final class ValidateCommand implements Runnable {
+    @Parameters(paramLabel = "FILE", description = "The configuration file, or manifests for kubectl apply.")
+    Path file;
+
+    @Mixin
+    ConfigOptions options = new ConfigOptions();
+
+    @Spec
+    CommandSpec spec;
+
+    @Override
+    public void run() {
+        Problems problems = new Problems();
+        // Anything else, such as a pipe, can be read only once: the configuration's reader gets it.
+        List<Value> documents = Files.isRegularFile(file)
+                ? ConfigReader.text(file, problems)
+                        .map(text -> YamlDocument.readAll(file.toString(), text, problems)).orElse(List.of())
+                : List.of();
+        if (Manifests.areManifests(documents)) {
+            manifests(documents, problems);
+        } else {
+            LoadedConfig loaded = options.load(file);
+            loaded.warnings().forEach(spec.commandLine().getErr()::println);
+            loaded.truncation().map(Truncation::problem).filter(sign -> sign.path().isEmpty())
+                    .ifPresent(sign -> spec.commandLine().getErr().println(Problem.warning(sign.at(), "",
+                            sign.expected() + ". Until then no workload is removed")));
+            spec.commandLine().getOut().println(file + " can be used: " + loaded.config());
+        }
+    }
+
+    private void manifests(List<Value> documents, Problems problems) {
+        Manifests.Summary summary = Manifests.check(documents, problems);
+        if (problems.hasErrors()) {
+            throw Configuration.error(file.toString(), problems.list());
+        }
+        problems.list().forEach(spec.commandLine().getErr()::println);
+        spec.commandLine().getOut().println(file
+                + (summary.checked().isEmpty()
+                        ? " has no workload or ShardConfig"
+                        : " can be used: " + String.join(", ", summary.checked()))
+                + (summary.skipped().isEmpty() ? "" : "; not checked: " + String.join(", ", summary.skipped())));
+    }
+}

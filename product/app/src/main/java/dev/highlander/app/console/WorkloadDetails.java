@@ -1,0 +1,197 @@
+package dev.highlander.app.console;
+
+import static java.util.Objects.requireNonNullElse;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.highlander.console.model.EventView;
+import dev.highlander.console.model.WorkloadDetail;
+import dev.highlander.console.model.WorkloadStatusView;
+import dev.highlander.resources.ConcurrencyPolicy;
+import dev.highlander.resources.CronJobSpec;
+import dev.highlander.resources.ServiceSpec;
+import dev.highlander.resources.WorkloadKey;
+import dev.highlander.resources.WorkloadSpec;
+import dev.highlander.resources.custom.Condition;
+import dev.highlander.resources.custom.Phase;
+import dev.highlander.resources.custom.RunHistory;
+import dev.highlander.resources.custom.WorkloadStatus;
+import dev.highlander.resources.schema.RecordWriter;
+import dev.highlander.workloads.WorkloadInspection;
+import dev.highlander.workloads.cron.CronState;
+import dev.highlander.workloads.cron.Run;
+import dev.highlander.workloads.guard.Switchover;
+import dev.highlander.workloads.history.Tenure;
+import dev.highlander.workloads.report.PodFacts;
+import dev.highlander.workloads.report.Timestamps;
+import io.fabric8.kubernetes.api.model.ContainerState;
+import io.fabric8.kubernetes.api.model.ContainerStateTerminated;
+import io.fabric8.kubernetes.api.model.ContainerStateWaiting;
+import io.fabric8.kubernetes.api.model.ContainerStatus;
+import io.fabric8.kubernetes.api.model.ObjectReference;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodStatus;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Turns what a controller knows of one workload into what the console shows. */
+public final class WorkloadDetails {
+    private static final String HIDDEN = "<hidden>";
+
+    private WorkloadDetails() {}
+
+    /**
+     * The detail of a workload.
+     *
+     * @param shown its status in the list, which is unknown while the caches may be stale
+     * @param events finds the events about some objects, the newest first
+     * @param stale why the caches may be out of date, if they may
+     */
+    public static WorkloadDetail of(WorkloadStatusView shown, WorkloadInspection seen, String cluster,
+            Function<Predicate<ObjectReference>, List<EventView>> events, Optional<String> stale) {
+        WorkloadStatus status = seen.report().status();
+        boolean guarded = seen.spec().map(spec -> spec.template().guard().isPresent())
+                .orElseGet(() -> seen.pods().stream().anyMatch(Switchover::isAtGate));
+        Set<String> holders = seen.holders().tenures().stream()
+                .filter(tenure -> tenure.state() == Tenure.State.ONGOING).map(Tenure::pod).collect(Collectors.toSet());
+        return new WorkloadDetail(cause(shown, status), guarded,
+                status.conditions().stream()
+                        .map(condition -> new WorkloadDetail.Condition(condition.type(), condition.status().name(),
+                                condition.reason(), condition.message(),
+                                Timestamps.parse(condition.lastTransitionTime())))
+                        .toList(),
+                seen.spec().map(WorkloadDetails::spec).orElse(Map.of()),
+                seen.pods().stream()
+                        .sorted(Comparator.comparing((Pod pod) -> Timestamps
+                                .orEpoch(pod.getMetadata().getCreationTimestamp())).reversed()
+                                .thenComparing(pod -> pod.getMetadata().getName()))
+                        .map(pod -> pod(pod, guarded, holders)).toList(),
+                events.apply(concerning(seen)), seen.cron().map(WorkloadDetails::cron),
+                Timelines.of(seen.holders(), cluster, guarded,
+                        !guarded && seen.spec().filter(WorkloadDetails::isConcurrent).isPresent(), stale),
+                lastExit(seen.lastExit()));
+    }
+
+    /** A pod's phase, or the word that tells more: what a container waits for, or that the pod is terminating. */
+    public static String state(Pod pod) {
+        if (pod.isMarkedForDeletion()) {
+            return "Terminating";
+        }
+        return Stream.ofNullable(pod.getStatus()).flatMap(status -> status.getContainerStatuses().stream())
+                .flatMap(container -> Optional.ofNullable(container.getState()).map(ContainerState::getWaiting)
+                        .map(ContainerStateWaiting::getReason).stream())
+                .findFirst().orElseGet(new PodFacts(pod)::phase);
+    }
+
+    private static WorkloadDetail.Cause cause(WorkloadStatusView shown, WorkloadStatus status) {
+        Optional<Condition> health = status.condition(Condition.HEALTHY);
+        if (health.isEmpty() || (shown.phase().equals(Phase.Unknown.name()) && status.phase() != Phase.Unknown)) {
+            return WorkloadDetail.of(shown).cause();
+        }
+        String message = health.get().message();
+        String error = status.healthy() || message.contains(status.lastError()) ? "" : status.lastError();
+        return new WorkloadDetail.Cause(health.get().reason(), error.contains(message)
+                ? error
+                : error.isEmpty() ? message : message + "; last error: " + error);
+    }
+
+    private static boolean isConcurrent(WorkloadSpec spec) {
+        return (spec instanceof ServiceSpec service && service.replicas() > 1)
+                || (spec instanceof CronJobSpec cron && cron.concurrencyPolicy() == ConcurrencyPolicy.Allow);
+    }
+
+    static Map<String, Object> spec(WorkloadSpec spec) {
+        ObjectNode tree = RecordWriter.write((Record) spec);
+        Stream.of("env", "httpHeaders").flatMap(name -> tree.findValues(name).stream())
+                .forEach(WorkloadDetails::hideValues);
+        Map<String, Object> fields = new LinkedHashMap<>();
+        tree.properties().forEach(field -> fields.put(field.getKey(), field.getValue()));
+        return fields;
+    }
+
+    /** The short form is a map; a pod template has a list of names with a value or a reference to one. */
+    private static void hideValues(JsonNode variables) {
+        if (variables instanceof ObjectNode map) {
+            map.properties().stream().map(Map.Entry::getKey).toList().forEach(name -> map.put(name, HIDDEN));
+            return;
+        }
+        for (JsonNode item : variables) {
+            if (item instanceof ObjectNode variable && variable.has("value")) {
+                variable.put("value", HIDDEN);
+            }
+        }
+    }
+
+    private static WorkloadDetail.Pod pod(Pod pod, boolean guarded, Set<String> holders) {
+        PodFacts facts = new PodFacts(pod);
+        String name = pod.getMetadata().getName();
+        String role = guarded && holders.contains(name) ? "holder" : Switchover.isAtGate(pod) ? "standby" : "";
+        PodStatus status = requireNonNullElse(pod.getStatus(), new PodStatus());
+        return new WorkloadDetail.Pod(name, state(pod), requireNonNullElse(pod.getSpec().getNodeName(), ""), role,
+                facts.ready(), facts.restartsInPlace(), Timestamps.parse(pod.getMetadata().getCreationTimestamp()),
+                facts.ready() ? "" : facts.lastError(),
+                Stream.concat(status.getContainerStatuses().stream(), status.getInitContainerStatuses().stream())
+                        .sorted(Comparator.comparing(container -> !facts.mainName().equals(container.getName())))
+                        .map(WorkloadDetails::container).toList());
+    }
+
+    private static WorkloadDetail.Container container(ContainerStatus status) {
+        ContainerState state = requireNonNullElse(status.getState(), new ContainerState());
+        Optional<ContainerStateWaiting> waiting = Optional.ofNullable(state.getWaiting());
+        Optional<ContainerStateTerminated> exit = Optional.ofNullable(state.getTerminated());
+        return new WorkloadDetail.Container(status.getName(), requireNonNullElse(status.getImage(), ""),
+                exit.isPresent() ? "terminated" : state.getRunning() != null ? "running" : "waiting",
+                waiting.map(ContainerStateWaiting::getReason).or(() -> exit.map(ContainerStateTerminated::getReason))
+                        .orElse(""),
+                waiting.map(ContainerStateWaiting::getMessage).or(() -> exit.map(ContainerStateTerminated::getMessage))
+                        .orElse(""),
+                requireNonNullElse(status.getRestartCount(), 0),
+                exit.or(() -> Optional.ofNullable(status.getLastState()).map(ContainerState::getTerminated))
+                        .map(ContainerStateTerminated::getExitCode));
+    }
+
+    private static WorkloadDetail.Cron cron(CronState state) {
+        boolean suspended = CronState.isSuspended(state.cron());
+        return new WorkloadDetail.Cron(state.cron().getSpec().getSchedule(),
+                requireNonNullElse(state.cron().getSpec().getTimeZone(), state.defaultZone().getId()), suspended,
+                state.nextTime().filter(_ -> !suspended),
+                state.runs().reversed().stream().map(Run::summary).map(run -> new WorkloadDetail.Run(run.job(),
+                        run.scheduledAt(), run.startedAt(), run.finishedAt(), run.result(), run.failure())).toList());
+    }
+
+    private static Optional<WorkloadDetail.Exit> lastExit(RunHistory.Exit exit) {
+        return Optional.of(exit).filter(saved -> !saved.id().isEmpty())
+                .map(saved -> new WorkloadDetail.Exit(saved.pod(), saved.exitCode(), Timestamps.parse(saved.time()),
+                        saved.log().lines().map(line -> line.substring(line.indexOf(' ') + 1)).toList()));
+    }
+
+    /** Events outlive their objects, so these are told by name. */
+    private static Predicate<ObjectReference> concerning(WorkloadInspection seen) {
+        WorkloadKey key = seen.report().key();
+        Set<String> pods = Stream.concat(seen.pods().stream().map(pod -> pod.getMetadata().getName()),
+                seen.holders().tenures().stream().map(Tenure::pod)).collect(Collectors.toSet());
+        String name = Pattern.quote(key.name());
+        Pattern objects = Pattern.compile(key.kind().resourceKind() + " " + name + "|" + switch (key.kind()) {
+            case PROCESS -> "Pod %s-pod(-[0-9]+)?".formatted(name);
+            case CRON_JOB -> "CronJob %1$s|Job %1$s-[^-]+".formatted(name);
+            case SERVICE -> "(Deployment|Service) %1$s|ReplicaSet %1$s-[^-]+".formatted(name);
+            case PERSISTENT -> "StatefulSet %1$s|Pod %1$s-[0-9]+".formatted(name);
+        });
+        Set<String> claims = seen.pods().stream().flatMap(pod -> pod.getSpec().getVolumes().stream())
+                .flatMap(volume -> Stream.ofNullable(volume.getPersistentVolumeClaim()))
+                .map(claim -> claim.getClaimName()).collect(Collectors.toSet());
+        return about -> key.namespace().equals(about.getNamespace())
+                && (("Pod".equals(about.getKind()) && pods.contains(about.getName()))
+                        || ("PersistentVolumeClaim".equals(about.getKind()) && claims.contains(about.getName()))
+                        || objects.matcher(about.getKind() + " " + about.getName()).matches());
+    }
+}

@@ -1,0 +1,150 @@
+package dev.highlander.app.controller;
+
+import dev.highlander.app.UserError;
+import dev.highlander.app.connection.KubernetesClients;
+import dev.highlander.app.lifecycle.Supervised;
+import dev.highlander.ownership.ElectorConfig;
+import dev.highlander.reconcile.connection.KubeconfigException;
+import dev.highlander.reconcile.connection.Kubeconfigs;
+import dev.highlander.resources.config.HighlanderConfig;
+import io.fabric8.kubernetes.api.model.NamedContext;
+import io.fabric8.kubernetes.client.Config;
+import io.fabric8.kubernetes.client.ConfigBuilder;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import java.net.http.HttpTimeoutException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.TimeoutException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Reaches the cluster that a configuration names. */
+public final class Clusters {
+    private static final Logger LOG = LoggerFactory.getLogger(Clusters.class);
+    private static final int REQUEST_MILLIS = 10_000;
+    private static final int MOST_TRIES = 3;
+    private static final Path SERVICE_ACCOUNT = Path.of("/var/run/secrets/kubernetes.io/serviceaccount/token");
+
+    private Clusters() {}
+
+    /**
+     * A client of the cluster, known to reach it.
+     *
+     * @param cluster its kubeconfig, or none for KUBECONFIG, ~/.kube/config or the service account of the pod
+     * @throws UserError if there is no way to it, or it does not answer
+     */
+    public static KubernetesClient connect(HighlanderConfig.Cluster cluster) {
+        return connect(cluster, ElectorConfig.DEFAULT_TTL);
+    }
+
+    /**
+     * The same for a process whose lease has another duration than the default.
+     *
+     * @param lease within which a dead connection is noticed
+     */
+    public static KubernetesClient connect(HighlanderConfig.Cluster cluster, Duration lease) {
+        KubernetesClient client = connect(cluster.kubeconfig(), lease);
+        // The Go controller picks the kubeconfig's cluster by this name.
+        Config config = client.getConfiguration();
+        NamedContext current = config.getCurrentContext();
+        if (current != null && !cluster.name().equals(current.getContext().getCluster()) && config.getContexts()
+                .stream().anyMatch(other -> other.getContext() != null
+                        && cluster.name().equals(other.getContext().getCluster()))) {
+            LOG.warn("cluster.name={} does not select that cluster of the kubeconfig; its current context {} is used",
+                    cluster.name(), current.getName());
+        }
+        return client;
+    }
+
+    /**
+     * A client of a cluster, known to reach it.
+     *
+     * @param kubeconfig the way to it; none for KUBECONFIG, ~/.kube/config or the service account of the pod
+     * @throws UserError if there is no way to it, or it does not answer
+     */
+    public static KubernetesClient connect(Optional<Path> kubeconfig) {
+        return connect(kubeconfig, ElectorConfig.DEFAULT_TTL);
+    }
+
+    /**
+     * A client for a command that takes {@code --kubeconfig} and {@code --context}. No request is made.
+     *
+     * @throws UserError if the kubeconfig cannot be used
+     */
+    public static KubernetesClient open(Optional<Path> kubeconfig, Optional<String> context) {
+        try {
+            return KubernetesClients.open(withTimeouts(context.map(name -> Kubeconfigs.ofContext(kubeconfig, name))
+                    .or(() -> kubeconfig.map(Kubeconfigs::read)).orElseGet(Clusters::ambient)));
+        } catch (KubeconfigException e) {
+            throw new UserError((kubeconfig.isPresent() ? "--kubeconfig" : ambientSource()) + ": " + e.getMessage());
+        }
+    }
+
+    private static KubernetesClient connect(Optional<Path> kubeconfig, Duration lease) {
+        KubernetesClient client = KubernetesClients.open(config(kubeconfig), lease);
+        for (int tries = 1;; tries++) {
+            try {
+                client.getKubernetesVersion();
+                return client;
+            } catch (KubernetesClientException e) {
+                // The first handshake of a JVM takes seconds of processor time, which a busy machine may not have.
+                if (Supervised.waits() || (tries < MOST_TRIES && isSlow(e))) {
+                    continue;
+                }
+                client.close();
+                throw new UserError("the cluster at " + client.getMasterUrl() + " does not answer: " + reason(e)
+                        + "; check cluster.kubeconfig, or --kubeconfig");
+            }
+        }
+    }
+
+    private static Config config(Optional<Path> kubeconfig) {
+        try {
+            return withTimeouts(kubeconfig.map(Kubeconfigs::read).orElseGet(Clusters::ambient));
+        } catch (KubeconfigException e) {
+            throw new UserError(
+                    (kubeconfig.isPresent() ? "cluster.kubeconfig" : ambientSource()) + ": " + e.getMessage());
+        }
+    }
+
+    private static Config withTimeouts(Config config) {
+        return new ConfigBuilder(config).withRequestTimeout(REQUEST_MILLIS).withConnectionTimeout(REQUEST_MILLIS)
+                // Each write that fails is tried again by the loop it belongs to, with the state of then.
+                .withRequestRetryBackoffLimit(0).build();
+    }
+
+    /** As kubectl finds it: the files of KUBECONFIG merged, else ~/.kube/config, else the service account of the pod. */
+    private static Config ambient() {
+        Config config = Kubeconfigs.ambient();
+        if (config.getCurrentContext() == null && !Files.isReadable(SERVICE_ACCOUNT)) {
+            throw new UserError("no cluster: " + ambientSource()
+                    + " has no current context and this is not a pod with a service "
+                    + "account, so say which one is meant with --kubeconfig FILE, cluster.kubeconfig or KUBECONFIG");
+        }
+        return config;
+    }
+
+    private static String ambientSource() {
+        String listed = System.getenv().getOrDefault("KUBECONFIG", "");
+        return listed.isEmpty() ? "~/.kube/config" : "KUBECONFIG `" + listed + "`";
+    }
+
+    static boolean isSlow(KubernetesClientException failure) {
+        Throwable cause = failure;
+        while (cause != null && !(cause instanceof HttpTimeoutException || cause instanceof TimeoutException)) {
+            cause = cause.getCause();
+        }
+        return cause != null;
+    }
+
+    private static String reason(KubernetesClientException failure) {
+        Throwable cause = failure;
+        while (cause.getCause() != null) {
+            cause = cause.getCause();
+        }
+        return cause.getMessage() == null ? cause.getClass().getSimpleName() : cause.getMessage();
+    }
+}

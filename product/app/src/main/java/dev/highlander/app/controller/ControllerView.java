@@ -1,0 +1,282 @@
+package dev.highlander.app.controller;
+
+import dev.highlander.app.Version;
+import dev.highlander.app.console.WorkloadDetails;
+import dev.highlander.app.shards.picture.ShardWatch;
+import dev.highlander.console.model.ConfigurationView;
+import dev.highlander.console.model.ControllerStatus;
+import dev.highlander.console.model.ControllersView;
+import dev.highlander.console.model.EventView;
+import dev.highlander.console.model.LeaderControl;
+import dev.highlander.console.model.LeadershipChange;
+import dev.highlander.console.model.PodView;
+import dev.highlander.console.model.RaftView;
+import dev.highlander.console.model.Readiness;
+import dev.highlander.console.model.ShardsView;
+import dev.highlander.console.model.StatusSource;
+import dev.highlander.console.model.StoreView;
+import dev.highlander.console.model.WorkloadDetail;
+import dev.highlander.console.model.WorkloadStatusView;
+import dev.highlander.ownership.ElectorStatus;
+import dev.highlander.ownership.EpochRegression;
+import dev.highlander.ownership.Ownership;
+import dev.highlander.reconcile.MissingPermission;
+import dev.highlander.resources.WorkloadKey;
+import dev.highlander.resources.WorkloadKind;
+import dev.highlander.resources.config.HighlanderConfig;
+import dev.highlander.resources.custom.Phase;
+import dev.highlander.workloads.WorkloadReport;
+import io.fabric8.kubernetes.api.model.Pod;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.format.DateTimeParseException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** What the console shows of a controller, and what it may tell it to do; everything is read from memory. */
+public final class ControllerView implements StatusSource, LeaderControl {
+    private static final Duration SYNC_TIMEOUT = Duration.ofSeconds(30);
+
+    private final HighlanderConfig config;
+    private final SingletonController controller;
+    private final RecentEvents events;
+    private final ShardWatch shards;
+    private final Supplier<Optional<String>> clusterTrouble;
+    private final InstantSource clock;
+    private final Instant startedAt;
+    private final SharedListing<WorkloadReport> reports;
+    private final AtomicReference<Supplier<Optional<ConfigurationView>>> configuration = new AtomicReference<>(
+            Optional::empty);
+    private volatile Optional<String> configMismatch = Optional.empty();
+    private volatile Supplier<List<ControllersView.Controller>> standbys = List::of;
+
+    /**
+     * Reads from these parts.
+     *
+     * @param clusterTrouble what is wrong with the cluster's storage, if anything; must answer from memory
+     */
+    public ControllerView(HighlanderConfig config, SingletonController controller, RecentEvents events,
+            ShardWatch shards,
+            Supplier<Optional<String>> clusterTrouble, InstantSource clock) {
+        this.config = config;
+        this.controller = controller;
+        this.events = events;
+        this.shards = shards;
+        this.clusterTrouble = clusterTrouble;
+        this.clock = clock;
+        this.startedAt = clock.instant();
+        this.reports = new SharedListing<>(() -> controller.workloads().reports(), clock);
+    }
+
+    /** From now on tells of the configuration that this shows. */
+    void configuration(Supplier<Optional<ConfigurationView>> shown) {
+        configuration.set(shown);
+    }
+
+    @Override
+    public Optional<ConfigurationView> configuration() {
+        return configuration.get().get();
+    }
+
+    void configMismatch(Optional<String> found) {
+        configMismatch = found;
+    }
+
+    @Override
+    public Optional<String> configMismatch() {
+        return configMismatch;
+    }
+
+    @Override
+    public ControllerStatus controller() {
+        ElectorStatus election = controller.election();
+        List<LeadershipChange> changes = controller.history().newestFirst();
+        Optional<Ownership> ownership = controller.ownership();
+        boolean leads = ownership.isPresent();
+        Optional<LeadershipChange> newest = changes.stream().findFirst();
+        Optional<Duration> remaining = ownership.map(Ownership::remaining);
+        ControllerStatus.Leadership leadership = new ControllerStatus.Leadership(leads,
+                ownership.map(held -> held.epoch().value()).orElse(election.lastLease() == null
+                        ? 0L
+                        : election.lastLease().epoch().value()),
+                controller.leader().orElse(""),
+                changes.stream().map(LeadershipChange::from).filter(from -> !from.isEmpty()).findFirst().orElse(""),
+                leads ? newest.map(LeadershipChange::timestamp) : Optional.empty(),
+                newest.map(LeadershipChange::timestamp), newest.map(LeadershipChange::reason).orElse(""),
+                controller.history().count(), controller.history().failovers(), config.leader().lockTtl(),
+                remaining.orElse(Duration.ZERO));
+        String trouble = trouble(election);
+        boolean degraded = !trouble.isEmpty();
+        return new ControllerStatus(config.id(), config.tenant(), config.cluster().name(), Version.text(),
+                "java" + Runtime.version().feature(), startedAt,
+                degraded ? ControllerStatus.State.Degraded : ControllerStatus.State.Normal, leadership, store(),
+                clusterHealthy(), trouble);
+    }
+
+    /** What keeps this controller from doing what it should; empty if nothing does. */
+    private String trouble(ElectorStatus election) {
+        return Stream
+                .of(controller.unreachable(), Optional.ofNullable(election.regression()).map(EpochRegression::message),
+                        Optional.ofNullable(election.trouble()).map(MissingPermission::explain), clusterTrouble.get(),
+                        controller.trouble(),
+                        configuration().map(ConfigurationView::refused).filter(refused -> !refused.isEmpty())
+                                .map(refused -> "the changed configuration is not followed: " + refused),
+                        controller.workloads().failure()
+                                .map(why -> "cannot reconcile " + MissingPermission.explain(why)),
+                        configMismatch,
+                        Optional.of("cannot list the cluster's objects; the log names the missing permission or CRD")
+                                .filter(_ -> !controller.workloads().synced()
+                                        && clock.instant().isAfter(startedAt.plus(SYNC_TIMEOUT))))
+                .flatMap(Optional::stream).findFirst().orElse("");
+    }
+
+    private boolean clusterHealthy() {
+        return controller.workloads().synced() && clusterTrouble.get().isEmpty() && controller.unreachable().isEmpty();
+    }
+
+    @Override
+    public Readiness readiness() {
+        if (!clusterHealthy()) {
+            return Readiness.not("cluster health issue");
+        }
+        StoreView store = store();
+        if (!store.connected()) {
+            return Readiness.not(store.type().equals("redis")
+                    ? "redis connection issue"
+                    : "error: the store " + store.type() + " does not answer");
+        }
+        if (controller.activeClusterTrouble().isPresent()) {
+            return Readiness.not("error: the store " + store.type() + " does not tell which cluster is active");
+        }
+        // Who waits while another leads is ready, too: it takes over when it must.
+        return controller.leader().isPresent() || controller.passive()
+                ? Readiness.READY
+                : Readiness.not("recent leadership change");
+    }
+
+    @Override
+    public List<WorkloadStatusView> workloads() {
+        return views(reports.get());
+    }
+
+    @Override
+    public List<WorkloadStatusView> workloads(String name) {
+        return views(controller.workloads().reports(name));
+    }
+
+    @Override
+    public WorkloadDetail detail(WorkloadStatusView workload) {
+        WorkloadKind kind = Stream.of(WorkloadKind.values()).filter(one -> kind(one) == workload.kind()).findFirst()
+                .orElseThrow();
+        return WorkloadDetails.of(workload,
+                controller.workloads().inspect(new WorkloadKey(kind, workload.namespace(), workload.name())),
+                config.cluster().name(), events::about,
+                clusterTrouble.get().or(controller::unreachable)
+                        .or(() -> activeCluster().filter(active -> !active.equals(config.cluster().name()))
+                                .map(active -> "the active cluster is " + active + "; ask a controller there")));
+    }
+
+    /** From now on these are the tenant's other controllers. */
+    void standbys(Supplier<List<ControllersView.Controller>> known) {
+        standbys = known;
+    }
+
+    @Override
+    public ControllersView controllers() {
+        return ControllersView.of(this, standbys.get());
+    }
+
+    private List<WorkloadStatusView> views(List<WorkloadReport> some) {
+        Optional<String> stale = clusterTrouble.get().or(controller::unreachable);
+        return some.stream().map(ControllerView::view)
+                .map(view -> stale.map(why -> unknown(view, why)).orElse(view)).toList();
+    }
+
+    @Override
+    public List<PodView> pods() {
+        return controller.workloads().pods().stream().map(ControllerView::view).toList();
+    }
+
+    @Override
+    public List<EventView> events() {
+        return events.newestFirst();
+    }
+
+    @Override
+    public ShardsView shards() {
+        return shards.view();
+    }
+
+    @Override
+    public List<LeadershipChange> leadership() {
+        return controller.history().newestFirst();
+    }
+
+    @Override
+    public StoreView store() {
+        OwnershipStore store = controller.store();
+        return new StoreView(store.type().toString(), store.address(), store.connected().getAsBoolean(),
+                controller.election().failures());
+    }
+
+    @Override
+    public Optional<String> activeCluster() {
+        return controller.activeCluster();
+    }
+
+    @Override
+    public Optional<RaftView> raft() {
+        return controller.store().place().raft();
+    }
+
+    @Override
+    public CompletionStage<Boolean> stepDown(Optional<String> successor) {
+        boolean leads = controller.ownership().isPresent();
+        return controller.handOver(successor).thenApply(_ -> leads);
+    }
+
+    private static WorkloadStatusView view(WorkloadReport report) {
+        return new WorkloadStatusView(kind(report.key().kind()), report.key().namespace(), report.key().name(),
+                report.status().active(), report.status().healthy(), report.status().phase().name(),
+                report.status().restarts(), instant(report.status().lastTransitionTime()), report.status().lastError(),
+                report.origin(), report.details());
+    }
+
+    /** A cluster that stores nothing, or is out of reach, cannot tell that a pod has ended. */
+    private static WorkloadStatusView unknown(WorkloadStatusView last, String why) {
+        return new WorkloadStatusView(last.kind(), last.namespace(), last.name(), false, false, Phase.Unknown.name(),
+                last.restarts(),
+                last.lastTransition(), "the status is not kept up: " + why, last.origin(), last.details());
+    }
+
+    private static WorkloadStatusView.Kind kind(WorkloadKind kind) {
+        return switch (kind) {
+            case PROCESS -> WorkloadStatusView.Kind.PROCESS;
+            case CRON_JOB -> WorkloadStatusView.Kind.CRON_JOB;
+            case SERVICE -> WorkloadStatusView.Kind.SERVICE;
+            case PERSISTENT -> WorkloadStatusView.Kind.PERSISTENT;
+        };
+    }
+
+    private static PodView view(Pod pod) {
+        return new PodView(pod.getMetadata().getNamespace(), pod.getMetadata().getName(), WorkloadDetails.state(pod),
+                Optional.ofNullable(pod.getSpec().getNodeName()).orElse(""),
+                instant(Optional.ofNullable(pod.getMetadata().getCreationTimestamp()).orElse("")));
+    }
+
+    private static Optional<Instant> instant(String text) {
+        if (text.isEmpty()) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(Instant.parse(text));
+        } catch (DateTimeParseException e) {
+            return Optional.empty();
+        }
+    }
+}

@@ -1,0 +1,156 @@
+package dev.highlander.app.controller;
+
+import dev.highlander.app.UserError;
+import dev.highlander.app.lifecycle.Aside;
+import dev.highlander.reconcile.MissingPermission;
+import dev.highlander.resources.custom.CustomResources;
+import io.fabric8.kubernetes.api.model.APIResourceList;
+import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.fabric8.kubernetes.client.dsl.Resource;
+import io.fabric8.kubernetes.client.dsl.base.ResourceDefinitionContext;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Installs the definitions of our custom resources. They are handled as trees: their typed form takes longer to read than to install. */
+public final class Definitions {
+    private static final Logger LOG = LoggerFactory.getLogger(Definitions.class);
+    private static final long ESTABLISHED_SECONDS = 60;
+    private static final int RETRIES = 5;
+    private static final String BY_HAND = "kubectl apply --server-side -f deploy/crds";
+
+    /** Told to the client, which would otherwise look through all kinds that it knows. */
+    private static final ResourceDefinitionContext KIND = new ResourceDefinitionContext.Builder()
+            .withGroup("apiextensions.k8s.io").withVersion("v1").withKind("CustomResourceDefinition")
+            .withPlural("customresourcedefinitions").withNamespaced(false).build();
+
+    private Definitions() {}
+
+    /**
+     * Creates or updates them and waits until they are served. An account that may not read or change those that are there goes on with them.
+     *
+     * @param group the API group of which they are installed, one of {@link CustomResources#definitions(String)}
+     * @throws UserError if one is missing and this account may not create it
+     */
+    public static void install(KubernetesClient client, String group) throws IOException, InterruptedException {
+        List<GenericKubernetesResource> definitions = CustomResources.definitions(group);
+        Map<String, String> denied = new LinkedHashMap<>();
+        try (Aside aside = new Aside()) {
+            List<Future<Optional<String>>> denials = new ArrayList<>();
+            for (GenericKubernetesResource definition : definitions) {
+                denials.add(aside.begin(() -> install(client, definition, RETRIES)));
+            }
+            for (int i = 0; i < denials.size(); i++) {
+                String name = definitions.get(i).getMetadata().getName();
+                Aside.of(denials.get(i)).ifPresent(denial -> denied.put(name, denial));
+            }
+        }
+        if (denied.isEmpty()) {
+            return;
+        }
+        // Discovery is open to every account.
+        APIResourceList served = client
+                .getApiResources(group + "/" + definitions.getFirst().get("spec", "versions", 0, "name"));
+        List<String> missing = denied.keySet().stream().filter(name -> served == null
+                || served.getResources().stream().noneMatch(resource -> name.equals(resource.getName() + "." + group)))
+                .toList();
+        if (!missing.isEmpty()) {
+            throw new UserError(
+                    "CRDs are not installed (" + String.join(", ", missing) + "): " + denied.get(missing.getFirst())
+                            + ", or have an administrator run `" + BY_HAND + "`");
+        }
+        LOG.warn("CRDs may be of another version ({}): {}, or have an administrator run `{}`",
+                String.join(", ", denied.keySet()), denied.values().iterator().next(), BY_HAND);
+    }
+
+    /** How an installed definition compares with this version's. */
+    public enum State {
+        /** Not installed. */
+        MISSING,
+        /** Of another version. */
+        DIFFERENT,
+        /** This version's. */
+        CURRENT
+    }
+
+    /**
+     * Compares, and changes nothing.
+     *
+     * @throws KubernetesClientException if the definition cannot be read
+     */
+    public static State state(KubernetesClient client, GenericKubernetesResource definition) {
+        GenericKubernetesResource present = client.genericKubernetesResources(KIND).resource(definition).get();
+        if (present == null) {
+            return State.MISSING;
+        }
+        return contains(present.get("spec"), definition.get("spec")) ? State.CURRENT : State.DIFFERENT;
+    }
+
+    /** Returns why the API server forbade it, if it did. */
+    private static Optional<String> install(KubernetesClient client, GenericKubernetesResource definition,
+            int retries) {
+        Resource<GenericKubernetesResource> resource = client.genericKubernetesResources(KIND).resource(definition);
+        try {
+            GenericKubernetesResource present = resource.get();
+            if (present == null) {
+                resource.create();
+                present = resource.get();
+            } else if (!contains(present.get("spec"), definition.get("spec"))) {
+                definition.getMetadata().setResourceVersion(present.getMetadata().getResourceVersion());
+                present = client.genericKubernetesResources(KIND).resource(definition).update();
+            }
+            if (!isEstablished(present)) {
+                resource.waitUntilCondition(Definitions::isEstablished, ESTABLISHED_SECONDS, TimeUnit.SECONDS);
+            }
+            return Optional.empty();
+        } catch (KubernetesClientException e) {
+            if (retries > 0 && (e.getCode() == 409 || Clusters.isSlow(e))) {
+                // Another controller, started at the same time, was first, or the request timed out: read it again.
+                definition.getMetadata().setResourceVersion(null);
+                return install(client, definition, retries - 1);
+            }
+            Optional<String> denial = MissingPermission.in(e).map(MissingPermission::toString);
+            if (denial.isEmpty() && e.getCode() != 403) {
+                throw e;
+            }
+            return denial.or(() -> Optional.of(String.valueOf(e.getMessage())));
+        }
+    }
+
+    /** Whether what is there is what is wanted, beside defaults that the API server has filled in. */
+    private static boolean contains(@Nullable Object present, @Nullable Object wanted) {
+        return switch (wanted) {
+            case Map<?, ?> map -> present instanceof Map<?, ?> other && map.entrySet().stream()
+                    .allMatch(entry -> contains(other.get(entry.getKey()), entry.getValue()));
+            case List<?> list -> {
+                if (!(present instanceof List<?> other) || other.size() != list.size()) {
+                    yield false;
+                }
+                boolean all = true;
+                for (int i = 0; i < list.size(); i++) {
+                    all &= contains(other.get(i), list.get(i));
+                }
+                yield all;
+            }
+            case Number number -> present instanceof Number other && other.doubleValue() == number.doubleValue();
+            case null, default -> Objects.equals(present, wanted);
+        };
+    }
+
+    private static boolean isEstablished(@Nullable GenericKubernetesResource definition) {
+        return definition != null && definition.get("status", "conditions") instanceof List<?> conditions
+                && conditions.stream().anyMatch(condition -> condition instanceof Map<?, ?> map
+                        && "Established".equals(map.get("type")) && "True".equals(map.get("status")));
+    }
+}

@@ -1,0 +1,48 @@
+package dev.highlander.app.controller;
+
+import dev.highlander.app.connection.ControllerPods;
+import dev.highlander.console.model.ControllersView.Controller;
+import dev.highlander.reconcile.informer.Informer;
+import dev.highlander.reconcile.informer.Informers;
+import dev.highlander.workloads.report.PodFacts;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import java.util.List;
+import java.util.function.Supplier;
+
+/** Lists a tenant's controllers in this cluster. Standbys write no heartbeat, so only their pods tell whether they are alive. Thread-safe. */
+final class PeerControllers implements AutoCloseable {
+    private final String self;
+    private final Supplier<List<String>> registered;
+    private final Informers informers = new Informers();
+    private final Informer<Pod> pods;
+
+    /**
+     * Starts watching the controllers' pods.
+     *
+     * @param registered the ids of the controllers that have started and not shut down cleanly
+     */
+    PeerControllers(KubernetesClient client, String tenant, String self, Supplier<List<String>> registered) {
+        this.self = self;
+        this.registered = registered;
+        this.pods = informers.watch(client, Pod.class).withLabel(ControllerPods.TENANT_LABEL, tenant).start();
+    }
+
+    /** All of them as standbys, this one and the leader included. */
+    List<Controller> list() {
+        List<Pod> all = pods.list();
+        if (all.stream().noneMatch(pod -> pod.getMetadata().getName().equals(self))) {
+            return registered.get().stream().distinct().map(id -> new Controller(id, "standby", false,
+                    "registered at its start; not checked since, so it may have crashed")).toList();
+        }
+        return all.stream().map(PodFacts::new).filter(pod -> !pod.ended())
+                .map(pod -> new Controller(pod.pod().getMetadata().getName(), "standby", false,
+                        pod.ending() ? "its pod is terminating" : pod.ready() ? "" : "its pod is not ready"))
+                .toList();
+    }
+
+    @Override
+    public void close() {
+        informers.close();
+    }
+}

@@ -1,0 +1,220 @@
+package dev.highlander.app.controller;
+
+import dev.highlander.app.Configuration;
+import dev.highlander.app.UserError;
+import dev.highlander.app.console.ConsoleEntrance;
+import dev.highlander.app.console.ControllerOrders;
+import dev.highlander.app.lifecycle.Closing;
+import dev.highlander.app.lifecycle.Hangup;
+import dev.highlander.app.lifecycle.Periodic;
+import dev.highlander.app.shards.picture.ShardWatch;
+import dev.highlander.console.Console;
+import dev.highlander.console.metrics.HighlanderMetrics;
+import dev.highlander.console.model.EventView;
+import dev.highlander.ownership.time.TimeSource;
+import dev.highlander.reconcile.Events;
+import dev.highlander.reconcile.MissingPermission;
+import dev.highlander.resources.config.HighlanderConfig;
+import dev.highlander.resources.config.LoadedConfig;
+import dev.highlander.resources.config.StorageType;
+import dev.highlander.workloads.KubernetesFence;
+import io.fabric8.kubernetes.api.model.ObjectReference;
+import io.fabric8.kubernetes.api.model.ObjectReferenceBuilder;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A singleton controller with its console and the cluster's events, running. */
+public final class RunningController implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(RunningController.class);
+
+    private final Closing closing;
+    /** What is closed last, so that it does not delay the hand-over. */
+    private final Closing afterHandOver;
+    private final KubernetesClient client;
+    private final SingletonController controller;
+    private final ControllerView view;
+    private final Console console;
+    private final String consoleUrl;
+
+    private RunningController(Closing closing, Closing afterHandOver, KubernetesClient client,
+            SingletonController controller,
+            ControllerView view, Console console, String consoleUrl) {
+        this.closing = closing;
+        this.afterHandOver = afterHandOver;
+        this.client = client;
+        this.controller = controller;
+        this.view = view;
+        this.console = console;
+        this.consoleUrl = consoleUrl;
+    }
+
+    /**
+     * Where a controller works.
+     *
+     * @param client reaches the cluster; stays the caller's
+     * @param alone whether it is the only tenant's in the cluster
+     * @param store where its ownership is kept; stays the caller's
+     * @param trouble what is wrong with the cluster, if that is known; answers from memory
+     */
+    public record Place(KubernetesClient client, boolean alone, OwnershipStore store,
+            Supplier<Optional<String>> trouble) {}
+
+    /**
+     * Starts it. What was started is closed again if something cannot be.
+     *
+     * @param events told of the cluster's events from now on; must not block
+     * @param leadership told of changes of leadership, a line each; must not block
+     * @throws UserError if the console's port is taken, or a file can't be used by which it lets people in
+     */
+    public static RunningController start(Place place, HighlanderConfig config, TimeSource time, InstantSource clock,
+            Consumer<EventView> events, Consumer<String> leadership) {
+        Closing closing = new Closing();
+        try {
+            return start(closing, place, config, time, clock, events, leadership);
+        } catch (RuntimeException e) {
+            closing.close();
+            throw e;
+        }
+    }
+
+    private static RunningController start(Closing closing, Place place, HighlanderConfig config, TimeSource time,
+            InstantSource clock, Consumer<EventView> events, Consumer<String> leadership) {
+        Closing afterHandOver = closing.add("after-hand-over", new Closing());
+        HighlanderMetrics metrics = new HighlanderMetrics(place.store().type() == StorageType.REDIS);
+        ConfiguredCertificate.exportExpiry(ConfiguredCertificate.of(config), metrics.registry());
+        // The console comes after what tells it of changes; until then there is nobody to tell.
+        AtomicReference<Runnable> changed = new AtomicReference<>(() -> {});
+        SingletonController controller = closing.add("controller", SingletonController.start(config,
+                place.alone() || config.allNamespaces(), place.client(), place.store(), time, clock, metrics,
+                leadership, () -> changed.get().run()));
+        RecentEvents recent = closing.add("events", new RecentEvents(place.client(), clock,
+                place.alone() ? RecentEvents.Scope.ALL : RecentEvents.Scope.of(controller.workloads()), event -> {
+                    events.accept(event);
+                    changed.get().run();
+                }));
+        ShardWatch shards = closing.add("shards",
+                new ShardWatch(place.client(), clock, () -> changed.get().run()));
+        ControllerView view = new ControllerView(config, controller, recent, shards, place.trouble(), clock);
+        Console console = closing.add("console",
+                console(config, view, new ControllerOrders(controller.workloads()), metrics, clock));
+        changed.set(console::changed);
+        closing.add("unserved-resources", Periodic.start("unserved-resources", UnservedResources.PERIOD, time,
+                new UnservedResources(place.client(), config.tenant(), config.namespace(),
+                        () -> controller.ownership().isPresent()
+                                ? controller.workloads().foreignResources()
+                                : List.of(),
+                        time, clock)));
+        closing.add("election-permissions",
+                Periodic.start("election-permissions", Duration.ofSeconds(1), time, logDenials(controller)));
+        return new RunningController(closing, afterHandOver, place.client(), controller, view, console,
+                ConsoleEntrance.url(config.console(), console.port()));
+    }
+
+    /** The elector logs a denied lease or fence as it does a store that is away; this adds the rule that is missing. */
+    private static Runnable logDenials(SingletonController controller) {
+        Set<MissingPermission> logged = ConcurrentHashMap.newKeySet();
+        return () -> {
+            if (controller.ownership().isPresent() && controller.election().trouble() == null) {
+                logged.clear();
+            }
+            Optional.ofNullable(controller.election().trouble()).flatMap(MissingPermission::in).filter(logged::add)
+                    .ifPresent(denied -> LOG.warn("cannot lead: {}", denied));
+        };
+    }
+
+    private static Console console(HighlanderConfig config, ControllerView view, ControllerOrders orders,
+            HighlanderMetrics metrics, InstantSource clock) {
+        try {
+            return Console.start(ConsoleEntrance.settings(config, clock), view, view, orders, metrics, clock);
+        } catch (IOException e) {
+            throw new UserError(e.getMessage() + "; choose another port with --port"
+                    + (config.metrics().port().isPresent() ? ", or with HIGHLANDER_METRICS_PORT" : ""));
+        }
+    }
+
+    /**
+     * Follows the file from which its configuration is, or one that appears in a default place, until this is closed; also when the process gets
+     * SIGHUP. From now on it also compares its workloads with those of the tenant's other controllers.
+     *
+     * @param again reads it again; throws {@link UserError} if it can't be used
+     * @param said told what has come of a changed file, a line each; must not block
+     */
+    public void follow(LoadedConfig loaded, Supplier<LoadedConfig> again, TimeSource time, InstantSource clock,
+            Consumer<String> said) {
+        HighlanderConfig config = loaded.config();
+        Events events = closing.add("configuration-events", new Events(client, "k8-highlander", null, clock, time));
+        Supplier<LoadedConfig> followed = () -> loaded;
+        // A pipe can be read only once.
+        if (loaded.file().filter(file -> Files.exists(file) && !Files.isRegularFile(file)).isEmpty()) {
+            ConfigurationWatch watch = closing.add("configuration", ConfigurationWatch.start(loaded,
+                    new ConfigurationWatch.Source(Configuration::locate, again), time, clock, controller::configure,
+                    said.andThen(line -> {
+                        boolean refused = view.configuration().filter(shown -> !shown.refused().isEmpty()).isPresent();
+                        record(events, config, refused, refused ? "ConfigurationRefused" : "ConfigurationFollowed",
+                                line);
+                    })));
+            view.configuration(watch::view);
+            Hangup.reloads(watch::reload);
+            followed = watch::followed;
+        }
+        if (controller.store().type() != StorageType.MEMORY) {
+            MismatchWatch peers = afterHandOver.add("configuration-mismatch",
+                    new MismatchWatch(client, followed, time, mismatch -> {
+                        view.configMismatch(mismatch);
+                        String line = mismatch
+                                .orElse("no controller of the tenant has a different configuration file any more");
+                        said.accept(line);
+                        record(events, config, mismatch.isPresent(),
+                                mismatch.isPresent() ? "ConfigurationMismatch" : "ConfigurationMatches", line);
+                    }));
+            view.standbys(afterHandOver
+                    .add("standbys",
+                            new PeerControllers(client, config.tenant(), config.id(), peers::registered))::list);
+        }
+    }
+
+    /** In the cluster the tenant's fence stands for it: a file has no events. */
+    private void record(Events events, HighlanderConfig config, boolean warning, String reason, String line) {
+        ObjectReference fence = new ObjectReferenceBuilder().withApiVersion("v1").withKind("ConfigMap")
+                .withNamespace(config.namespace()).withName(KubernetesFence.name(config.tenant())).build();
+        events.record(fence, warning ? Events.Type.WARNING : Events.Type.NORMAL, reason, config.id() + ": " + line);
+        console.changed();
+    }
+
+    /** Where its console is, with a slash at the end. */
+    public String consoleUrl() {
+        return consoleUrl;
+    }
+
+    /** What keeps this controller from doing what it should, if anything does. */
+    public Optional<String> trouble() {
+        return Optional.of(view.controller().lastError()).filter(text -> !text.isEmpty());
+    }
+
+    /**
+     * Waits a while until it is known who leads.
+     *
+     * @return the leader's id; empty if nobody is known to lead after that time
+     */
+    public Optional<String> awaitLeader(Duration longest) throws InterruptedException {
+        return controller.awaitLeader(longest);
+    }
+
+    /** Hands leadership over, if this controller has it, and stops; what runs in the cluster goes on running. Idempotent. */
+    @Override
+    public void close() {
+        closing.close();
+    }
+}

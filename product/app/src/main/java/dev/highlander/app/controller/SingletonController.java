@@ -1,0 +1,351 @@
+package dev.highlander.app.controller;
+
+import dev.highlander.console.metrics.HighlanderMetrics;
+import dev.highlander.ownership.Elector;
+import dev.highlander.ownership.ElectorConfig;
+import dev.highlander.ownership.ElectorStatus;
+import dev.highlander.ownership.Epoch;
+import dev.highlander.ownership.EpochRegression;
+import dev.highlander.ownership.HolderId;
+import dev.highlander.ownership.LeaseName;
+import dev.highlander.ownership.LeaseStore;
+import dev.highlander.ownership.Loss;
+import dev.highlander.ownership.Ownership;
+import dev.highlander.ownership.OwnershipListener;
+import dev.highlander.ownership.Surroundings;
+import dev.highlander.ownership.time.TimeSource;
+import dev.highlander.reconcile.MissingPermission;
+import dev.highlander.resources.NodeLossPolicy;
+import dev.highlander.resources.config.HighlanderConfig;
+import dev.highlander.resources.config.StorageType;
+import dev.highlander.workloads.Authority;
+import dev.highlander.workloads.KubernetesFence;
+import dev.highlander.workloads.WorkloadController;
+import dev.highlander.workloads.WorkloadSettings;
+import dev.highlander.workloads.clusters.ClusterId;
+import dev.highlander.workloads.clusters.Neighbours;
+import dev.highlander.workloads.clusters.NotesInCluster;
+import dev.highlander.workloads.render.RenderIdentity;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The singleton controller with its elector: it acts while it owns its tenant. */
+public final class SingletonController implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(SingletonController.class);
+
+    private final WorkloadController workloads;
+    private final Elector elector;
+    private final LeadershipHistory history;
+    private final OwnershipStore store;
+    private final Optional<ClusterDuty> clusters;
+    private final LeaderlessWatch leaderless;
+    private final ClusterReach reach;
+
+    private SingletonController(WorkloadController workloads, Elector elector, LeadershipHistory history,
+            OwnershipStore store, Optional<ClusterDuty> clusters, LeaderlessWatch leaderless, ClusterReach reach) {
+        this.reach = reach;
+        this.leaderless = leaderless;
+        this.workloads = workloads;
+        this.elector = elector;
+        this.history = history;
+        this.store = store;
+        this.clusters = clusters;
+    }
+
+    /** The lease whose owner acts for a tenant; the name that the Go controller gives its lock. */
+    public static LeaseName lease(String tenant) {
+        return LeaseName.of("highlander-leader-lock:" + tenant);
+    }
+
+    /**
+     * Starts it.
+     *
+     * @param alone whether no other tenant's controller looks after the cluster, so that custom resources of every namespace are its own
+     * @param client stays the caller's
+     * @param store where its ownership is kept; stays the caller's
+     * @param spoken told of changes of leadership, a line each; must not block
+     * @param changed told of every change that the console shows; must not block
+     */
+    public static SingletonController start(HighlanderConfig config, boolean alone, KubernetesClient client,
+            OwnershipStore store, TimeSource time, InstantSource clock, HighlanderMetrics metrics,
+            Consumer<String> spoken, Runnable changed) {
+        WorkloadSettings settings = WorkloadSettings.of(
+                new RenderIdentity(config.id(), config.cluster().name(), config.tenant(),
+                        GuardStoreUrl.of(config, store)),
+                config.namespace(), alone)
+                .within(config.leader().lockTtl()).withGuardImage(GuardImage.of(config, client));
+        CompletableFuture<Elector> candidate = new CompletableFuture<>();
+        AtomicReference<Optional<SingletonController>> started = new AtomicReference<>(Optional.empty());
+        WorkloadController workloads = WorkloadController.start(client, settings, config.workloads(), clock, time,
+                new WorkloadMetrics(metrics, changed,
+                        () -> started.get().flatMap(self -> self.clusters).ifPresent(ClusterDuty::wake),
+                        (seen, why) -> {
+                            spoken.accept("is not the owner any more, says the cluster: " + why);
+                            CompletableFuture<Void> _ = candidate.thenAccept(elector -> giveUp(elector, seen));
+                        }));
+        workloads.pruneFileWorkloads(config.removesUnlisted());
+        // A new owner shows its epoch first; it need not wait for connections and classes then.
+        store.fence().highest(lease(config.tenant())).whenComplete((_, failure) -> {
+            if (failure != null) {
+                LOG.info("event=fence-not-read reason=\"{}\"", MissingPermission.explain(failure.toString()));
+            }
+        });
+        LeadershipHistory history = new LeadershipHistory(config.id(), clock, time, metrics);
+        ElectorConfig election = ElectorConfig.builder(lease(config.tenant()).toString(), config.id())
+                .ttl(config.leader().lockTtl())
+                .renewal(config.leader().renewInterval())
+                .build();
+        LeaseStore allowed = config.remainsFollower()
+                ? new FollowerLeases(store.leases(), config.leader().renewInterval(), () -> true)
+                : store.leases();
+        LeaseStore leases = new MeteredLeaseStore(allowed, time, metrics, lease -> {
+            if (lease.name().equals(lease(config.tenant()))) {
+                history.seen(lease, config.leader().lockTtl());
+            }
+        });
+        Optional<ClusterDuty> clusters = store.type().spansClusters()
+                ? Optional.of(ClusterDuty.start(
+                        new ClusterDuty.Parts(workloads, leases, store.fence(), time, metrics,
+                                () -> started.get().filter(self -> self.leaderless.leaderless()).isPresent(),
+                                () -> started.get().ifPresent(self -> self.elector.handOver()), spoken),
+                        config,
+                        ClusterId.of(client, config.cluster().name()), neighbours(config, client)))
+                : Optional.empty();
+        ClusterReach reach = new ClusterReach(() -> store.fence().highest(lease(config.tenant())), config.leader(),
+                time,
+                () -> {
+                    started.get().ifPresent(self -> self.yieldToStandby(spoken));
+                    changed.run();
+                });
+        // Taking the lease without being able to act would only keep it from a controller that can.
+        LeaseStore candidacy = new FollowerLeases(clusters.<LeaseStore>map(ClusterDuty::affinity).orElse(leases),
+                config.leader().renewInterval(), () -> reach.trouble().isPresent());
+        Elector elector = Elector.start(election, Surroundings.of(candidacy, time)
+                .withFence(store.fence()),
+                new Office(workloads, clusters, history, farewell(config, client, store), spoken, changed));
+        candidate.complete(elector);
+        store.place().onElsewhere(elector::handOver);
+        store.place().meter(metrics);
+        SingletonController controller = new SingletonController(workloads, elector, history, store, clusters,
+                LeaderlessWatch.start(elector, workloads, time, config.leader().lockTtl(), leases,
+                        lease(config.tenant())),
+                reach);
+        started.set(Optional.of(controller));
+        reach.start();
+        return controller;
+    }
+
+    /** What is kept in one process's memory has no successor to speak to. */
+    private static Optional<Farewell> farewell(HighlanderConfig config, KubernetesClient client,
+            OwnershipStore store) {
+        KubernetesFence fence = new KubernetesFence(client, config.namespace(), config.tenant());
+        return switch (store.type()) {
+            case MEMORY -> Optional.empty();
+            case DATABASE, RAFT -> Optional.of(new Farewell(fence, Duration.ZERO));
+            case REDIS, LEASE ->
+                Optional.of(new Farewell(fence, config.leader().lockTtl().multipliedBy(9).dividedBy(10)));
+        };
+    }
+
+    private static Neighbours neighbours(HighlanderConfig config, KubernetesClient client) {
+        return config.cluster().lossPolicy() == NodeLossPolicy.REPLACE
+                ? new NotesInCluster(client, config.namespace(), KubernetesFence.suffix(config.tenant()))
+                : Neighbours.NONE;
+    }
+
+    /** A newer owner is at work, or was: its lease, if it still has one, is given up, and what the cluster has seen is remembered. */
+    private static void giveUp(Elector elector, OptionalLong seen) {
+        if (seen.isPresent()) {
+            Epoch epoch = new Epoch(seen.getAsLong());
+            elector.ownership().ifPresent(ownership -> ownership.refused(epoch));
+        } else {
+            elector.handOver();
+        }
+    }
+
+    /** What is kept in one process's memory has no standby. */
+    private void yieldToStandby(Consumer<String> spoken) {
+        if (store.type() == StorageType.MEMORY) {
+            return;
+        }
+        if (elector.isOwner()) {
+            spoken.accept("steps down: " + reach.trouble().orElse("cannot reach the cluster"));
+        }
+        // Also without the lease: in a Raft group only the member that leads it can own.
+        var _ = handOver(Optional.empty()).whenComplete((_, failure) -> {
+            if (failure != null) {
+                LOG.warn("event=step-down-failed reason=\"{}\"", failure.toString());
+            }
+        });
+    }
+
+    /** Takes the workloads of a changed file. Pruning is never on while they are incomplete. */
+    void configure(HighlanderConfig config) {
+        if (!config.removesUnlisted()) {
+            workloads.pruneFileWorkloads(false);
+        }
+        workloads.configure(config.workloads());
+        if (config.removesUnlisted()) {
+            workloads.pruneFileWorkloads(true);
+        }
+    }
+
+    WorkloadController workloads() {
+        return workloads;
+    }
+
+    LeadershipHistory history() {
+        return history;
+    }
+
+    OwnershipStore store() {
+        return store;
+    }
+
+    ElectorStatus election() {
+        return elector.status();
+    }
+
+    /** The present ownership, if this controller has it. */
+    Optional<Ownership> ownership() {
+        return elector.ownership();
+    }
+
+    /** The cluster in which the tenant's workloads may run, as far as is known; this one's if there are no others. */
+    Optional<String> activeCluster() {
+        return clusters.map(ClusterDuty::active).filter(name -> !name.isEmpty());
+    }
+
+    /** The cluster whose workloads this owner waits for. */
+    Optional<String> waitsForCluster() {
+        return clusters.map(ClusterDuty::waitsFor).filter(name -> !name.isEmpty());
+    }
+
+    /** Whether the workloads run in another cluster, so that this controller does not stand for election. */
+    boolean passive() {
+        return clusters.filter(ClusterDuty::passive).isPresent();
+    }
+
+    /** Why this controller cannot reach its cluster, if it has not for longer than a lease. */
+    Optional<String> unreachable() {
+        return reach.trouble();
+    }
+
+    /** Why the store does not tell which cluster is active, if it does not. Without that a leader starts nothing. */
+    Optional<String> activeClusterTrouble() {
+        return clusters.map(ClusterDuty::trouble).filter(text -> !text.isEmpty());
+    }
+
+    /** What keeps the tenant's workloads from being looked after, beyond what the elector reports. */
+    Optional<String> trouble() {
+        return activeClusterTrouble()
+                .or(() -> waitsForCluster().map(other -> "waits until cluster " + other + " has stopped its workloads"))
+                .or(() -> Optional.of("no controller leads")
+                        .filter(_ -> leaderless.leaderless() && !elector.isOwner()));
+    }
+
+    /** Who leads, as far as this controller knows. */
+    Optional<String> leader() {
+        return Optional.ofNullable(elector.status().owner()).map(HolderId::name);
+    }
+
+    /**
+     * Waits a while until it is known who leads.
+     *
+     * @return whoever it is, this controller included; empty if nobody is known to after that time
+     */
+    Optional<String> awaitLeader(Duration longest) throws InterruptedException {
+        return elector.await(longest).map(Ownership::holder).map(HolderId::name).or(this::leader);
+    }
+
+    /**
+     * Hands leadership over and goes on as a candidate.
+     *
+     * @param successor who is to have the first chance; anybody if empty
+     * @return completes when the lease is released, or was lost on the way
+     */
+    CompletionStage<Void> handOver(Optional<String> successor) {
+        CompletionStage<?> invited = successor.filter(_ -> elector.isOwner())
+                .<CompletionStage<?>>flatMap(name -> clusters.map(duty -> duty.affinity().invite(name)))
+                .orElseGet(() -> CompletableFuture.completedFuture(null));
+        return invited.thenCompose(_ -> store.place().giveWay(successor))
+                .thenCompose(_ -> successor.map(elector::handOver).orElseGet(elector::handOver));
+    }
+
+    @Override
+    public void close() {
+        reach.close();
+        leaderless.close();
+        boolean led = elector.isOwner();
+        if (led) {
+            store.place().giveWay(Optional.empty()).toCompletableFuture().join();
+        }
+        elector.close();
+        clusters.ifPresent(ClusterDuty::close);
+        if (led) {
+            leaderless.markUnlessSucceeded(store.type() == StorageType.MEMORY);
+        }
+        workloads.close();
+    }
+
+    /** Acts while in office. */
+    private record Office(WorkloadController workloads, Optional<ClusterDuty> clusters, LeadershipHistory history,
+            Optional<Farewell> farewell, Consumer<String> spoken, Runnable changed)
+            implements
+                OwnershipListener {
+        @Override
+        public void gained(Ownership ownership) {
+            clusters.ifPresentOrElse(duty -> duty.gained(ownership), () -> workloads.lead(Authority.of(ownership)));
+            history.gained(ownership.epoch().value())
+                    .ifPresent(before -> farewell.ifPresent(heard -> heard.hear(before, history)));
+            spoken.accept("leads with epoch " + ownership.epoch());
+            changed.run();
+        }
+
+        @Override
+        public void lost(Ownership ownership, Loss loss) {
+            CompletableFuture<Void> said = farewell.filter(_ -> loss.planned())
+                    .map(last -> last.say(ownership.epoch().value()))
+                    .orElseGet(() -> CompletableFuture.completedFuture(null));
+            clusters.ifPresentOrElse(ClusterDuty::lost, workloads::standDown);
+            said.join();
+            history.lost(ownership.epoch().value(), loss);
+            spoken.accept("leads no longer: epoch " + ownership.epoch() + " " + words(loss));
+            changed.run();
+        }
+
+        @Override
+        public void degraded(Ownership ownership, String reason) {
+            spoken.accept("leads for another " + ownership.remaining().toMillis()
+                    + " ms at most unless the store answers: " + reason);
+            changed.run();
+        }
+
+        @Override
+        public void recovered(Ownership ownership) {
+            spoken.accept("the store answers again; leads on with epoch " + ownership.epoch());
+            changed.run();
+        }
+
+        @Override
+        public void regressed(EpochRegression regression) {
+            history.refused();
+            spoken.accept(regression.message());
+            changed.run();
+        }
+
+        private static String words(Loss loss) {
+            return loss.name().toLowerCase(Locale.ROOT).replace('_', ' ');
+        }
+    }
+}

@@ -1,0 +1,116 @@
+package dev.highlander.app.doctor;
+
+import dev.highlander.app.ConfigOptions;
+import dev.highlander.app.UserError;
+import dev.highlander.app.controller.Clusters;
+import dev.highlander.app.controller.OwnershipStores;
+import dev.highlander.app.controller.StorageOptions;
+import dev.highlander.app.lifecycle.Closing;
+import dev.highlander.ownership.LeaseStore;
+import dev.highlander.ownership.redis.RedisLeaseStore;
+import dev.highlander.ownership.time.SystemTime;
+import dev.highlander.resources.config.HighlanderConfig;
+import dev.highlander.resources.config.LoadedConfig;
+import dev.highlander.resources.config.StorageType;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** Checks the set-up that a controller with the same options would meet. */
+@Command(name = "doctor", mixinStandardHelpOptions = true, description = {
+    "Checks a controller's store, permissions, CRDs, fencing and certificates, and gives a remedy for each finding.",
+    "Takes the options of `controller`. Run it where the controller runs, with its credentials."}, footer = {"",
+        "Examples:",
+        "  highlander doctor --config my.yaml --kubeconfig ~/.kube/config",
+        "  kubectl exec -n k8-highlander deploy/k8-highlander -- highlander doctor", "",
+        "Exit code 0 if nothing failed (there may be warnings), 1 if a check failed, 2 if the configuration is invalid."})
+public final class DoctorCommand implements Callable<Integer> {
+    @Option(names = "--config", paramLabel = "FILE", description = "The configuration file. Default: the one that `controller` would read.")
+    @Nullable
+    Path file;
+
+    @Mixin
+    ConfigOptions options = new ConfigOptions();
+
+    @Mixin
+    StorageOptions storage = new StorageOptions();
+
+    @Spec
+    CommandSpec spec;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        LoadedConfig loaded = options.load(file, storage.given());
+        HighlanderConfig config = loaded.config();
+        Report report = new Report(spec.commandLine().getOut());
+        report.run("config", () -> Finding.orOk(loaded.warnings().stream()
+                .map(warning -> Finding.warn(warning.toString(), "change or remove that setting")).toList(),
+                loaded.file().map(Path::toString).orElse("no file") + ", tenant " + config.tenant()));
+        try (Closing closing = new Closing()) {
+            SystemTime time = closing.add("time", new SystemTime("doctor-timer"));
+            Optional<KubernetesClient> client = checkCluster(config, report, closing);
+            checkStore(config, client, time, report, closing);
+            report.run("certificates", new CertificateCheck(config, InstantSource.system()));
+        }
+        return report.finish() ? 0 : 1;
+    }
+
+    private static Optional<KubernetesClient> checkCluster(HighlanderConfig config, Report report, Closing closing)
+            throws InterruptedException {
+        KubernetesClient client;
+        try {
+            client = closing.add("client", Clusters.connect(config.cluster()));
+        } catch (UserError | KubernetesClientException e) {
+            report.add("cluster", Finding.fail(String.valueOf(e.getMessage()),
+                    "make `kubectl version` work with this kubeconfig; permissions, CRDs and fencing were not checked"));
+            return Optional.empty();
+        }
+        report.run("cluster", new ClusterCheck(client, config.namespace()));
+        report.run("permissions", new PermissionCheck(client, config));
+        report.run("crds", new CrdCheck(client));
+        report.run("fencing", new FencingCheck(client, config.namespace(), config.tenant()));
+        return Optional.of(client);
+    }
+
+    private static void checkStore(HighlanderConfig config, Optional<KubernetesClient> client, SystemTime time,
+            Report report, Closing closing) throws InterruptedException {
+        if (config.storageType() == StorageType.MEMORY) {
+            report.add("store", Finding.warn("storageType `memory` supports one controller only, without failover",
+                    "for standbys use storageType `lease`, `redis`, `db` or `raft`"));
+            return;
+        }
+        if (config.storageType() == StorageType.LEASE && client.isEmpty()) {
+            report.add("store", Finding.skip("the Lease is in the cluster", "make the cluster reachable first"));
+            return;
+        }
+        LeaseStore store;
+        try {
+            store = closing.add("store",
+                    OwnershipStores.lookInto(config, client::orElseThrow, time, InstantSource.system()));
+        } catch (UserError e) {
+            report.add("store", Finding.fail(e.getMessage(), "correct that setting"));
+            return;
+        }
+        if (config.storageType() == StorageType.DATABASE) {
+            report.run("database", new PostgresServerCheck(OwnershipStores.postgresSettings(config, false)));
+        }
+        if (!report.run("store", new StoreCheck(store, config))) {
+            return;
+        }
+        if (config.storageType().spansClusters()) {
+            report.run("store access", new StoreAccessCheck(store, config));
+        }
+        if (store instanceof RedisLeaseStore redis) {
+            report.run("persistence", new RedisServerCheck(redis, config.redis().replicas()));
+        }
+    }
+}

@@ -1,0 +1,58 @@
+package dev.highlander.app.doctor;
+
+import dev.highlander.app.UserError;
+import dev.highlander.reconcile.MissingPermission;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Runs checks and prints their findings as they come. */
+final class Report {
+    private final PrintWriter out;
+    private final List<Finding> findings = new ArrayList<>();
+
+    Report(PrintWriter out) {
+        this.out = out;
+    }
+
+    /** Returns whether nothing failed, so that checks which depend on this one make sense. */
+    boolean run(String name, Check check) throws InterruptedException {
+        List<Finding> found;
+        try {
+            found = check.run();
+        } catch (UserError | IllegalArgumentException e) {
+            found = List.of(Finding.fail(String.valueOf(e.getMessage()), "correct that and run this again"));
+        } catch (KubernetesClientException e) {
+            found = List.of(Finding.fail(MissingPermission.explain(
+                    e.getStatus() == null
+                            ? String.valueOf(e.getMessage())
+                            : String.valueOf(e.getStatus().getMessage())),
+                    "check that the API server is healthy and accepts the kubeconfig's credentials"));
+        }
+        found.forEach(finding -> add(name, finding));
+        return found.stream().noneMatch(finding -> finding.level() == Finding.Level.FAIL);
+    }
+
+    void add(String name, Finding finding) {
+        findings.add(finding);
+        out.printf("%-4s  %-12s  %s%n", finding.level(), name, finding.message().replaceAll("\\s*\\R\\s*", " "));
+        if (!finding.remedy().isEmpty()) {
+            out.printf("%20s-> %s%n", "", finding.remedy());
+        }
+        out.flush();
+    }
+
+    /** Prints the totals, and returns whether nothing failed. */
+    boolean finish() {
+        out.printf("%nfailures: %d, warnings: %d, not checked: %d%n", count(Finding.Level.FAIL),
+                count(Finding.Level.WARN),
+                count(Finding.Level.SKIP));
+        out.flush();
+        return count(Finding.Level.FAIL) == 0;
+    }
+
+    private long count(Finding.Level level) {
+        return findings.stream().filter(finding -> finding.level() == level).count();
+    }
+}

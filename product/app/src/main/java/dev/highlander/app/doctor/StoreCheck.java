@@ -1,0 +1,41 @@
+package dev.highlander.app.doctor;
+
+import dev.highlander.app.controller.OwnershipStores;
+import dev.highlander.app.controller.SingletonController;
+import dev.highlander.ownership.HolderId;
+import dev.highlander.ownership.Lease;
+import dev.highlander.ownership.LeaseStore;
+import dev.highlander.ownership.LeaseStoreException;
+import dev.highlander.resources.config.HighlanderConfig;
+import java.util.List;
+
+/** The store answers, and tells who leads. */
+record StoreCheck(LeaseStore store, HighlanderConfig config) implements Check {
+    @Override
+    public List<Finding> run() throws InterruptedException {
+        try {
+            Lease lease = StoreCalls.await(() -> store.read(SingletonController.lease(config.tenant())));
+            HolderId holder = lease.holder();
+            return List.of(Finding.ok(config.storageType() + " answers; "
+                    + (holder == null ? "nobody leads" : holder.name() + " leads with epoch " + lease.epoch())));
+        } catch (LeaseStoreException e) {
+            String error = String.valueOf(e.getMessage());
+            return List.of(Finding.fail(error, remedy(config, error)));
+        }
+    }
+
+    /** What to do about an error of the configured store. */
+    static String remedy(HighlanderConfig config, String error) {
+        return switch (config.storageType()) {
+            case REDIS -> RedisRemedies.of(OwnershipStores.redisSettings(config), error);
+            case DATABASE -> error.contains("permission denied")
+                    ? "grant the role CREATE on its schema, or SELECT, INSERT, UPDATE and DELETE on leader_locks and leader_epochs; see docs/ownership-postgres.md"
+                    : "check host, database, credentials and sslmode in databaseURL, and that it names the primary";
+            case RAFT ->
+                "start a majority of the members, and check raft.members and raft.tlsDir; `highlander raft status` shows each";
+            case LEASE ->
+                "let the controller get, list, watch, create and update leases in namespace " + config.namespace();
+            case MEMORY -> "";
+        };
+    }
+}

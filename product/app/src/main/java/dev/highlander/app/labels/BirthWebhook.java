@@ -1,0 +1,179 @@
+package dev.highlander.app.labels;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.highlander.controlplane.apiserver.http.pki.CertificateAuthority;
+import dev.highlander.controlplane.apiserver.http.pki.Credential;
+import dev.highlander.controlplane.apiserver.http.pki.Pem;
+import dev.highlander.controlplane.apiserver.http.pki.PkiException;
+import dev.highlander.resources.placement.Affinity;
+import dev.highlander.resources.schema.RecordWriter;
+import dev.highlander.resources.shard.ShardConfigSpec.Selection;
+import dev.highlander.sharding.ApiKinds;
+import dev.highlander.sharding.labels.LabelNames;
+import dev.highlander.sharding.labels.LabelSharder;
+import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
+import io.fabric8.kubernetes.api.model.LabelSelector;
+import io.fabric8.kubernetes.api.model.LabelSelectorBuilder;
+import io.fabric8.kubernetes.api.model.admissionregistration.v1.MutatingWebhook;
+import io.fabric8.kubernetes.api.model.admissionregistration.v1.MutatingWebhookBuilder;
+import io.fabric8.kubernetes.api.model.admissionregistration.v1.MutatingWebhookConfiguration;
+import io.fabric8.kubernetes.api.model.admissionregistration.v1.MutatingWebhookConfigurationBuilder;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.fabric8.kubernetes.client.dsl.NonDeletingOperation;
+import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Labels objects while they are created, so that their replica sees them at once and nobody is asked to label them later.
+ *
+ * <p>It never refuses an object, and where it can't say whose it is it changes nothing: the label then comes a moment later. Only the API server is believed, by
+ * nothing but its knowing the address: what is answered is no secret.
+ */
+final class BirthWebhook implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(BirthWebhook.class);
+    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final int SECONDS = 2;
+    private static final String LOOPBACK = "127.0.0.1";
+
+    /**
+     * What it is for, and where.
+     *
+     * @param config the ShardConfig's name
+     * @param host by which the API server reaches it
+     * @param port 0 for any that is free
+     */
+    record Place(String namespace, String config, List<Selection> selections, String host, int port) {
+        /** Of the configuration by which the API server knows it. */
+        String name() {
+            return "labels." + config + "." + namespace + ".shard.io";
+        }
+    }
+
+    private final KubernetesClient client;
+    private final Place place;
+    private final WebhookServer server;
+
+    private BirthWebhook(KubernetesClient client, Place place, WebhookServer server) {
+        this.client = client;
+        this.place = place;
+        this.server = server;
+    }
+
+    /**
+     * Listens, with a certificate made for this life of it, and tells the API server.
+     *
+     * @throws UncheckedIOException it cannot listen there
+     */
+    static BirthWebhook start(KubernetesClient client, LabelSharder sharder, Place place, InstantSource clock) {
+        try {
+            CertificateAuthority authority = CertificateAuthority.create(place.name(), clock);
+            Credential own = authority.server(List.of(place.host()));
+            WebhookServer server = WebhookServer.start(
+                    place.host().equals(LOOPBACK)
+                            ? new InetSocketAddress(InetAddress.getLoopbackAddress(), place.port())
+                            : new InetSocketAddress(place.port()),
+                    own, request -> answer(request, sharder));
+            BirthWebhook webhook = new BirthWebhook(client, place, server);
+            try {
+                client.resource(webhook.configuration(Pem.encode(authority.certificate())))
+                        .createOr(NonDeletingOperation::update);
+            } catch (RuntimeException e) {
+                server.close();
+                throw e;
+            }
+            return webhook;
+        } catch (PkiException e) {
+            throw new IllegalStateException("no certificate for " + place.host() + ": " + e.getMessage(), e);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private MutatingWebhookConfiguration configuration(String authority) {
+        List<MutatingWebhook> webhooks = new ArrayList<>();
+        for (Selection selection : place.selections()) {
+            int slash = selection.apiVersion().indexOf('/');
+            MutatingWebhookBuilder webhook = new MutatingWebhookBuilder()
+                    .withName("kind-" + webhooks.size() + "." + place.name())
+                    .withAdmissionReviewVersions("v1").withSideEffects("None").withFailurePolicy("Ignore")
+                    .withTimeoutSeconds(SECONDS).withNewClientConfig()
+                    .withUrl("https://" + place.host() + ":" + server.port() + "/")
+                    .withCaBundle(Base64.getEncoder().encodeToString(authority.getBytes(StandardCharsets.US_ASCII)))
+                    .endClientConfig().addNewRule().withOperations("CREATE")
+                    .withApiGroups(selection.apiVersion().substring(0, Math.max(0, slash)))
+                    .withApiVersions(selection.apiVersion().substring(slash + 1))
+                    .withResources(ApiKinds.plural(client, selection).orElseThrow()).endRule()
+                    .withNamespaceSelector(selection.namespaceSelector().map(BirthWebhook::selector)
+                            .orElseGet(() -> new LabelSelectorBuilder()
+                                    .withMatchLabels(Map.of("kubernetes.io/metadata.name", place.namespace()))
+                                    .build()));
+            selection.labelSelector().ifPresent(labels -> webhook.withObjectSelector(selector(labels)));
+            webhooks.add(webhook.build());
+        }
+        return new MutatingWebhookConfigurationBuilder().withNewMetadata().withName(place.name()).endMetadata()
+                .withWebhooks(webhooks).build();
+    }
+
+    private static LabelSelector selector(Affinity.Selector selector) {
+        return new KubernetesSerialization().convertValue(RecordWriter.write(selector), LabelSelector.class);
+    }
+
+    private static byte[] answer(byte[] body, LabelSharder sharder) throws IOException {
+        JsonNode request = JSON.readTree(body).path("request");
+        ObjectNode review = JSON.createObjectNode().put("apiVersion", "admission.k8s.io/v1")
+                .put("kind", "AdmissionReview");
+        ObjectNode response = review.putObject("response").put("uid", request.path("uid").asText())
+                .put("allowed", true);
+        GenericKubernetesResource object = JSON.convertValue(request.path("object"), GenericKubernetesResource.class);
+        Optional<String> owner = object == null || object.getMetadata() == null
+                ? Optional.empty()
+                : sharder.ownerOf(object);
+        owner.ifPresent(replica -> response.put("patchType", "JSONPatch").put("patch", Base64.getEncoder()
+                .encodeToString(patch(request.path("object").path("metadata"), sharder.names(), replica).toString()
+                        .getBytes(StandardCharsets.UTF_8))));
+        return JSON.writeValueAsBytes(review);
+    }
+
+    /** The label and the annotation, beside those that are there. */
+    static ArrayNode patch(JsonNode metadata, LabelNames names, String replica) {
+        ArrayNode patch = JSON.createArrayNode();
+        put(patch, metadata, "labels", names.shard(), replica);
+        put(patch, metadata, "annotations", names.epoch(), "1");
+        return patch;
+    }
+
+    private static void put(ArrayNode patch, JsonNode metadata, String map, String name, String value) {
+        if (!metadata.path(map).isObject()) {
+            patch.addObject().put("op", "add").put("path", "/metadata/" + map).putObject("value");
+        }
+        patch.addObject().put("op", "add").put("path", "/metadata/" + map + "/" + name.replace("/", "~1"))
+                .put("value", value);
+    }
+
+    /** Objects are labelled after their creation again. */
+    @Override
+    public void close() {
+        try {
+            client.admissionRegistration().v1().mutatingWebhookConfigurations().withName(place.name()).delete();
+        } catch (KubernetesClientException e) {
+            log.warn("event=webhook-left name={} {}", place.name(), e.getMessage());
+        }
+        server.close();
+    }
+}

@@ -1,0 +1,224 @@
+package dev.highlander.app.operate;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import dev.highlander.app.UserError;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.net.ConnectException;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.charset.StandardCharsets;
+import java.security.cert.CertificateException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
+
+/** Calls a console. The result is data, or an exception that says in a line what is wrong. After a failure the next call connects again. */
+final class ConsoleClient implements AutoCloseable {
+    /** As long as a leader may take to hand over. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
+    private static final JsonMapper JSON = new JsonMapper();
+
+    private final Connector connector;
+    private @Nullable Connection connection;
+
+    /** The console has refused, or could not do, what it was asked for; the message is its own. */
+    static final class RefusedException extends RuntimeException {
+        private static final long serialVersionUID = 1;
+        private final int code;
+
+        RefusedException(int code, String message) {
+            super(message, null, false, false);
+            this.code = code;
+        }
+
+        int code() {
+            return code;
+        }
+    }
+
+    /** Finds a console. */
+    interface Connector extends AutoCloseable {
+        /** Throws {@link UserError} if there is none. */
+        Connection connect() throws InterruptedException;
+
+        @Override
+        default void close() {}
+    }
+
+    /** The way to one console. */
+    static final class Connection implements AutoCloseable {
+        private final URI base;
+        private final String name;
+        private final String token;
+        private final Closeable tunnel;
+        private final Function<IOException, UserError> unreachable;
+        private final HttpClient http;
+
+        /**
+         * Connects with the first request.
+         *
+         * @param name what messages call it
+         * @param token empty for none
+         * @param tunnel closed with this
+         * @param unreachable explains a failure of the network
+         */
+        Connection(URI base, String name, String token, Optional<SSLContext> tls, Closeable tunnel,
+                Function<IOException, UserError> unreachable) {
+            this.base = base;
+            this.name = name;
+            this.token = token;
+            this.tunnel = tunnel;
+            this.unreachable = unreachable;
+            HttpClient.Builder builder = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1)
+                    .connectTimeout(CONNECT_TIMEOUT);
+            tls.ifPresent(builder::sslContext);
+            this.http = builder.build();
+        }
+
+        /** A GET, or the POST of an order. */
+        HttpResponse<InputStream> send(String path, Map<String, String> query, Optional<String> order)
+                throws IOException, InterruptedException {
+            String parameters = query.entrySet().stream()
+                    .map(each -> each.getKey() + "=" + URLEncoder.encode(each.getValue(), StandardCharsets.UTF_8))
+                    .collect(Collectors.joining("&"));
+            HttpRequest.Builder request = HttpRequest
+                    .newBuilder(base.resolve(parameters.isEmpty() ? path : path + "?" + parameters)).timeout(TIMEOUT);
+            order.ifPresent(
+                    intent -> request.header("X-Highlander-Intent", intent).POST(HttpRequest.BodyPublishers.noBody()));
+            if (!token.matches("[ -~]*")) {
+                throw new UserError(
+                        "the token has characters that can't be sent; expected one such as openssl rand -hex 32 makes");
+            }
+            if (!token.isEmpty()) {
+                request.header("Authorization", "Bearer " + token);
+            }
+            HttpResponse<InputStream> response = http.send(request.build(), BodyHandlers.ofInputStream());
+            if (response.statusCode() == 200) {
+                return response;
+            }
+            String error = error(response);
+            if (response.statusCode() == 401) {
+                throw new UserError(error + "; give it with --token-file FILE, or in HIGHLANDER_TOKEN");
+            }
+            throw new RefusedException(response.statusCode(), error);
+        }
+
+        UserError unreachable(IOException failure) {
+            for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+                if (cause instanceof CertificateException) {
+                    return new UserError("the certificate of the console at " + name + " is not trusted: "
+                            + failure.getMessage() + "; give its CA with --ca-file");
+                }
+            }
+            return unreachable.apply(failure);
+        }
+
+        @Override
+        public void close() {
+            http.shutdownNow();
+            try {
+                tunnel.close();
+            } catch (IOException e) {
+                throw new UncheckedIOException("cannot close the connection to " + name, e);
+            }
+        }
+    }
+
+    ConsoleClient(Connector connector) {
+        this.connector = connector;
+    }
+
+    /** A client of the console at an address. */
+    ConsoleClient(ConsoleTarget.Resolved target) {
+        this(() -> new Connection(target.base(), target.base().toString(), target.token(),
+                Optional.of(target).filter(it -> it.base().getScheme().equals("https")).map(ConsoleTls::of), () -> {},
+                failure -> new UserError(explain(target.base(), failure))));
+    }
+
+    private static String explain(URI base, IOException failure) {
+        String reason = failure.getMessage() == null ? failure.getClass().getSimpleName() : failure.getMessage();
+        return switch (failure) {
+            case ConnectException _ -> "no controller has its console at " + base
+                    + "; start one with \"highlander up\", give its address with --port or --url, or its cluster with --kubeconfig or --context";
+            case SSLException _ -> "TLS with the console at " + base + " failed: " + reason
+                    + "; check http or https, --ca-file and --client-certificate";
+            default -> "the console at " + base + " does not respond: " + reason + "; check the URL, and http or https";
+        };
+    }
+
+    /** The data at a path. */
+    JsonNode get(String path, Map<String, String> query) throws IOException, InterruptedException {
+        return call(open -> data(open.send(path, query, Optional.empty())));
+    }
+
+    /** Gives an order. */
+    JsonNode order(String path, String order, Map<String, String> query) throws IOException, InterruptedException {
+        return call(open -> data(open.send(path, query, Optional.of(order))));
+    }
+
+    /** A text, to be closed by whoever reads it. */
+    HttpResponse<InputStream> text(String path, Map<String, String> query) throws IOException, InterruptedException {
+        return call(open -> open.send(path, query, Optional.empty()));
+    }
+
+    private interface Call<T> {
+        T on(Connection open) throws IOException, InterruptedException;
+    }
+
+    private <T> T call(Call<T> call) throws InterruptedException {
+        Connection open = connection == null ? connector.connect() : connection;
+        connection = open;
+        try {
+            return call.on(open);
+        } catch (IOException e) {
+            if (Thread.interrupted()) {
+                throw new InterruptedException(); // reading a body reports it as an IOException
+            }
+            connection = null;
+            try (open) {
+                throw open.unreachable(e);
+            }
+        }
+    }
+
+    static JsonNode data(HttpResponse<InputStream> response) throws IOException {
+        try (InputStream body = response.body()) {
+            return JSON.readTree(body).path("data");
+        }
+    }
+
+    private static String error(HttpResponse<InputStream> response) throws IOException {
+        try (InputStream body = response.body()) {
+            String text = new String(body.readNBytes(10_000), StandardCharsets.UTF_8);
+            try {
+                String error = JSON.readTree(text).path("error").asText();
+                return error.isEmpty() ? "HTTP " + response.statusCode() : error;
+            } catch (IOException e) {
+                return "HTTP " + response.statusCode() + ", which is no response of a console; check the URL";
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        try (connector) {
+            if (connection != null) {
+                connection.close();
+            }
+        }
+    }
+}

@@ -1,0 +1,188 @@
+package dev.highlander.app.operate;
+
+import dev.highlander.app.UserError;
+import dev.highlander.app.controller.Clusters;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.net.Socket;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** Which console is asked, and what is shown to it; what the command line leaves out, the environment says. */
+final class ConsoleTarget {
+    private static final String PORT = "HIGHLANDER_PORT";
+    /** Of the controller in whose pod this runs, so that nothing need be said there. */
+    static final String OWN_TOKENS = "HIGHLANDER_CONSOLE_OPERATE_TOKEN_FILE";
+    static final String OWN_TLS = "HIGHLANDER_CONSOLE_TLS_DIR";
+
+    @Option(names = "--url", paramLabel = "URL", description = "The console, as https://highlander.example:8080. Default: HIGHLANDER_URL, else this machine's, else the one in the cluster that KUBECONFIG names.")
+    @Nullable
+    String url;
+
+    @Option(names = "--port", paramLabel = "PORT", description = "The port of a console on this machine. Default: HIGHLANDER_PORT, else 8080.")
+    @Nullable
+    Integer port;
+
+    @Option(names = "--token-file", paramLabel = "FILE", description = "A file with the console's token. Default: HIGHLANDER_TOKEN_FILE, or the token itself in HIGHLANDER_TOKEN.")
+    @Nullable
+    Path tokenFile;
+
+    @Option(names = "--ca-file", paramLabel = "FILE", description = "The CA of the console's certificate. Default: HIGHLANDER_CA_FILE, else Java's trust store.")
+    @Nullable
+    Path caFile;
+
+    @Option(names = "--client-certificate", paramLabel = "FILE", description = "A client certificate, for mTLS. Default: HIGHLANDER_CLIENT_CERTIFICATE.")
+    @Nullable
+    Path certificate;
+
+    @Option(names = "--client-key", paramLabel = "FILE", description = "Its key. Default: HIGHLANDER_CLIENT_KEY.")
+    @Nullable
+    Path key;
+
+    @Option(names = "--kubeconfig", paramLabel = "FILE", description = "Reach a controller in this kubeconfig's cluster, by a port-forward. Default with the next three options: KUBECONFIG, else ~/.kube/config.")
+    @Nullable
+    Path kubeconfig;
+
+    @Option(names = "--context", paramLabel = "NAME", description = "Reach a controller in this context's cluster. Default: the current context.")
+    @Nullable
+    String context;
+
+    @Option(names = "--controller-namespace", paramLabel = "NAME", description = "The namespace of the controllers' pods. Default: any.")
+    @Nullable
+    String controllerNamespace;
+
+    @Option(names = "--tenant", paramLabel = "NAME", description = "The controllers' tenant, if the cluster has several.")
+    @Nullable
+    String tenant;
+
+    /**
+     * A console and what is shown to it.
+     *
+     * @param base with a slash at the end
+     * @param token empty for none
+     * @param pinned the one certificate that the console must show, whatever its name
+     * @param authorities who may have signed it else; whom Java trusts if left out
+     */
+    record Resolved(URI base, String token, Optional<Path> pinned, Optional<Path> authorities,
+            Optional<Path> certificate, Optional<Path> key) {
+        /** Hides the token. */
+        @Override
+        public String toString() {
+            return base.toString();
+        }
+    }
+
+    /**
+     * A client of the console that is meant. A cluster is used if an option says so, or if only {@code KUBECONFIG} is set and no console
+     * is on this machine; never by {@code ~/.kube/config} alone, lest an order for a stopped local cluster reach another one.
+     */
+    ConsoleClient client(Map<String, String> environment, PrintWriter err) {
+        Resolved resolved = resolve(environment);
+        boolean cluster = Stream.of(kubeconfig, context, controllerNamespace, tenant).anyMatch(Objects::nonNull);
+        if (cluster && (url != null || port != null)) {
+            throw new UserError((url != null ? "--url" : "--port")
+                    + " names a console, and --kubeconfig, --context, --controller-namespace and --tenant look for one in a cluster; use one or the other");
+        }
+        if (!cluster) {
+            boolean addressed = url != null || port != null || Stream.of("HIGHLANDER_URL", PORT, OWN_TLS, OWN_TOKENS)
+                    .anyMatch(variable -> !environment.getOrDefault(variable, "").isEmpty());
+            if (addressed || environment.getOrDefault("KUBECONFIG", "").isEmpty() || isListening(resolved.base())) {
+                return new ConsoleClient(resolved);
+            }
+            err.println("highlander: no controller has its console at " + resolved.base()
+                    + "; using the cluster of KUBECONFIG");
+        }
+        return new ConsoleClient(new PortForwards(
+                Clusters.open(Optional.ofNullable(kubeconfig), Optional.ofNullable(context)),
+                Optional.ofNullable(controllerNamespace), Optional.ofNullable(tenant), resolved));
+    }
+
+    private static boolean isListening(URI console) {
+        try (Socket _ = new Socket(console.getHost(), console.getPort())) {
+            return true;
+        } catch (IOException _) {
+            return false;
+        }
+    }
+
+    /** Puts together what was given here and what the environment says. */
+    Resolved resolve(Map<String, String> environment) {
+        if (url != null && port != null) {
+            throw new UserError("--url " + url + " says the port already; leave out --port " + port);
+        }
+        String address = url != null ? url : port != null ? "" : environment.getOrDefault("HIGHLANDER_URL", "");
+        Optional<Path> own = address.isEmpty() ? path(null, environment, OWN_TLS) : Optional.empty();
+        Optional<Path> shown = path(certificate, environment, "HIGHLANDER_CLIENT_CERTIFICATE");
+        Optional<Path> shownKey = path(key, environment, "HIGHLANDER_CLIENT_KEY");
+        if (shown.isPresent() != shownKey.isPresent()) {
+            throw new UserError("a client certificate needs its key: give both --client-certificate and --client-key");
+        }
+        return new Resolved(
+                address.isEmpty()
+                        ? URI.create((own.isPresent() ? "https" : "http") + "://127.0.0.1:" + port(environment) + "/")
+                        : base(address),
+                token(environment, address.isEmpty()), own.map(folder -> folder.resolve("tls.crt")),
+                path(caFile, environment, "HIGHLANDER_CA_FILE"), shown, shownKey);
+    }
+
+    private int port(Map<String, String> environment) {
+        String text = environment.getOrDefault(PORT, "");
+        // Of a Service called highlander, Kubernetes puts another thing there.
+        int number = port != null ? port : text.matches("[0-9]{1,5}") ? Integer.parseInt(text) : 8080;
+        if (number < 1 || number > 65535) {
+            throw new UserError((port != null ? "--port " : PORT + "=") + number + ": expected a port from 1 to 65535");
+        }
+        return number;
+    }
+
+    private static URI base(String text) {
+        try {
+            URI uri = new URI(text.endsWith("/") ? text : text + "/");
+            if (uri.getHost() != null && List.of("http", "https").contains(String.valueOf(uri.getScheme()))
+                    && uri.getUserInfo() == null && uri.getQuery() == null) {
+                return uri;
+            }
+        } catch (URISyntaxException e) {
+            // told below
+        }
+        throw new UserError(
+                "the console's URL is '" + text + "'; expected one such as https://highlander.example:8080");
+    }
+
+    private String token(Map<String, String> environment, boolean own) {
+        String given = environment.getOrDefault("HIGHLANDER_TOKEN", "");
+        Optional<Path> file = path(tokenFile, environment, "HIGHLANDER_TOKEN_FILE")
+                .or(() -> own && given.isEmpty() ? path(null, environment, OWN_TOKENS) : Optional.empty());
+        if (tokenFile == null && !given.isEmpty()) {
+            return given.strip();
+        }
+        return file.map(ConsoleTarget::first).orElse("");
+    }
+
+    static Optional<String> firstToken(String tokens) {
+        return tokens.lines().map(String::strip).filter(line -> !line.isEmpty() && !line.startsWith("#")).findFirst();
+    }
+
+    private static String first(Path file) {
+        try {
+            return firstToken(Files.readString(file))
+                    .orElseThrow(() -> new UserError("`" + file + "` has no token"));
+        } catch (IOException e) {
+            throw new UserError("`" + file + "` cannot be read; expected a file with a token");
+        }
+    }
+
+    private static Optional<Path> path(@Nullable Path given, Map<String, String> environment, String variable) {
+        return Optional.ofNullable(given).or(() -> Optional.of(environment.getOrDefault(variable, ""))
+                .filter(text -> !text.isEmpty()).map(Path::of));
+    }
+}

@@ -1,0 +1,143 @@
+package dev.highlander.app.operate;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.highlander.app.lifecycle.Printable;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Function;
+
+/** Prints a workload's detail in the style of {@code kubectl describe}. */
+final class Description {
+    private static final int LOG_LINES = 10;
+
+    private final PrintWriter out;
+
+    Description(PrintWriter out) {
+        this.out = out;
+    }
+
+    void print(JsonNode detail) {
+        field("Name", text(detail, "name"));
+        field("Namespace", text(detail, "namespace"));
+        field("Kind", text(detail, "type") + (detail.path("guarded").asBoolean() ? ", guarded" : ""));
+        field("Defined in", text(detail, "origin"));
+        field("State", text(detail, "phase") + (detail.path("healthy").asBoolean() ? ", healthy" : ", not healthy")
+                + (detail.hasNonNull("lastTransition") ? ", since " + time(detail, "lastTransition", "") : ""));
+        JsonNode cause = detail.path("cause");
+        field("Cause", reason(cause));
+        if (detail.has("lastError") && !cause.path("message").asText().contains(text(detail, "lastError"))) {
+            field("Last error", text(detail, "lastError"));
+        }
+        field("Restarts", text(detail, "restarts"));
+        field("Times in", ZoneId.systemDefault().getId());
+        if (detail.hasNonNull("lastExit")) {
+            lastExit(detail.path("lastExit"));
+        }
+        out.println("Spec:");
+        OutputOptions.yaml(detail.path("spec")).lines().filter(line -> !line.equals("---"))
+                .forEach(line -> out.println("  " + Printable.line(line)));
+        section("Pods", List.of("NAME", "STATUS", "READY", "ROLE", "RESTARTS", "NODE", "CREATED", "MESSAGE"),
+                detail.path("pods"),
+                pod -> List.of(text(pod, "name"), text(pod, "status"), pod.path("ready").asBoolean() ? "yes" : "no",
+                        text(pod, "role"), text(pod, "restarts"), text(pod, "node"), time(pod, "createdAt", "-"),
+                        pod.path("message").asText()));
+        if (detail.hasNonNull("cron")) {
+            cron(detail.path("cron"));
+        }
+        timeline(detail.path("timeline"));
+        section("Events", EventsCommand.HEAD, EventsCommand.oldestFirst(detail.path("events")), EventsCommand::row);
+    }
+
+    private void lastExit(JsonNode exit) {
+        field("Last exit", "code " + text(exit, "exitCode") + " of pod " + text(exit, "pod") + " at "
+                + time(exit, "at", "an unknown time"));
+        JsonNode log = exit.path("log");
+        for (int i = Math.max(0, log.size() - LOG_LINES); i < log.size(); i++) {
+            out.println("  | " + Printable.line(log.path(i).asText()));
+        }
+    }
+
+    private void cron(JsonNode cron) {
+        field("Schedule", text(cron, "schedule") + " (" + text(cron, "timeZone") + ")");
+        field("Next run", time(cron, "next", cron.path("suspended").asBoolean() ? "none, suspended" : "none"));
+        section("Runs", List.of("JOB", "RESULT", "SCHEDULED", "STARTED", "FINISHED", "MESSAGE"),
+                reversed(cron.path("runs")),
+                run -> List.of(text(run, "job"), text(run, "result"), time(run, "scheduledAt", "manual"),
+                        time(run, "startedAt", "-"), time(run, "finishedAt", "-"), run.path("message").asText()));
+    }
+
+    private void timeline(JsonNode timeline) {
+        field("Overlaps", text(timeline, "summary")
+                + (timeline.hasNonNull("knownSince") ? " Known since " + time(timeline, "knownSince", "") + "." : ""));
+        section("Timeline", List.of("FROM", "TO", "DURATION", "HOLDER", "NODE", "CLUSTER", "EPOCH", "NOTE"),
+                reversed(timeline.path("entries")),
+                entry -> List.of(time(entry, "from", "unknown"),
+                        time(entry, "to", entry.path("ongoing").asBoolean() ? "now" : "unknown"), duration(entry),
+                        holder(entry), text(entry, "node"), text(entry, "cluster"), text(entry, "epoch"),
+                        reason(entry)));
+    }
+
+    private static String holder(JsonNode entry) {
+        return switch (text(entry, "type")) {
+            case "held" -> text(entry, "pod");
+            case "overlap" -> "OVERLAP " + text(entry, "pod");
+            default -> "(" + text(entry, "type") + ")";
+        };
+    }
+
+    private static String duration(JsonNode entry) {
+        if (!entry.hasNonNull("from") || !entry.hasNonNull("to")) {
+            return "-";
+        }
+        Instant to = Instant.parse(text(entry, "to"));
+        long millis = Duration.between(Instant.parse(text(entry, "from")), to).toMillis();
+        return millis % 1000 != 0 && millis < 120_000
+                ? String.format(Locale.ROOT, "%.3fs", millis / 1e3)
+                : Ages.since(text(entry, "from"), to);
+    }
+
+    private void field(String name, String value) {
+        out.printf("%-13s%s%n", name + ":", Printable.line(value));
+    }
+
+    private void section(String title, List<String> head, Iterable<JsonNode> items,
+            Function<JsonNode, List<String>> row) {
+        if (!items.iterator().hasNext()) {
+            field(title, "<none>");
+            return;
+        }
+        Table table = new Table(head);
+        items.forEach(item -> table.row(row.apply(item)));
+        StringWriter lines = new StringWriter();
+        table.print(new PrintWriter(lines));
+        out.println(title + ":");
+        out.print(lines.toString().indent(2));
+    }
+
+    private static String reason(JsonNode node) {
+        String reason = node.path("reason").asText();
+        String message = node.path("message").asText();
+        return reason.isEmpty() || message.isEmpty() ? reason + message : reason + ": " + message;
+    }
+
+    private static List<JsonNode> reversed(JsonNode items) {
+        List<JsonNode> list = new ArrayList<>();
+        items.forEach(list::addFirst);
+        return list;
+    }
+
+    private static String text(JsonNode node, String field) {
+        String text = node.path(field).asText("");
+        return text.isEmpty() ? "-" : text;
+    }
+
+    private static String time(JsonNode node, String field, String absent) {
+        return node.hasNonNull(field) ? Ages.local(node.path(field).asText()) : absent;
+    }
+}

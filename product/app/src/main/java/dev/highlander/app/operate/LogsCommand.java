@@ -1,0 +1,173 @@
+package dev.highlander.app.operate;
+
+import dev.highlander.app.UserError;
+import dev.highlander.resources.schema.Spans;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.io.Reader;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Prints what a workload writes. */
+@Command(name = "logs", mixinStandardHelpOptions = true, description = {"Prints what a workload's pod has written.",
+    "With -f it follows into the next pod, and across a failover of the controller."}, footer = {"", "Examples:",
+        "  highlander logs heartbeat", "  highlander logs -f --tail 20 heartbeat",
+        "  highlander logs --since 10m api --pod api-7d9c5b6f4-x2k8p",
+        "  highlander logs --previous now-and-then     of the container before this one", "",
+        "Exit code 0, 1 if there is no log, 2 for a usage error or an unreachable controller."})
+public final class LogsCommand extends ConsoleCommand {
+    private static final Duration PERIOD = Duration.ofMillis(500);
+    private static final int CONFLICT = 409;
+
+    @Parameters(paramLabel = "NAME", description = "The workload, as heartbeat or default/heartbeat.")
+    String name = "";
+
+    @Mixin
+    WorkloadChoice choice = new WorkloadChoice();
+
+    @Option(names = {"-f", "--follow"}, description = "Keep printing new lines, until Ctrl-C.")
+    boolean follow;
+
+    @Option(names = "--tail", paramLabel = "LINES", description = "Only so many lines from the end. Default: all.")
+    @Nullable
+    Integer tail;
+
+    @Option(names = "--since", paramLabel = "DURATION", description = "Only what was written in the last 30s, 10m, 2h …")
+    @Nullable
+    String since;
+
+    @Option(names = {"-p", "--previous"}, description = "The log of the container before this one, which has ended.")
+    boolean previous;
+
+    @Option(names = "--pod", paramLabel = "NAME", description = "Of which pod, where there are several. Default: the newest.")
+    @Nullable
+    String pod;
+
+    @Option(names = {"-c", "--container"}, paramLabel = "NAME", description = "Of which container. Default: main.")
+    @Nullable
+    String container;
+
+    @Option(names = "--timestamps", description = "Begin each line with its time.")
+    boolean timestamps;
+
+    @Override
+    int ask(ConsoleClient console) throws IOException, InterruptedException {
+        WorkloadChoice.checked(name);
+        if (follow && previous) {
+            throw new UserError("--previous is of a container that has ended, so there is nothing to --follow");
+        }
+        Map<String, String> query = choice.query();
+        put(query, "pod", pod);
+        put(query, "container", container);
+        Map<String, String> first = new LinkedHashMap<>(query);
+        put(first, "tail", tail == null ? null : tail.toString());
+        put(first, "sinceSeconds", since == null ? null : Long.toString(seconds(since)));
+        try {
+            if (follow) {
+                follow(console, first, query);
+            } else {
+                put(first, "previous", previous ? "true" : null);
+                put(first, "timestamps", timestamps ? "true" : null);
+                print(console, first);
+            }
+            return ExitCode.OK;
+        } catch (ConsoleClient.RefusedException e) {
+            if (e.code() == 404) {
+                throw WorkloadChoice.unknown(console, name, String.valueOf(e.getMessage()));
+            }
+            throw e;
+        }
+    }
+
+    private void print(ConsoleClient console, Map<String, String> query) throws IOException, InterruptedException {
+        HttpResponse<InputStream> answer = console.text("api/logs/" + name, query);
+        tellWhich(answer);
+        try (Reader text = new InputStreamReader(answer.body(), StandardCharsets.UTF_8)) {
+            text.transferTo(out());
+        }
+    }
+
+    /** Reads the log again and again from where it has come to; so no connection has to last, and any pod may come next. */
+    private void follow(ConsoleClient console, Map<String, String> first, Map<String, String> query)
+            throws IOException, InterruptedException {
+        LogTail tail = new LogTail();
+        String from = "";
+        boolean waiting = false;
+        while (true) {
+            Map<String, String> next = new LinkedHashMap<>(tail.from().isPresent() ? query : first);
+            tail.from().ifPresent(time -> next.put("sinceTime", time));
+            next.put("timestamps", "true");
+            try {
+                HttpResponse<InputStream> answer = console.text("api/logs/" + name, next);
+                String writer = answer.headers().firstValue("X-Highlander-Pod").orElse("");
+                if (!writer.equals(from)) {
+                    tellWhich(answer);
+                    from = writer;
+                }
+                read(answer, tail);
+                waiting = false;
+            } catch (IOException | UserError | ConsoleClient.RefusedException e) {
+                if (!isPassing(e, !from.isEmpty())) {
+                    throw e;
+                }
+                if (!waiting) {
+                    err().println("highlander: " + e.getMessage() + "; waiting");
+                    err().flush();
+                }
+                waiting = true;
+            }
+            Thread.sleep(PERIOD);
+        }
+    }
+
+    /** There may be a pod, a container or an answer in a moment; a controller only if there was one already. */
+    private static boolean isPassing(Exception failure, boolean begun) {
+        return failure instanceof ConsoleClient.RefusedException refused
+                ? refused.code() == CONFLICT || refused.code() >= 500
+                : begun;
+    }
+
+    private void read(HttpResponse<InputStream> answer, LogTail tail) throws IOException {
+        tail.begin();
+        try (BufferedReader lines = new BufferedReader(
+                new InputStreamReader(answer.body(), StandardCharsets.UTF_8))) {
+            for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+                if (tail.isNew(line)) {
+                    rawOut().println(timestamps ? line : LogTail.text(line));
+                }
+            }
+        }
+        out().flush();
+    }
+
+    private void tellWhich(HttpResponse<InputStream> answer) {
+        String pods = answer.headers().firstValue("X-Highlander-Pods").orElse("1");
+        if (pod == null && !pods.equals("1")) {
+            err().println("highlander: of pod " + answer.headers().firstValue("X-Highlander-Pod").orElse("")
+                    + ", the newest of " + pods + "; choose another with --pod");
+            err().flush();
+        }
+    }
+
+    private static long seconds(String text) {
+        return Spans.parse(text).map(Duration::toSeconds).filter(seconds -> seconds > 0)
+                .orElseThrow(() -> new UserError("--since " + text + ": expected a duration such as 30s, 10m or 2h"));
+    }
+
+    private static void put(Map<String, String> query, String name, @Nullable String value) {
+        if (value != null) {
+            query.put(name, value);
+        }
+    }
+}

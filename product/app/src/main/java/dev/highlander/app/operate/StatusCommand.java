@@ -1,0 +1,116 @@
+package dev.highlander.app.operate;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.highlander.app.lifecycle.Printable;
+import java.io.IOException;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Says how a controller stands. */
+@Command(name = "status", mixinStandardHelpOptions = true, description = "Shows a controller's state: the leader, its store, its cluster, its workloads.", footer = {
+    "", "Examples:", "  highlander status", "  highlander status --watch                   a line for each change",
+    "  highlander status -o json | jq .readyForTraffic",
+    "  highlander status --url https://highlander.example:8080 --token-file token", "",
+    "Exit code 0 if all is well, 1 if the controller says that something is not, 2 if it cannot be reached."})
+public final class StatusCommand extends ConsoleCommand {
+    @Mixin
+    OutputOptions output = new OutputOptions();
+
+    @Option(names = {"-w", "--watch"}, description = "Keep printing each change, until Ctrl-C.")
+    boolean watch;
+
+    private final InstantSource clock = InstantSource.system();
+
+    @Override
+    int ask(ConsoleClient console) throws IOException, InterruptedException {
+        if (watch) {
+            watch(console);
+            return ExitCode.OK;
+        }
+        JsonNode status = console.get("api/status", Map.of());
+        if (!output.printed(status, out())) {
+            if (output.form == OutputOptions.Form.name) {
+                out().println(status.path("leaderID").asText());
+            } else {
+                print(status);
+            }
+        }
+        return status.path("readyForTraffic").asBoolean() && status.path("controllerState").asText().equals("Normal")
+                ? ExitCode.OK
+                : ExitCode.SOFTWARE;
+    }
+
+    private void watch(ConsoleClient console) throws IOException, InterruptedException {
+        Table table = new Table(List.of("TIME", "CONTROLLER", "LEADER", "EPOCH", "STATE", "READY", "WORKLOADS"));
+        String[] last = {""};
+        Watch.everySecond(err(), () -> {
+            JsonNode status = console.get("api/status", Map.of());
+            List<String> row = List.of(status.path("leaderID").asText(), leader(status),
+                    status.path("epoch").asText(), status.path("controllerState").asText(),
+                    status.path("readyForTraffic").asBoolean() ? "yes" : "no", workloads(status));
+            if (!row.toString().equals(last[0])) {
+                last[0] = row.toString();
+                if (output.printed(status, out())) {
+                    out().flush();
+                    return;
+                }
+                table.row(Stream
+                        .concat(Stream.of(Ages.local(clock.instant().toString())), row.stream())
+                        .toList());
+                table.print(out());
+            }
+        });
+    }
+
+    private void print(JsonNode status) {
+        line("controller", status.path("leaderID").asText() + " of tenant " + status.path("tenant").asText()
+                + ", Highlander " + status.path("version").asText() + ", up " + status.path("uptime").asText());
+        boolean leads = status.path("isLeader").asBoolean();
+        line("leader", leader(status) + (leads ? " (this one)" : "") + ", epoch " + status.path("epoch").asText()
+                + (status.path("lastLeaderTransition").isTextual()
+                        ? ", since " + Ages.local(status.path("lastLeaderTransition").asText())
+                        : ""));
+        line("store", status.path("storageType").asText()
+                + (status.path("dbConnected").asBoolean() ? ", reachable" : ", unreachable"));
+        line("cluster", status.path("clusterName").asText()
+                + (status.path("clusterHealth").asBoolean() ? ", reachable" : ", unreachable"));
+        line("workloads", workloads(status));
+        JsonNode configuration = status.path("configuration");
+        if (configuration.isObject()) {
+            line("configuration", configuration.path("file").asText() + ", read "
+                    + Ages.local(configuration.path("loadedAt").asText()));
+        }
+        line("state", status.path("controllerState").asText()
+                + (status.path("readyForTraffic").asBoolean() ? ", ready" : ", not ready"));
+        if (!status.path("lastError").asText().isEmpty()) {
+            line("trouble", status.path("lastError").asText());
+        }
+    }
+
+    private void line(String what, String text) {
+        out().printf("%-15s%s%n", what, Printable.line(text));
+    }
+
+    private static String leader(JsonNode status) {
+        String leader = status.path("currentLeader").asText();
+        return leader.isEmpty() ? "nobody" : leader;
+    }
+
+    private static String workloads(JsonNode status) {
+        int all = 0;
+        int active = 0;
+        for (JsonNode kind : status.path("workloadStatus")) {
+            for (JsonNode workload : kind) {
+                all++;
+                active += workload.path("active").asBoolean() ? 1 : 0;
+            }
+        }
+        return all + ", " + active + " active";
+    }
+}

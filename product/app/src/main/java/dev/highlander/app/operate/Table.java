@@ -1,0 +1,46 @@
+package dev.highlander.app.operate;
+
+import dev.highlander.app.lifecycle.Printable;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
+
+/** A table as {@code kubectl} prints them: columns as wide as they must be, three blanks apart. */
+public final class Table {
+    private static final int GAP = 3;
+
+    private final List<List<String>> rows = new ArrayList<>();
+    private final int[] widths;
+
+    /** A table with these columns. */
+    public Table(List<String> head) {
+        this.widths = new int[head.size()];
+        row(head);
+    }
+
+    /** Adds a row, with a text for each column. */
+    public void row(List<String> texts) {
+        List<String> cells = texts.stream().map(Printable::line).toList();
+        if (cells.size() != widths.length) {
+            throw new IllegalArgumentException(cells.size() + " cells for " + widths.length + " columns");
+        }
+        for (int i = 0; i < widths.length; i++) {
+            widths[i] = Math.max(widths[i], cells.get(i).codePointCount(0, cells.get(i).length()));
+        }
+        rows.add(cells);
+    }
+
+    /** Prints what was added since the last time, the head at first; later rows stand under earlier ones as far as they fit. */
+    public void print(PrintWriter out) {
+        for (List<String> row : rows) {
+            StringBuilder line = new StringBuilder();
+            for (int i = 0; i < widths.length; i++) {
+                String cell = row.get(i);
+                line.append(cell).repeat(' ', widths[i] - cell.codePointCount(0, cell.length()) + GAP);
+            }
+            out.println(line.toString().stripTrailing());
+        }
+        rows.clear();
+        out.flush();
+    }
+}

@@ -1,0 +1,94 @@
+package dev.highlander.app.operate;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.highlander.app.UserError;
+import dev.highlander.resources.document.NearestName;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** Tells workloads of one name apart. */
+final class WorkloadChoice {
+    private static final Pattern NAME = Pattern.compile("[a-z0-9][-a-z0-9.]*(/[a-z0-9][-a-z0-9.]*)?");
+    private static final int MOST_TOLD = 8;
+
+    @Option(names = {"-n",
+        "--namespace"}, paramLabel = "NAME", description = "Its namespace, where several have a workload of that name.")
+    @Nullable
+    String namespace;
+
+    @Option(names = "--kind", paramLabel = "KIND", description = "Its kind, where several have that name: ${COMPLETION-CANDIDATES}.")
+    @Nullable
+    Kind kind;
+
+    /** The kinds, by the words of the status API. */
+    enum Kind {
+        process, cronjob, service, persistent
+    }
+
+    /** What a request says of it beside its name. */
+    Map<String, String> query() {
+        Map<String, String> query = new LinkedHashMap<>();
+        if (namespace != null) {
+            query.put("namespace", namespace);
+        }
+        if (kind != null) {
+            query.put("kind", kind.name());
+        }
+        return query;
+    }
+
+    /** Everything about the workload of that name. */
+    JsonNode detail(ConsoleClient console, String name) throws IOException, InterruptedException {
+        try {
+            JsonNode detail = console.get("api/workloads/" + checked(name) + "/detail", query());
+            // A workload called detail, in a namespace of this name, has the same path.
+            if (!detail.has("timeline")) {
+                throw new UserError("'" + name + "' is ambiguous here; write it as NAMESPACE/" + name);
+            }
+            return detail;
+        } catch (ConsoleClient.RefusedException e) {
+            String error = String.valueOf(e.getMessage());
+            if (error.endsWith("/detail") || error.startsWith("expected the name of a workload")) {
+                throw new UserError(
+                        "the controller is too old for this command; upgrade it, or use \"highlander workloads "
+                                + name + " -o yaml\"");
+            }
+            throw e.code() == 404 ? unknown(console, name, error) : e;
+        }
+    }
+
+    /** The name, if it can be one. */
+    static String checked(String name) {
+        if (!NAME.matcher(name).matches()) {
+            throw new UserError(
+                    "'" + name + "' is no workload's name; expected one such as heartbeat, or default/heartbeat");
+        }
+        return name;
+    }
+
+    /** What to say to who asked for a workload that there is none of, with what was probably meant. */
+    static UserError unknown(ConsoleClient console, String name, String said)
+            throws IOException, InterruptedException {
+        List<String> known = new ArrayList<>();
+        for (JsonNode each : console.get("api/workload-names", Map.of())) {
+            known.add(each.asText());
+        }
+        String bare = name.substring(name.indexOf('/') + 1);
+        if (known.contains(bare)) {
+            return new UserError(said); // it says where
+        }
+        return new UserError(said + NearestName.of(bare, known)
+                .map(meant -> "; did you mean " + meant + "?")
+                .orElse(known.isEmpty()
+                        ? "; there are none"
+                        : known.size() <= MOST_TOLD
+                                ? "; there are " + String.join(", ", known)
+                                : "; \"highlander workloads\" lists all " + known.size()));
+    }
+}

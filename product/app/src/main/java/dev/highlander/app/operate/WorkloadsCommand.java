@@ -1,0 +1,120 @@
+package dev.highlander.app.operate;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import java.io.IOException;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Lists workloads and how they stand. */
+@Command(name = "workloads", mixinStandardHelpOptions = true, description = "Lists the workloads of a tenant, from file and custom resources, with their state.", footer = {
+    "", "Examples:", "  highlander workloads", "  highlander workloads heartbeat -o yaml",
+    "  highlander workloads --watch                a line for each change",
+    "  highlander workloads -o wide                with their source and last error", "",
+    "Exit code 0, 1 if a controller fails to answer, 2 for a usage error or an unreachable controller."})
+public final class WorkloadsCommand extends ConsoleCommand {
+    private static final List<String> HEAD = List.of("NAMESPACE", "NAME", "KIND", "PHASE", "HEALTHY", "RESTARTS",
+            "CHANGED");
+    private static final List<String> WIDE = List.of("WRITTEN IN", "LAST ERROR");
+
+    @Parameters(arity = "0..*", paramLabel = "NAME", description = "Only these.")
+    List<String> names = new ArrayList<>();
+
+    @Mixin
+    WorkloadChoice choice = new WorkloadChoice();
+
+    @Mixin
+    OutputOptions output = new OutputOptions();
+
+    @Option(names = {"-w", "--watch"}, description = "Keep printing each change, until Ctrl-C.")
+    boolean watch;
+
+    private final InstantSource clock = InstantSource.system();
+
+    @Override
+    int ask(ConsoleClient console) throws IOException, InterruptedException {
+        names.forEach(WorkloadChoice::checked);
+        List<JsonNode> workloads = wanted(console);
+        for (String name : names) {
+            if (workloads.stream().noneMatch(workload -> isCalled(workload, name))) {
+                throw WorkloadChoice.unknown(console, name, "no workload is called " + name);
+            }
+        }
+        if (!watch) {
+            ArrayNode all = JsonNodeFactory.instance.arrayNode().addAll(workloads);
+            if (!output.printed(names.size() == 1 && all.size() == 1 ? all.get(0) : all, out())) {
+                print(workloads);
+            }
+            return ExitCode.OK;
+        }
+        Changes changes = new Changes(output, out(), head(), this::row, WorkloadsCommand::fullName);
+        Watch.everySecond(err(), () -> changes.update(wanted(console), WorkloadsCommand::key));
+        return ExitCode.OK;
+    }
+
+    private static final Comparator<JsonNode> ORDER = Comparator.comparing(WorkloadsCommand::key);
+
+    private List<JsonNode> wanted(ConsoleClient console) throws IOException, InterruptedException {
+        List<JsonNode> all = new ArrayList<>();
+        for (JsonNode kind : console.get("api/workloads", Map.of())) {
+            kind.forEach(all::add);
+        }
+        return all.stream()
+                .filter(workload -> choice.namespace == null
+                        || choice.namespace.equals(workload.path("namespace").asText()))
+                .filter(workload -> choice.kind == null || choice.kind.name().equals(workload.path("type").asText()))
+                .filter(workload -> names.isEmpty() || names.stream().anyMatch(name -> isCalled(workload, name)))
+                .sorted(ORDER).toList();
+    }
+
+    private static boolean isCalled(JsonNode workload, String name) {
+        return name.equals(workload.path("name").asText()) || name.equals(fullName(workload));
+    }
+
+    private static String fullName(JsonNode workload) {
+        return workload.path("namespace").asText() + "/" + workload.path("name").asText();
+    }
+
+    private static String key(JsonNode workload) {
+        return fullName(workload) + " " + workload.path("type").asText();
+    }
+
+    private void print(List<JsonNode> workloads) {
+        if (output.form == OutputOptions.Form.name) {
+            workloads.forEach(workload -> out().println(fullName(workload)));
+        } else if (workloads.isEmpty()) {
+            err().println("no workloads; write one under `workloads` in the configuration, or apply a WorkloadProcess");
+        } else {
+            Table table = new Table(head());
+            workloads.forEach(workload -> table.row(row(workload)));
+            table.print(out());
+        }
+    }
+
+    private List<String> head() {
+        return output.form == OutputOptions.Form.wide ? Stream.concat(HEAD.stream(), WIDE.stream()).toList() : HEAD;
+    }
+
+    private List<String> row(JsonNode workload) {
+        List<String> cells = new ArrayList<>(List.of(workload.path("namespace").asText(),
+                workload.path("name").asText(), workload.path("type").asText(),
+                workload.has(Changes.DELETED) ? "Deleted" : workload.path("phase").asText(),
+                workload.path("healthy").asBoolean() ? "yes" : "no", workload.path("restarts").asText(),
+                Ages.since(workload.path("lastTransition").asText(), clock.instant())));
+        if (output.form == OutputOptions.Form.wide) {
+            cells.add(workload.path("origin").asText());
+            cells.add(workload.path("lastError").asText().replace('\n', ' '));
+        }
+        return cells;
+    }
+}

@@ -1,0 +1,85 @@
+package dev.highlander.app.roles;
+
+import dev.highlander.app.connection.KubernetesClients;
+import dev.highlander.ownership.Ownerships;
+import dev.highlander.ownership.kubernetes.KubernetesLeaseOptions;
+import dev.highlander.ownership.kubernetes.KubernetesLeaseStore;
+import dev.highlander.ownership.time.TimeSource;
+import io.fabric8.kubernetes.client.Config;
+import io.fabric8.kubernetes.client.ConfigBuilder;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import java.time.InstantSource;
+import java.util.Map;
+import java.util.concurrent.CountDownLatch;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * A part of the control plane of which one works at a time: it runs while this process owns its Lease, and a standby takes over when that ends.
+ *
+ * <p>Everything it writes shows the Lease and its epoch in two headers, by which the embedded API server refuses the writes of one that
+ * was paused and replaced.
+ */
+public final class ElectedPart implements AutoCloseable {
+    /** Where Kubernetes' own parts keep theirs. */
+    static final String NAMESPACE = "kube-system";
+    private static final String LEASE_HEADER = "Highlander-Lease";
+    private static final String EPOCH_HEADER = "Highlander-Epoch";
+
+    private final Ownerships ownerships;
+
+    private ElectedPart(Ownerships ownerships) {
+        this.ownerships = ownerships;
+    }
+
+    /**
+     * Becomes a candidate.
+     *
+     * @param lease for example {@code kube-scheduler}
+     * @param id this process among the candidates
+     * @param client reaches the cluster; stays the caller's
+     * @param part starts the part, with the client by which it acts, and returns what ends it
+     * @param said told when this process begins and ceases to act, a line each
+     */
+    static ElectedPart start(String lease, String id, KubernetesClient client,
+            Function<KubernetesClient, AutoCloseable> part, TimeSource time, InstantSource clock,
+            Consumer<String> said) {
+        return start(lease, id, client, headers -> acting(client.getConfiguration(), headers), part, time, clock, said);
+    }
+
+    /**
+     * The same for clients that are not made from a configuration alone.
+     *
+     * @param connector makes the client by which the part acts; each of its requests must have the headers that this is given
+     */
+    public static ElectedPart start(String lease, String id, KubernetesClient client,
+            Function<Map<String, String>, KubernetesClient> connector, Function<KubernetesClient, AutoCloseable> part,
+            TimeSource time, InstantSource clock, Consumer<String> said) {
+        Ownerships ownerships = Ownerships
+                .over(new KubernetesLeaseStore(client, KubernetesLeaseOptions.in(NAMESPACE), time, clock), time)
+                .as(id).open();
+        ownerships.runWhileOwner(lease, ownership -> {
+            Map<String, String> headers = Map.of(LEASE_HEADER, NAMESPACE + "/" + lease, EPOCH_HEADER,
+                    ownership.epoch().toString());
+            try (KubernetesClient acting = connector.apply(headers);
+                    AutoCloseable _ = part.apply(acting)) {
+                said.accept(id + " acts as " + lease + " with epoch " + ownership.epoch());
+                // Until the ownership is over, which interrupts.
+                new CountDownLatch(1).await();
+            } finally {
+                said.accept(id + " acts as " + lease + " no more");
+            }
+        });
+        return new ElectedPart(ownerships);
+    }
+
+    private static KubernetesClient acting(Config config, Map<String, String> headers) {
+        return KubernetesClients.open(new ConfigBuilder(config).addToCustomHeaders(headers).build());
+    }
+
+    /** Hands over and stops. */
+    @Override
+    public void close() {
+        ownerships.close();
+    }
+}

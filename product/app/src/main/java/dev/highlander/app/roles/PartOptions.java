@@ -1,0 +1,78 @@
+package dev.highlander.app.roles;
+
+import dev.highlander.app.Configuration;
+import dev.highlander.app.Version;
+import dev.highlander.app.lifecycle.Closing;
+import dev.highlander.app.lifecycle.Foreground;
+import dev.highlander.app.lifecycle.Output;
+import dev.highlander.ownership.time.SystemTime;
+import dev.highlander.ownership.time.TimeSource;
+import io.fabric8.kubernetes.client.Config;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import java.io.IOException;
+import java.time.InstantSource;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** What every part that is a client of the API server is told, and how it lives: connected, elected, until it is stopped. */
+public final class PartOptions {
+    @Mixin
+    ConnectionOptions connection = new ConnectionOptions();
+
+    @Option(names = "--id", paramLabel = "ID", description = "This process's identity in the leader election. Default: the host name and the process id.")
+    @Nullable
+    String id;
+
+    /** Starts a part. */
+    @FunctionalInterface
+    public interface Part {
+        /**
+         * Starts it.
+         *
+         * @param acting reaches the API server for as long as the part may act
+         * @return what ends it
+         */
+        AutoCloseable start(KubernetesClient acting, TimeSource time, InstantSource clock);
+    }
+
+    /** The name of this process among its standbys. */
+    String name() {
+        return id != null ? id : Configuration.hostName() + "-" + ProcessHandle.current().pid();
+    }
+
+    /**
+     * Asks the cluster something before anything begins, so that a mistake is told at once.
+     *
+     * @param question throws {@link dev.highlander.app.UserError} if there is one
+     */
+    public void check(Consumer<KubernetesClient> question) {
+        try (KubernetesClient client = ConnectionOptions.connect(connection.config())) {
+            question.accept(client);
+        }
+    }
+
+    /**
+     * Runs a part whenever this process owns its lease, until the process is told to stop.
+     *
+     * @return the exit code
+     */
+    public int run(String lease, Output output, Part part) throws IOException, InterruptedException {
+        String name = name();
+        Config config = connection.config();
+        return Foreground.run(stop -> {
+            InstantSource clock = InstantSource.system();
+            try (Closing closing = new Closing()) {
+                SystemTime time = closing.add("time", new SystemTime(lease + "-timer"));
+                KubernetesClient client = closing.add("client", ConnectionOptions.connect(config));
+                output.line("Highlander " + Version.text() + ": " + name + " is a candidate for " + lease + " at "
+                        + client.getMasterUrl());
+                closing.add(lease, ElectedPart.start(lease, name, client, acting -> part.start(acting, time, clock),
+                        time, clock, line -> output.leadership(clock.instant(), line)));
+                stop.await();
+                output.line("stopping");
+            }
+        });
+    }
+}

@@ -1,0 +1,100 @@
+package dev.highlander.app.roles;
+
+import dev.highlander.reconcile.NamespacedName;
+import dev.highlander.sharding.manager.ManagerListener;
+import dev.highlander.sharding.manager.Shard;
+import io.prometheus.metrics.core.metrics.Counter;
+import io.prometheus.metrics.core.metrics.CounterWithCallback;
+import io.prometheus.metrics.core.metrics.GaugeWithCallback;
+import io.prometheus.metrics.core.metrics.Histogram;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.ToDoubleFunction;
+
+/** What a shard manager does and sees, as metrics. Thread-safe. */
+public final class ShardMetrics implements ManagerListener {
+    private static final String PREFIX = "shard_controller_";
+    private static final String[] CONFIG = {"namespace", "config"};
+    private static final String[] SHARD = {"namespace", "config", "shard"};
+
+    private final Map<NamespacedName, List<Shard>> configs = new ConcurrentHashMap<>();
+    private final Counter scalings;
+    private final Histogram moves;
+
+    /** Registers them. */
+    public ShardMetrics(PrometheusRegistry registry) {
+        scalings = Counter.builder().name(PREFIX + "scaling_operations").help("Changes of the number of workers.")
+                .labelNames("direction", "reason").register(registry);
+        moves = Histogram.builder().name(PREFIX + "migration_duration_seconds")
+                .help("Duration of each phase of a move; keys are paused during the transfer phase.")
+                .labelNames("phase")
+                .classicOnly().classicExponentialUpperBounds(0.002, 2, 15).register(registry);
+        // A counter by its name, which is agreed upon, though it goes down as well.
+        CounterWithCallback.builder().name(PREFIX + "shards").help("Ready workers. It can decrease, despite its type.")
+                .labelNames(CONFIG).callback(to -> configs.forEach((config, shards) -> to
+                        .call((double) shards.stream().filter(Shard::isReady).count(), config.namespace(),
+                                config.name())))
+                .register(registry);
+        GaugeWithCallback.builder().name(PREFIX + "load_average").help("The mean load of the ready workers, 0 to 1.")
+                .labelNames(CONFIG)
+                .callback(to -> configs.forEach((config, shards) -> to.call(
+                        shards.stream().filter(Shard::isReady).mapToDouble(shard -> shard.status().load()).average()
+                                .orElse(0),
+                        config.namespace(), config.name())))
+                .register(registry);
+        GaugeWithCallback.builder().name(PREFIX + "moves_in_flight").help("Shards that are giving or receiving keys.")
+                .labelNames(CONFIG).callback(to -> configs.forEach((config, shards) -> to
+                        .call((double) shards.stream().filter(Shard::isMoving).count(), config.namespace(),
+                                config.name())))
+                .register(registry);
+        GaugeWithCallback.builder().name(PREFIX + "queue_depth").help("Keys in the shard's work queue.")
+                .labelNames(SHARD)
+                .callback(to -> each(shard -> shard.status().queueDepth(), to::call)).register(registry);
+        CounterWithCallback.builder().name(PREFIX + "keys")
+                .help("Keys that the shard owns. It can decrease, despite its type.").labelNames(SHARD)
+                .callback(to -> each(shard -> shard.status().keys(), to::call)).register(registry);
+        CounterWithCallback.builder().name(PREFIX + "processed").help("Keys processed, by result: done or failed.")
+                .labelNames("namespace", "config", "shard", "result").callback(to -> {
+                    each(shard -> shard.status().processed(), (value, names) -> to.call(value, with(names, "done")));
+                    each(shard -> shard.status().failed(), (value, names) -> to.call(value, with(names, "failed")));
+                }).register(registry);
+    }
+
+    /** Takes a value with its labels. */
+    private interface Values {
+        void call(double value, String... labels);
+    }
+
+    private void each(ToDoubleFunction<Shard> value, Values to) {
+        configs.forEach((config, shards) -> shards.forEach(
+                shard -> to.call(value.applyAsDouble(shard), config.namespace(), config.name(), shard.name())));
+    }
+
+    private static String[] with(String[] names, String result) {
+        return new String[]{names[0], names[1], names[2], result};
+    }
+
+    @Override
+    public void seen(String namespace, String config, List<Shard> shards) {
+        NamespacedName name = NamespacedName.of(namespace, config);
+        if (shards.isEmpty()) {
+            configs.remove(name);
+        } else {
+            configs.put(name, shards);
+        }
+    }
+
+    @Override
+    public void scaled(String namespace, String config, int before, int now, String reason) {
+        scalings.labelValues(now > before ? "up" : "down", reason.toLowerCase(Locale.ROOT)).inc();
+    }
+
+    @Override
+    public void moved(Step step, Duration length) {
+        moves.labelValues(step.name().toLowerCase(Locale.ROOT)).observe(length.toNanos() / 1e9);
+    }
+}

@@ -1,0 +1,81 @@
+package dev.highlander.app.shards;
+
+import dev.highlander.app.UserError;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import java.time.Duration;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** Follows something until it is done, and says so whenever it stands otherwise than before. */
+final class Progress {
+    private static final Duration PERIOD = Duration.ofMillis(300);
+
+    @Option(names = "--timeout", paramLabel = "DURATION", defaultValue = "5m", description = "How long to wait, such as 30s or 5m; 0 does not wait. The operation continues either way. Default: ${DEFAULT-VALUE}.")
+    String timeout = "5m";
+
+    /**
+     * How something stands.
+     *
+     * @param text in a line
+     */
+    record Stand(String text, boolean done) {}
+
+    /** Whether anybody is to wait. */
+    boolean isWanted() {
+        return !longest().isZero();
+    }
+
+    private Duration longest() {
+        if (timeout.equals("0")) {
+            return Duration.ZERO;
+        }
+        try {
+            return Duration.parse("PT" + timeout);
+        } catch (java.time.format.DateTimeParseException e) {
+            throw new UserError("--timeout " + timeout + ": expected a duration such as 30s or 5m, or 0");
+        }
+    }
+
+    /** Makes sure that the time can be read before anything is changed. */
+    void check() {
+        longest();
+    }
+
+    /**
+     * Looks until it is done or the time is up.
+     *
+     * @return whether it is done
+     */
+    boolean follow(Supplier<Stand> look, Consumer<String> told) throws InterruptedException {
+        long begin = System.nanoTime();
+        String last = "";
+        while (true) {
+            Stand now = look(look);
+            if (now != null && !now.text().equals(last)) {
+                last = now.text();
+                told.accept(last);
+            }
+            if (now != null && now.done()) {
+                return true;
+            }
+            if (System.nanoTime() - begin >= longest().toNanos()) {
+                return false;
+            }
+            Thread.sleep(PERIOD);
+        }
+    }
+
+    /** An API server that does not answer for a moment is asked again. */
+    private static @Nullable Stand look(Supplier<Stand> look) {
+        try {
+            return look.get();
+        } catch (KubernetesClientException e) {
+            if (e.getCode() >= 400 && e.getCode() < 500) {
+                throw e;
+            }
+            return null;
+        }
+    }
+}

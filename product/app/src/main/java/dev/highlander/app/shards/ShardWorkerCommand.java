@@ -1,0 +1,116 @@
+package dev.highlander.app.shards;
+
+import dev.highlander.app.Configuration;
+import dev.highlander.app.UserError;
+import dev.highlander.app.controller.Clusters;
+import dev.highlander.app.lifecycle.Closing;
+import dev.highlander.app.lifecycle.Foreground;
+import dev.highlander.app.lifecycle.Output;
+import dev.highlander.ownership.time.SystemTime;
+import dev.highlander.resources.document.Problem;
+import dev.highlander.resources.document.Problems;
+import dev.highlander.resources.shard.ShardConfig;
+import dev.highlander.resources.shard.ShardConfigSpec;
+import dev.highlander.resources.shard.ShardConfigSpec.Processing;
+import dev.highlander.sharding.worker.Identity;
+import dev.highlander.sharding.worker.ShardWorker;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** Runs one worker of a ShardConfig. */
+@Command(name = "worker", mixinStandardHelpOptions = true, description = {
+    "Runs a worker, which processes its share of a ShardConfig's keys. The shard manager normally starts workers as pods.",
+    "On SIGTERM it first hands its keys over."}, footer = {"", "Examples:",
+        "  highlander shards worker --config orders --kubeconfig ~/.kube/config",
+        "  highlander shards worker --config orders --namespace shop --shard orders-a --zone north"})
+public final class ShardWorkerCommand implements Callable<Integer> {
+    /** Less than a pod's grace period, so that it can still say that it has ended. */
+    private static final Duration PATIENCE = Duration.ofSeconds(40);
+
+    @Option(names = "--config", required = true, paramLabel = "NAME", description = "The ShardConfig.")
+    String config = "";
+
+    @Option(names = "--namespace", paramLabel = "NAME", description = "Its namespace. Default: the pod's, or else default.")
+    @Nullable
+    String namespace;
+
+    @Option(names = "--shard", paramLabel = "NAME", description = "The shard's name; keep it across restarts. Default: the pod's name, or else the host name and the process id.")
+    @Nullable
+    String shard;
+
+    @Option(names = "--zone", paramLabel = "NAME", description = "Where this worker runs, for the strategy zone-aware.")
+    String zone = "";
+
+    @Option(names = "--kubeconfig", paramLabel = "FILE", description = "Path to the kubeconfig file. Default: the pod's service account.")
+    @Nullable
+    Path kubeconfig;
+
+    @Spec
+    CommandSpec spec;
+
+    @Override
+    public Integer call() throws InterruptedException, java.io.IOException {
+        Output output = new Output(spec.commandLine().getOut());
+        return Foreground.run(stop -> {
+            try (Closing closing = new Closing()) {
+                SystemTime time = closing.add("time", new SystemTime("shard-timer"));
+                KubernetesClient client = closing.add("client", Clusters.connect(Optional.ofNullable(kubeconfig)));
+                ShardWorker.Place place = place(client, identity(System.getenv()));
+                closing.add("worker", start(client, place, time));
+                output.line("shard " + place.identity().shard() + " of " + place.identity().namespace() + "/" + config
+                        + " has joined");
+                stop.await();
+                output.line("stopping: others take the keys over");
+            }
+            output.line("stopped");
+        });
+    }
+
+    private static ShardWorker start(KubernetesClient client, ShardWorker.Place place, SystemTime time) {
+        try {
+            InstantSource clock = InstantSource.system();
+            return place.wanted().processor().flatMap(Processing::workloads)
+                    .map(workloads -> ShardWorker.startDuty(client, place, tenure -> new WorkloadDuty(client,
+                            place.identity(), workloads, place.wanted().healthCheckInterval(), tenure, time, clock),
+                            time, clock))
+                    .orElseGet(() -> ShardWorker.start(client, place, time, clock));
+        } catch (IllegalArgumentException e) {
+            throw new UserError("ShardConfig " + place.identity().config() + ": " + e.getMessage());
+        }
+    }
+
+    /** Who this is, as far as it is not said: by the variables that the shard manager gives its pods. */
+    private Identity identity(Map<String, String> variables) {
+        String name = shard != null
+                ? shard
+                : variables.getOrDefault("POD_NAME", (config + "-" + Configuration.hostName() + "-"
+                        + ProcessHandle.current().pid()).toLowerCase(Locale.ROOT));
+        return new Identity(namespace != null ? namespace : variables.getOrDefault("POD_NAMESPACE", "default"), config,
+                name, shard == null ? variables.getOrDefault("POD_UID", "") : "", zone);
+    }
+
+    private static ShardWorker.Place place(KubernetesClient client, Identity identity) {
+        ShardConfig found = client.resources(ShardConfig.class).inNamespace(identity.namespace())
+                .withName(identity.config()).get();
+        if (found == null) {
+            throw new UserError("there is no ShardConfig " + identity.namespace() + "/" + identity.config()
+                    + "; see kubectl get shardconfigs -A");
+        }
+        Problems problems = new Problems();
+        Optional<ShardConfigSpec> wanted = found.read(problems);
+        return new ShardWorker.Place(identity, found, wanted.orElseThrow(() -> new UserError(
+                problems.list().stream().map(Problem::toString).collect(Collectors.joining("\n")))), PATIENCE);
+    }
+}

@@ -1,0 +1,82 @@
+package dev.highlander.app.shards.picture;
+
+import dev.highlander.console.model.DivisionView;
+import dev.highlander.console.model.ShardsView;
+import dev.highlander.reconcile.NamespacedName;
+import dev.highlander.reconcile.informer.Informer;
+import dev.highlander.reconcile.informer.Informers;
+import dev.highlander.resources.shard.ShardConfig;
+import dev.highlander.resources.shard.ShardInstance;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.informers.ResourceEventHandler;
+import java.time.InstantSource;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+
+/** Looks on while keys are divided, and remembers what has happened. Answers from memory. Thread-safe. */
+public final class ShardWatch implements AutoCloseable {
+    private static final String CONFIG = "config";
+
+    private final Informers informers = new Informers();
+    private final Informer<ShardConfig> configs;
+    private final Informer<ShardInstance> shards;
+    private final Story story;
+
+    /**
+     * Begins to look.
+     *
+     * @param client reaches the API server; stays the caller's
+     * @param changed told when there is something new; must not block
+     */
+    public ShardWatch(KubernetesClient client, InstantSource clock, Runnable changed) {
+        this.story = new Story(clock);
+        this.configs = informers.watch(client, ShardConfig.class)
+                .handler(new Changes<ShardConfig>(story::changed, _ -> {}, changed)).start();
+        this.shards = informers.watch(client, ShardInstance.class)
+                .index(CONFIG, shard -> List.of(shard.getMetadata().getNamespace() + "/" + shard.getSpec().config()))
+                .handler(new Changes<ShardInstance>(story::changed, story::gone, changed)).start();
+    }
+
+    /** How all stands now. */
+    public ShardsView view() {
+        if (!informers.synced()) {
+            return new ShardsView(
+                    "The ShardConfigs can't be read yet. Are their CRDs installed, and may this controller list shardconfigs and shardinstances?",
+                    List.of(), List.of());
+        }
+        List<DivisionView> divisions = configs.list().stream()
+                .map(config -> DivisionViews.view(
+                        new Division(config, shards.byIndex(CONFIG, NamespacedName.of(config).toString()))))
+                .sorted(Comparator.comparing(DivisionView::namespace).thenComparing(DivisionView::name)).toList();
+        return new ShardsView("", divisions, story.newestFirst());
+    }
+
+    @Override
+    public void close() {
+        informers.close();
+    }
+
+    /** Tells of changes. What was there when the look began is no change. */
+    private record Changes<T>(BiConsumer<T, T> changes, Consumer<T> removals, Runnable told)
+            implements
+                ResourceEventHandler<T> {
+        @Override
+        public void onAdd(T added) {
+            told.run();
+        }
+
+        @Override
+        public void onUpdate(T before, T after) {
+            changes.accept(before, after);
+            told.run();
+        }
+
+        @Override
+        public void onDelete(T last, boolean finalStateUnknown) {
+            removals.accept(last);
+            told.run();
+        }
+    }
+}

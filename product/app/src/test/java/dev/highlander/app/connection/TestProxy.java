@@ -1,0 +1,115 @@
+package dev.highlander.app.connection;
+
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/** An HTTP and SOCKS5 proxy with a password that takes every tunnel to one port; or, without a password, a plain forwarder to it. */
+final class TestProxy implements AutoCloseable {
+    /** The addresses that were asked for. */
+    final List<String> targets = new CopyOnWriteArrayList<>();
+
+    private final ServerSocket listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+    private final List<Socket> sockets = new CopyOnWriteArrayList<>();
+    private final Set<Socket> dead = ConcurrentHashMap.newKeySet();
+    private final int serverPort;
+    private final String credentials;
+
+    TestProxy(int serverPort, String credentials) throws IOException {
+        this.serverPort = serverPort;
+        this.credentials = credentials;
+        Thread.ofVirtual().name("test-proxy").start(this::accept);
+    }
+
+    int port() {
+        return listener.getLocalPort();
+    }
+
+    /** The connections that are open now carry nothing any more, and are not closed; new ones work. */
+    void dropPackets() {
+        dead.addAll(sockets);
+    }
+
+    private void accept() {
+        try {
+            while (true) {
+                Socket client = listener.accept();
+                sockets.add(client);
+                Thread.ofVirtual().start(() -> serve(client));
+            }
+        } catch (IOException _) {
+            // Closed.
+        }
+    }
+
+    private void serve(Socket client) {
+        try (client; Socket server = new Socket(InetAddress.getLoopbackAddress(), serverPort)) {
+            DataInputStream in = new DataInputStream(client.getInputStream());
+            OutputStream out = client.getOutputStream();
+            if (credentials.isEmpty() || (in.read() == 5 ? socks(in, out) : connect(in, out))) {
+                Thread.ofVirtual().start(() -> copy(server, client));
+                copy(client, server);
+            }
+        } catch (IOException _) {
+            // The client has gone.
+        }
+    }
+
+    private boolean connect(DataInputStream in, OutputStream out) throws IOException {
+        String head = "";
+        while (!head.endsWith("\r\n\r\n")) {
+            head += (char) in.readUnsignedByte();
+        }
+        targets.add(head.split(" ", -1)[1]);
+        boolean known = head
+                .contains("Basic " + Base64.getEncoder().encodeToString(credentials.getBytes(StandardCharsets.UTF_8)));
+        out.write(("HTTP/1.1 " + (known ? "200 OK" : "407 No") + "\r\n\r\n").getBytes(StandardCharsets.UTF_8));
+        return known;
+    }
+
+    private boolean socks(DataInputStream in, OutputStream out) throws IOException {
+        counted(in);
+        out.write(new byte[]{5, 2});
+        in.skipNBytes(1);
+        boolean known = (counted(in) + ":" + counted(in)).equals(credentials);
+        out.write(new byte[]{1, (byte) (known ? 0 : 1)});
+        in.skipNBytes(4);
+        targets.add(counted(in) + ":" + in.readUnsignedShort());
+        out.write(new byte[]{5, 0, 0, 1, 0, 0, 0, 0, 0, 0});
+        return known;
+    }
+
+    private static String counted(DataInputStream in) throws IOException {
+        return new String(in.readNBytes(in.readUnsignedByte()), StandardCharsets.UTF_8);
+    }
+
+    private void copy(Socket from, Socket to) {
+        byte[] buffer = new byte[8192];
+        try (from; to) {
+            for (int read; (read = from.getInputStream().read(buffer)) >= 0;) {
+                if (!dead.contains(from) && !dead.contains(to)) {
+                    to.getOutputStream().write(buffer, 0, read);
+                }
+            }
+        } catch (IOException _) {
+            // The other direction has ended the connection.
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        listener.close();
+        for (Socket socket : sockets) {
+            socket.close();
+        }
+    }
+}

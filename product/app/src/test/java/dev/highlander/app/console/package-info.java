@@ -1,0 +1,4 @@
+@NullMarked
+package dev.highlander.app.console;
+
+import org.jspecify.annotations.NullMarked;

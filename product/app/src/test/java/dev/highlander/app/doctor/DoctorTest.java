@@ -1,0 +1,163 @@
+package dev.highlander.app.doctor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.highlander.app.Main;
+import dev.highlander.app.controller.Definitions;
+import dev.highlander.app.controller.SingletonController;
+import dev.highlander.ownership.Epoch;
+import dev.highlander.ownership.HolderId;
+import dev.highlander.resources.config.ConfigReader;
+import dev.highlander.resources.config.ConfigSources;
+import dev.highlander.resources.config.HighlanderConfig;
+import dev.highlander.resources.config.InvalidConfigException;
+import dev.highlander.resources.custom.CustomResources;
+import dev.highlander.testkit.TestCluster;
+import dev.highlander.workloads.KubernetesFence;
+import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The command against a real API server and, where it is installed, a real Redis. */
+@Tag("long")
+class DoctorTest {
+    @TempDir
+    @SuppressWarnings("NullAway.Init") // filled by JUnit
+    Path folder;
+
+    private final TestCluster cluster = TestCluster.start();
+    private final StringWriter out = new StringWriter();
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+    }
+
+    @Test
+    void aSoundSetUpHasNoFindingAndIsLeftAsItWas() throws Exception {
+        Definitions.install(cluster.client(), CustomResources.GROUP);
+        new KubernetesFence(cluster.client(), "default", "default")
+                .raise(SingletonController.lease("default"), HolderId.of("a", "1"), new Epoch(3)).toCompletableFuture()
+                .join();
+        List<ConfigMap> before = cluster.client().configMaps().inNamespace("default").list().getItems();
+
+        assertThat(doctor("storageType: lease")).as(out::toString).isZero();
+
+        assertThat(out.toString()).contains("writes below epoch 3 are refused",
+                "failures: 0, warnings: 0, not checked: 0");
+        assertThat(cluster.client().configMaps().inNamespace("default").list().getItems()).isEqualTo(before);
+    }
+
+    @Test
+    void aDatabaseThatDoesNotFlushIsNamed() throws Exception {
+        try (EmbeddedPostgres postgres = EmbeddedPostgres.builder().setServerConfig("fsync", "off").start()) {
+            int _ = doctor(
+                    "storageType: db\ndatabaseURL: postgres://postgres@127.0.0.1:" + postgres.getPort() + "/postgres");
+        }
+        assertThat(out.toString()).contains("fsync", "a lease can be taken, renewed and released");
+    }
+
+    @Test
+    void anAccountWithoutRolesIsToldEachRuleThatItLacks() throws Exception {
+        KubernetesClient account = cluster.client("system:serviceaccount:default:bare");
+
+        assertThat(new PermissionCheck(account, config("storageType: lease")).run()).contains(Finding.fail(
+                "cannot list, watch deployments, statefulsets cluster-wide",
+                "bind the account to a ClusterRole with {apiGroups: [\"apps\"], resources: [deployments, statefulsets], verbs: [list, watch]}"))
+                .anyMatch(finding -> finding.level() == Finding.Level.WARN
+                        && finding.message().contains("guarded workloads"));
+        assertThat(new CrdCheck(account).run()).singleElement().satisfies(finding -> {
+            assertThat(finding.level()).isEqualTo(Finding.Level.FAIL);
+            assertThat(finding.remedy()).contains("kubectl apply --server-side -f deploy/crds");
+        });
+    }
+
+    @Test
+    void certificatesAreJudgedByTheClock() throws Exception {
+        HighlanderConfig config = config("cluster: {kubeconfig: '" + cluster.kubeconfig() + "'}");
+        String valid = new CertificateCheck(config, InstantSource.system()).run().getLast().message();
+        Instant end = Instant.parse(valid.substring(valid.lastIndexOf(' ') + 1));
+
+        assertThat(new CertificateCheck(config, InstantSource.fixed(end.minusSeconds(3600))).run().getLast().level())
+                .isEqualTo(Finding.Level.WARN);
+        assertThat(new CertificateCheck(config, InstantSource.fixed(end.plusSeconds(1))).run().getLast().message())
+                .isEqualTo("the kubeconfig's client certificate expired at " + end);
+    }
+
+    @Test
+    void aRedisUserWithoutTheClusterKeysFailsUntilTheRemedyIsApplied() throws Exception {
+        assumeTrue(Files.isExecutable(Path.of("/usr/bin/redis-server")), "redis-server is not installed");
+        int port;
+        try (ServerSocket free = new ServerSocket(0)) {
+            port = free.getLocalPort();
+        }
+        Path settings = Files.writeString(folder.resolve("redis.conf"), """
+                port %d
+                bind 127.0.0.1
+                save ""
+                maxmemory-policy allkeys-lru
+                user me on >hidden-word ~highlander-leader-lock:* ~{highlander-leader-lock:* &* +@all
+                """.formatted(port));
+        Process redis = new ProcessBuilder("/usr/bin/redis-server", settings.toString()).directory(folder.toFile())
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD).start();
+        try {
+            await().atMost(Duration.ofSeconds(30)).ignoreExceptions().until(() -> ask(port, "PING").equals("+PONG"));
+            String config = "redis: {addr: '127.0.0.1:" + port + "', username: me, password: hidden-word}";
+
+            assertThat(doctor(config)).as(out::toString).isOne();
+            assertThat(out.toString()).containsPattern("FAIL +store access .*NOPERM")
+                    .contains("set `appendonly yes`", "set `maxmemory-policy noeviction`")
+                    .doesNotContain("hidden-word");
+
+            String remedy = out.toString().lines().filter(line -> line.contains("-> ACL SETUSER")).findFirst()
+                    .orElseThrow();
+            assertThat(ask(port, remedy.replace("->", "").replace("<user>", "me").strip())).isEqualTo("+OK");
+            assertThat(doctor(config)).as(out::toString).isZero();
+        } finally {
+            redis.destroyForcibly().waitFor();
+        }
+    }
+
+    private static String ask(int port, String command) throws IOException {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+            socket.getOutputStream().write((command + "\r\n").getBytes(StandardCharsets.UTF_8));
+            return new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8))
+                    .readLine();
+        }
+    }
+
+    private int doctor(String config) throws IOException {
+        return Main.commandLine().setOut(new PrintWriter(out)).setErr(new PrintWriter(out)).execute("doctor",
+                "--config",
+                Files.writeString(folder.resolve("c.yaml"), config + "\n").toString(), "--kubeconfig",
+                cluster.kubeconfig().toString());
+    }
+
+    private static HighlanderConfig config(String text) throws InvalidConfigException {
+        return ConfigReader.read("c.yaml", text + "\n", new ConfigSources(Optional.empty(), Map.of(), Map.of(), "host"))
+                .config();
+    }
+}

@@ -1,0 +1,177 @@
+package dev.highlander.console;
+
+import dev.highlander.console.metrics.HighlanderMetrics;
+import dev.highlander.console.metrics.StateMetrics;
+import dev.highlander.console.model.LeaderControl;
+import dev.highlander.console.model.StatusSource;
+import dev.highlander.console.model.WorkloadControl;
+import java.io.IOException;
+import java.net.BindException;
+import java.nio.ByteBuffer;
+import java.time.InstantSource;
+import java.util.Map;
+import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.http.HttpStatus;
+import org.eclipse.jetty.io.ByteBufferPool;
+import org.eclipse.jetty.server.HttpConfiguration;
+import org.eclipse.jetty.server.HttpConnectionFactory;
+import org.eclipse.jetty.server.Server;
+import org.eclipse.jetty.server.ServerConnector;
+import org.eclipse.jetty.server.SslConnectionFactory;
+import org.eclipse.jetty.util.ssl.SslContextFactory;
+import org.eclipse.jetty.util.thread.QueuedThreadPool;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The console's server. */
+public final class Console implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(Console.class);
+    /** A reader that takes nothing for this long is gone. Open pages get a pulse every second. */
+    private static final long IDLE_MILLIS = 20_000;
+    private static final int LARGEST_HEADER = 8192;
+
+    private final Server server;
+    private final ServerConnector connector;
+    private final Broadcast broadcast;
+    private final Broadcast shards;
+
+    private Console(ConsoleSettings settings, StatusSource source, LeaderControl control, WorkloadControl workloads,
+            HighlanderMetrics metrics, InstantSource clock) {
+        QueuedThreadPool threads = new QueuedThreadPool(16, 2);
+        threads.setName("console");
+        threads.setDaemon(true);
+        // After a malformed request Jetty 12.1 may release a buffer that is still in use: pooled, it would reach another client.
+        server = new Server(threads, null, ByteBufferPool.NON_POOLING);
+        server.setStopTimeout(0);
+        connector = connector(settings, settings.port());
+        server.addConnector(connector);
+        settings.metricsPort().filter(port -> port == 0 || port != settings.port()).ifPresent(port -> {
+            ServerConnector own = connector(settings, port);
+            own.setName(ConsoleHandler.METRICS_CONNECTOR);
+            server.addConnector(own);
+        });
+        // What Jetty itself refuses (a malformed request, an ambiguous path) is told in the same shape as everything else.
+        server.setErrorHandler((_, response, callback) -> {
+            Answer answer = Answer.error(response.getStatus(), HttpStatus.getMessage(response.getStatus()));
+            response.getHeaders().put(HttpHeader.CONTENT_TYPE, answer.contentType());
+            response.write(true, ByteBuffer.wrap(answer.body()), callback);
+            return true;
+        });
+        StateMetrics.register(metrics.registry(), source);
+        Dashboard dashboard = new Dashboard(source, clock);
+        broadcast = new Broadcast(dashboard::state, dashboard::pulse);
+        shards = new Broadcast(dashboard::shards, dashboard::pulse);
+        server.setHandler(
+                new ConsoleHandler(new HostRule(settings.bindAddress()), settings.access(), new Router(source, clock),
+                        new WorkloadRoutes(source, workloads, clock), control,
+                        Map.of(ConsoleHandler.STREAM, broadcast, ConsoleHandler.SHARDS, shards), metrics.registry(),
+                        settings.metricsPath()));
+    }
+
+    /**
+     * Starts the console.
+     *
+     * @param source what it shows
+     * @param control what it may be asked to do about leadership
+     * @param workloads what it may be asked to do about workloads
+     * @param metrics what {@code /metrics} shows; the state's metrics are added to it
+     * @param clock the time of day
+     * @throws IOException if a port cannot be had; the message says which
+     * @throws IllegalArgumentException if others than this machine could reach it and nobody would have to show anything
+     */
+    public static Console start(ConsoleSettings settings, StatusSource source, LeaderControl control,
+            WorkloadControl workloads, HighlanderMetrics metrics, InstantSource clock)
+            throws IOException {
+        if (!settings.access().isGuarded() && !HostRule.isLoopback(settings.bindAddress())) {
+            throw new IllegalArgumentException("a console on " + settings.bindAddress()
+                    + " would let everybody in; expected a loopback address, or tokens or certificates");
+        }
+        Console console = new Console(settings, source, control, workloads, metrics, clock);
+        try {
+            console.server.start();
+        } catch (Exception e) {
+            console.close();
+            throw new IOException("the console cannot listen on " + refusal(settings, e), e);
+        }
+        log.info("console listens on {}://{}:{}/", settings.tls().isPresent() ? "https" : "http",
+                settings.bindAddress(), console.port());
+        return console;
+    }
+
+    /** Where it cannot listen, and why. */
+    private static String refusal(ConsoleSettings settings, Exception failure) {
+        int port = settings.port();
+        Throwable cause = failure;
+        while (cause.getCause() != null && !(cause instanceof BindException)) {
+            // Jetty names the address one step above the system's own words.
+            String said = String.valueOf(cause.getMessage());
+            port = settings.metricsPort().filter(own -> said.endsWith(":" + own)).orElse(port);
+            cause = cause.getCause();
+        }
+        return settings.bindAddress() + ":" + port + " (" + cause.getMessage() + ")";
+    }
+
+    /** The port it listens on. */
+    public int port() {
+        return connector.getLocalPort();
+    }
+
+    /** The port of the metrics, which may be the same. */
+    public int metricsPort() {
+        return ((ServerConnector) server.getConnectors()[server.getConnectors().length - 1]).getLocalPort();
+    }
+
+    /** Something that the source shows has changed: open pages will see it within a moment. Never blocks; may be called often. */
+    public void changed() {
+        broadcast.changed();
+        shards.changed();
+    }
+
+    /** How many pages are open. */
+    public int pages() {
+        return broadcast.pages() + shards.pages();
+    }
+
+    /** Ends every page's stream and stops listening. Idempotent. */
+    @Override
+    public void close() {
+        broadcast.close();
+        shards.close();
+        try {
+            server.stop();
+        } catch (Exception e) {
+            log.warn("console did not stop cleanly: {}", e.toString());
+        }
+    }
+
+    private ServerConnector connector(ConsoleSettings settings, int port) {
+        HttpConfiguration http = new HttpConfiguration();
+        // Unpooled direct buffers would pile up outside the heap.
+        http.setUseInputDirectByteBuffers(false);
+        http.setUseOutputDirectByteBuffers(false);
+        http.setSendServerVersion(false);
+        http.setSendDateHeader(false);
+        http.setRequestHeaderSize(LARGEST_HEADER);
+        HttpConnectionFactory plain = new HttpConnectionFactory(http);
+        ServerConnector made = settings.tls()
+                .map(tls -> new ServerConnector(server, 1, 1, secure(tls, plain.getProtocol()), plain))
+                .orElseGet(() -> new ServerConnector(server, 1, 1, plain));
+        made.setHost(settings.bindAddress());
+        made.setPort(port);
+        made.setIdleTimeout(IDLE_MILLIS);
+        return made;
+    }
+
+    private static SslConnectionFactory secure(ConsoleSettings.Tls tls, String next) {
+        SslContextFactory.Server factory = new SslContextFactory.Server();
+        factory.setSslContext(tls.context());
+        factory.setIncludeProtocols("TLSv1.3", "TLSv1.2");
+        // Whoever has a certificate may show it; whoever has none may have a token.
+        factory.setWantClientAuth(tls.certificates());
+        factory.setSniRequired(false);
+        SslConnectionFactory secure = new SslConnectionFactory(factory, next);
+        // It would refuse a request whose Host differs from the name in the handshake; people reach us by many names.
+        secure.setEnsureSecureRequestCustomizer(false);
+        return secure;
+    }
+}

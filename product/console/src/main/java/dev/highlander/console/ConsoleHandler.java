@@ -1,0 +1,230 @@
+package dev.highlander.console;
+
+import dev.highlander.console.access.Access;
+import dev.highlander.console.access.Role;
+import dev.highlander.console.model.LeaderControl;
+import io.prometheus.metrics.expositionformats.ExpositionFormatWriter;
+import io.prometheus.metrics.expositionformats.ExpositionFormats;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Semaphore;
+import java.util.zip.CRC32C;
+import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.http.HttpStatus;
+import org.eclipse.jetty.server.Handler;
+import org.eclipse.jetty.server.Request;
+import org.eclipse.jetty.server.Response;
+import org.eclipse.jetty.util.Callback;
+import org.eclipse.jetty.util.Fields;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Turns requests into answers: who asks, by which name and what for; then metrics, the stream, orders, or what the {@link Router} says. */
+final class ConsoleHandler extends Handler.Abstract {
+    private static final Logger log = LoggerFactory.getLogger(ConsoleHandler.class);
+    static final String METRICS_CONNECTOR = "metrics";
+    static final String STREAM = "/api/events-stream";
+    static final String SHARDS = "/api/shards-stream";
+    static final String STEP_DOWN = "/api/step-down";
+    static final String SESSION = "/api/session";
+    private static final Set<String> PROBES = Set.of("/healthz", "/health", "/readyz");
+    /**
+     * What a request that changes something must carry. A page of another site cannot make a browser send it: it would first have to ask
+     * this console for permission, which nobody gets.
+     */
+    static final String INTENT = "X-Highlander-Intent";
+    private static final String POLICY = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; "
+            + "base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
+
+    private static final int MOST_ERRANDS = 32;
+
+    private final HostRule hosts;
+    private final Entrance entrance;
+    private final Router router;
+    private final WorkloadRoutes workloads;
+    private final LeaderControl control;
+    private final Map<String, Broadcast> streams;
+    private final PrometheusRegistry registry;
+    private final String metricsPath;
+    private final ExpositionFormats formats = ExpositionFormats.init();
+    private final Semaphore errands = new Semaphore(MOST_ERRANDS);
+
+    ConsoleHandler(HostRule hosts, Access access, Router router, WorkloadRoutes workloads, LeaderControl control,
+            Map<String, Broadcast> streams, PrometheusRegistry registry, String metricsPath) {
+        // Nothing here waits for anything, so a selector's own thread may run it.
+        super(InvocationType.NON_BLOCKING);
+        this.hosts = hosts;
+        this.entrance = new Entrance(access);
+        this.router = router;
+        this.workloads = workloads;
+        this.control = control;
+        this.streams = streams;
+        this.registry = registry;
+        this.metricsPath = metricsPath;
+    }
+
+    @Override
+    public boolean handle(Request request, Response response, Callback callback) {
+        response.getHeaders().put("X-Content-Type-Options", "nosniff").put("Referrer-Policy", "no-referrer")
+                .put("Content-Security-Policy", POLICY).put("Cross-Origin-Resource-Policy", "same-origin");
+        String path = Request.getPathInContext(request);
+        boolean metricsOnly = METRICS_CONNECTOR.equals(request.getConnectionMetaData().getConnector().getName());
+        if (!hosts.accepts(Request.getServerName(request))) {
+            send(request, response, callback, Answer.error(403, "this console answers to localhost only"));
+            return true;
+        }
+        if (path.equals(SESSION) && !metricsOnly) {
+            send(request, response, callback, entrance.session(request, response));
+            return true;
+        }
+        Optional<Answer> refusal = needed(request, path).flatMap(role -> entrance.refusal(request, response, role));
+        if (refusal.isPresent()) {
+            send(request, response, callback, refusal.get());
+        } else if (path.equals(STEP_DOWN) && !metricsOnly) {
+            stepDown(request, response, callback);
+        } else if (!isRead(request) && !metricsOnly && WorkloadRoutes.isOrder(path)) {
+            order(request, response, callback, path);
+        } else if (!isRead(request)) {
+            response.getHeaders().put(HttpHeader.ALLOW, "GET, HEAD");
+            send(request, response, callback, Answer.error(405, "only GET and HEAD are served here"));
+        } else if (path.equals(metricsPath)) {
+            send(request, response, callback, metrics(request));
+        } else if (metricsOnly) {
+            send(request, response, callback, Answer.error(404, "only " + metricsPath + " is served on this port"));
+        } else if (path.equals(Overview.PATH)) {
+            Fields query = Request.extractQueryParameters(request);
+            aside(request, response, callback, () -> send(request, response, callback, router.overview(query)));
+        } else if (streams.containsKey(path) && request.getMethod().equals("GET")) {
+            stream(Objects.requireNonNull(streams.get(path)), request, response, callback);
+        } else if (request.getMethod().equals("GET") && WorkloadRoutes.isLog(path)) {
+            log(request, response, callback, path);
+        } else if (workloads.isDetail(path)) {
+            Fields query = Request.extractQueryParameters(request);
+            aside(request, response, callback, () -> send(request, response, callback, workloads.detail(path, query)));
+        } else {
+            Fields query = Request.extractQueryParameters(request);
+            send(request, response, callback, router.answer(path, Optional.ofNullable(query.getValue("namespace"))));
+        }
+        return true;
+    }
+
+    private static boolean isRead(Request request) {
+        return request.getMethod().equals("GET") || request.getMethod().equals("HEAD");
+    }
+
+    /** What somebody must be allowed to for this; nothing for what everybody may have: probes, and the page without its data. */
+    private Optional<Role> needed(Request request, String path) {
+        if (!isRead(request)) {
+            return Optional.of(Role.OPERATE);
+        }
+        boolean open = PROBES.contains(path) || router.isPage(path)
+                || (path.equals(metricsPath) && entrance.access().isMetricsOpen());
+        return open ? Optional.empty() : Optional.of(Role.READ);
+    }
+
+    private void order(Request request, Response response, Callback callback, String path) {
+        String order = WorkloadRoutes.order(path);
+        if (!request.getMethod().equals("POST")) {
+            response.getHeaders().put(HttpHeader.ALLOW, "POST");
+            send(request, response, callback, Answer.error(405, "only POST is served here"));
+        } else if (!order.equals(request.getHeaders().get(INTENT))) {
+            send(request, response, callback, Answer.error(403, "expected the header " + INTENT + ": " + order));
+        } else {
+            Fields query = Request.extractQueryParameters(request);
+            aside(request, response, callback,
+                    () -> send(request, response, callback, workloads.carryOut(path, query)));
+        }
+    }
+
+    private void log(Request request, Response response, Callback callback, String path) {
+        Fields query = Request.extractQueryParameters(request);
+        aside(request, response, callback, () -> {
+            Optional<Answer> fault = workloads.log(path, query, response, callback);
+            fault.ifPresent(answer -> send(request, response, callback, answer));
+        });
+    }
+
+    /** What waits for the cluster does so on a thread of its own; so many at once are enough for people. */
+    private void aside(Request request, Response response, Callback callback, Runnable work) {
+        if (!errands.tryAcquire()) {
+            response.getHeaders().put(HttpHeader.RETRY_AFTER, "1");
+            send(request, response, callback, Answer.error(503, "too much is asked for at once; try again later"));
+            return;
+        }
+        Thread.ofVirtual().name("console-errand").start(() -> {
+            try {
+                work.run();
+            } catch (RuntimeException e) {
+                log.error("event=errand-failed path=\"{}\"", Request.getPathInContext(request), e);
+                callback.failed(e);
+            } finally {
+                errands.release();
+            }
+        });
+    }
+
+    private void stepDown(Request request, Response response, Callback callback) {
+        if (!request.getMethod().equals("POST")) {
+            response.getHeaders().put(HttpHeader.ALLOW, "POST");
+            send(request, response, callback, Answer.error(405, "only POST is served here"));
+        } else if (!"step-down".equals(request.getHeaders().get(INTENT))) {
+            send(request, response, callback, Answer.error(403, "expected the header " + INTENT + ": step-down"));
+        } else {
+            Optional<String> successor = Optional
+                    .ofNullable(Request.extractQueryParameters(request).getValue("successor"))
+                    .filter(name -> !name.isEmpty());
+            router.stepDown(control, successor).thenAccept(answer -> send(request, response, callback, answer));
+        }
+    }
+
+    private void stream(Broadcast broadcast, Request request, Response response, Callback callback) {
+        if (!broadcast.join(response, callback, entrance.still(request, Role.READ))) {
+            response.getHeaders().put(HttpHeader.RETRY_AFTER, "10");
+            send(request, response, callback,
+                    Answer.error(503, "too many pages watch this console; close one or try again later"));
+        }
+    }
+
+    private Answer metrics(Request request) {
+        ExpositionFormatWriter writer = formats.findWriter(request.getHeaders().get(HttpHeader.ACCEPT));
+        ByteArrayOutputStream out = new ByteArrayOutputStream(16_384);
+        try {
+            writer.write(out, registry.scrape());
+            return new Answer(200, writer.getContentType(), out.toByteArray(), false);
+        } catch (IOException | RuntimeException e) {
+            log.error("metrics could not be collected", e);
+            return Answer.error(500, "the metrics could not be collected; the log says why");
+        }
+    }
+
+    private static void send(Request request, Response response, Callback callback, Answer answer) {
+        response.getHeaders().put(HttpHeader.CONTENT_TYPE, answer.contentType());
+        if (answer.cacheable()) {
+            String tag = tag(answer.body());
+            response.getHeaders().put(HttpHeader.ETAG, tag).put(HttpHeader.CACHE_CONTROL, "no-cache");
+            if (tag.equals(request.getHeaders().get(HttpHeader.IF_NONE_MATCH))) {
+                response.setStatus(HttpStatus.NOT_MODIFIED_304);
+                response.write(true, ByteBuffer.allocate(0), callback);
+                return;
+            }
+        } else {
+            response.getHeaders().put(HttpHeader.CACHE_CONTROL, "no-store");
+        }
+        response.setStatus(answer.status());
+        response.getHeaders().put(HttpHeader.CONTENT_LENGTH, answer.body().length);
+        boolean bodiless = request.getMethod().equals("HEAD");
+        response.write(true, bodiless ? ByteBuffer.allocate(0) : ByteBuffer.wrap(answer.body()), callback);
+    }
+
+    private static String tag(byte[] body) {
+        CRC32C sum = new CRC32C();
+        sum.update(body);
+        return "\"" + Long.toHexString(sum.getValue()) + "-" + body.length + "\"";
+    }
+}

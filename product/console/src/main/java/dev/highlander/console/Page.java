@@ -1,0 +1,68 @@
+package dev.highlander.console;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/** The dashboard's pages and their files, read once from this build. */
+final class Page {
+    private static final String SCRIPT = "text/javascript; charset=utf-8";
+    private static final List<String> SCRIPTS = List.of("actions.js", "console.js", "controllers.js", "leader.js",
+            "link.js", "logs.js", "morph.js", "ring.js", "shards.js", "table.js", "timeline.js", "view.js",
+            "workload.js");
+    /** {@code /workloads/KIND/NAMESPACE/NAME}. The page is the same for all, so it reveals no name before sign-in. */
+    private static final Pattern WORKLOAD = Pattern.compile("/workloads/[^/]+/[^/]+/[^/]+");
+
+    private final Map<String, Answer> files = new HashMap<>();
+    private final Answer workload = page("workload.html", "workload.js", "/");
+
+    Page() {
+        SCRIPTS.forEach(name -> add(name, SCRIPT));
+        add("console.css", "text/css; charset=utf-8");
+        add("icon.svg", "image/svg+xml");
+        Answer overview = page("workloads.html", "console.js", "/");
+        files.put("/", overview);
+        // The Go controller's address of the dashboard.
+        files.put("/dashboard", overview);
+        files.put("/dashboard/", overview);
+        files.put("/controllers", page("controllers.html", "controllers.js", "/controllers"));
+        files.put("/shards", page("shards.html", "shards.js", "/shards"));
+    }
+
+    Optional<Answer> file(String path) {
+        return WORKLOAD.matcher(path).matches() ? Optional.of(workload) : Optional.ofNullable(files.get(path));
+    }
+
+    private void add(String name, String type) {
+        files.put("/" + name, new Answer(200, type, read(name), true));
+    }
+
+    /** A main part and its script in the common frame, with the navigation's link to {@code section} marked. */
+    private static Answer page(String main, String script, String section) {
+        String link = "<a href=\"" + section + "\"";
+        String html = text("frame.html").replace(link + ">", link + " aria-current=\"page\">")
+                .replace("<!--script-->", "/" + script).replace("<!--main-->\n", text(main));
+        return new Answer(200, "text/html; charset=utf-8", html.getBytes(StandardCharsets.UTF_8), true);
+    }
+
+    private static String text(String name) {
+        return new String(read(name), StandardCharsets.UTF_8);
+    }
+
+    private static byte[] read(String name) {
+        try (InputStream file = Page.class.getResourceAsStream("page/" + name)) {
+            if (file == null) {
+                throw new IllegalStateException("the dashboard's " + name + " is missing from this build; rebuild it");
+            }
+            return file.readAllBytes();
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot read the dashboard's " + name + " from this build", e);
+        }
+    }
+}

@@ -1,0 +1,250 @@
+package dev.highlander.console;
+
+import dev.highlander.console.model.RefusedException;
+import dev.highlander.console.model.StatusSource;
+import dev.highlander.console.model.WorkloadControl;
+import dev.highlander.console.model.WorkloadDetail;
+import dev.highlander.console.model.WorkloadStatusView;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.format.DateTimeParseException;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.io.Content;
+import org.eclipse.jetty.server.Response;
+import org.eclipse.jetty.util.Callback;
+import org.eclipse.jetty.util.Fields;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Orders to single workloads, and their logs. All of it waits for the cluster, so it runs on threads of its own. */
+final class WorkloadRoutes {
+    /** Says which pod wrote the log that is answered. */
+    static final String POD = "X-Highlander-Pod";
+    /** Says how many pods the workload has. */
+    static final String PODS = "X-Highlander-Pods";
+
+    private static final Logger log = LoggerFactory.getLogger(WorkloadRoutes.class);
+    private static final String NAME = "([a-z0-9][-a-z0-9.]*(?:/[a-z0-9][-a-z0-9.]*)?)";
+    private static final Pattern ORDER = Pattern
+            .compile("/api/workloads/" + NAME + "/(suspend|resume|restart|run|switchover)");
+    private static final Pattern DETAIL = Pattern.compile("/api/workloads/" + NAME + "/detail");
+    private static final Pattern LOG = Pattern.compile("/api/logs/" + NAME);
+    private static final Pattern TEXT = Pattern.compile("[a-z0-9][-a-z0-9.]{0,252}");
+    private static final int MOST = 10_000_000;
+
+    private final StatusSource source;
+    private final WorkloadControl control;
+    private final StatusDocuments documents;
+
+    WorkloadRoutes(StatusSource source, WorkloadControl control, InstantSource clock) {
+        this.documents = new StatusDocuments(source, clock);
+        this.source = source;
+        this.control = control;
+    }
+
+    /** What a request is answered that can't be carried out as it is. */
+    private static final class Unanswerable extends RuntimeException {
+        private static final long serialVersionUID = 1;
+        private final int code;
+
+        Unanswerable(int code, String message) {
+            super(message, null, false, false);
+            this.code = code;
+        }
+
+        Answer answer() {
+            return Answer.error(code, String.valueOf(getMessage()));
+        }
+    }
+
+    static boolean isOrder(String path) {
+        return ORDER.matcher(path).matches();
+    }
+
+    /** The word of the order that a path names: {@code suspend}. */
+    static String order(String path) {
+        return path.substring(path.lastIndexOf('/') + 1);
+    }
+
+    static boolean isLog(String path) {
+        return LOG.matcher(path).matches();
+    }
+
+    /** Whether a path asks for a workload's detail, and is not the full name of a workload called {@code detail}. */
+    boolean isDetail(String path) {
+        Matcher matcher = DETAIL.matcher(path);
+        return matcher.matches() && (matcher.group(1).contains("/")
+                || source.workloads("detail").stream().noneMatch(w -> w.namespace().equals(matcher.group(1))));
+    }
+
+    /** The document of {@code GET /api/workloads/NAME}, with the fields of its {@link WorkloadDetail}. */
+    Answer detail(String path, Fields query) {
+        try {
+            WorkloadStatusView workload = status(DETAIL, path, query);
+            Map<String, Object> document = documents.workload(workload);
+            Json.tree(source.detail(workload)).properties()
+                    .forEach(field -> document.put(field.getKey(), field.getValue()));
+            return Answer.success(document);
+        } catch (Unanswerable e) {
+            return e.answer();
+        } catch (RuntimeException e) {
+            log.error("event=detail-failed path=\"{}\"", path, e);
+            return Answer.error(500, "the workload could not be read; the controller's log says why");
+        }
+    }
+
+    Answer carryOut(String path, Fields query) {
+        String order = order(path).toUpperCase(Locale.ROOT);
+        try {
+            WorkloadControl.Name name = find(ORDER, path, query);
+            String said = order.equals("SWITCHOVER")
+                    ? control.switchover(name, text(query, "to"))
+                    : control.carryOut(WorkloadControl.Order.valueOf(order), name);
+            log.info("event=order order={} workload=\"{}\" said=\"{}\"", order, name, said);
+            Map<String, Object> done = new LinkedHashMap<>();
+            done.put("type", name.kind().type());
+            done.put("namespace", name.namespace());
+            done.put("name", name.name());
+            done.put("message", said);
+            return Answer.success(done);
+        } catch (Unanswerable e) {
+            return e.answer();
+        } catch (RefusedException e) {
+            return Answer.error(409, String.valueOf(e.getMessage()));
+        } catch (RuntimeException e) {
+            log.error("event=order-failed path=\"{}\"", path, e);
+            return Answer.error(500, "this could not be carried out; the log says why");
+        }
+    }
+
+    /**
+     * Sends a log.
+     *
+     * @return what to answer instead, if there is none to send; else all has been answered
+     */
+    Optional<Answer> log(String path, Fields query, Response response, Callback callback) {
+        WorkloadControl.Log found;
+        try {
+            found = control.log(find(LOG, path, query), part(query));
+        } catch (Unanswerable e) {
+            return Optional.of(e.answer());
+        } catch (RefusedException e) {
+            return Optional.of(Answer.error(409, String.valueOf(e.getMessage())));
+        } catch (RuntimeException e) {
+            log.error("event=log-failed path=\"{}\"", path, e);
+            return Optional.of(Answer.error(500, "the log could not be read; the controller's own log says why"));
+        }
+        response.setStatus(200);
+        response.getHeaders().put(HttpHeader.CONTENT_TYPE, Answer.TEXT).put(HttpHeader.CACHE_CONTROL, "no-store")
+                .put(POD, found.pod()).put(PODS, found.pods());
+        try (InputStream text = found.text(); OutputStream out = Content.Sink.asOutputStream(response)) {
+            text.transferTo(out);
+        } catch (IOException e) {
+            callback.failed(e); // the reader has gone, or the cluster: either way the answer ends here
+            return Optional.empty();
+        }
+        callback.succeeded();
+        return Optional.empty();
+    }
+
+    /** Says where or of which kind there is one of that name, if there is. */
+    private String unknown(String name) {
+        String others = source.workloads(name).stream()
+                .map(w -> new WorkloadControl.Name(w.kind(), w.namespace(), w.name()).toString())
+                .collect(Collectors.joining(", "));
+        return others.isEmpty() ? "no workload is called " + name : "no such workload; there is " + others;
+    }
+
+    private static WorkloadControl.LogPart part(Fields query) {
+        return new WorkloadControl.LogPart(text(query, "pod"), text(query, "container"), flag(query, "previous"),
+                number(query, "tail"), number(query, "sinceSeconds"),
+                read(query, "sinceTime", "a time such as 2026-03-14T12:00:00Z", text -> {
+                    try {
+                        return Optional.of(Instant.parse(text));
+                    } catch (DateTimeParseException e) {
+                        return Optional.empty();
+                    }
+                }), flag(query, "timestamps"));
+    }
+
+    private static Optional<String> text(Fields query, String name) {
+        return read(query, name, "a name", text -> Optional.of(text).filter(it -> TEXT.matcher(it).matches()));
+    }
+
+    private static Optional<Integer> number(Fields query, String name) {
+        return read(query, name, "a whole number from 0 to " + MOST,
+                text -> text.matches("[0-9]{1,8}") && Integer.parseInt(text) <= MOST
+                        ? Optional.of(Integer.valueOf(text))
+                        : Optional.empty());
+    }
+
+    private static boolean flag(Fields query, String name) {
+        return read(query, name, "true or false", text -> switch (text) {
+            case "true" -> Optional.of(true);
+            case "false" -> Optional.of(false);
+            default -> Optional.<Boolean>empty();
+        }).orElse(false);
+    }
+
+    private static <T> Optional<T> read(Fields query, String name, String expected,
+            Function<String, Optional<T>> reading) {
+        String text = query.getValue(name);
+        if (text == null || text.isEmpty()) {
+            return Optional.empty();
+        }
+        Optional<T> value = reading.apply(text);
+        if (value.isEmpty()) {
+            throw new Unanswerable(400, name + ": expected " + expected);
+        }
+        return value;
+    }
+
+    private WorkloadControl.Name find(Pattern pattern, String path, Fields query) {
+        return name(status(pattern, path, query));
+    }
+
+    private static WorkloadControl.Name name(WorkloadStatusView workload) {
+        return new WorkloadControl.Name(workload.kind(), workload.namespace(), workload.name());
+    }
+
+    /** The one workload of that name, kind and namespace, of which a request may leave out what is clear without. */
+    private WorkloadStatusView status(Pattern pattern, String path, Fields query) {
+        Matcher matcher = pattern.matcher(path);
+        if (!matcher.matches()) {
+            throw new IllegalArgumentException(path);
+        }
+        String name = matcher.group(1);
+        Optional<String> namespace = text(query, "namespace");
+        Optional<WorkloadStatusView.Kind> kind = read(query, "kind",
+                "one of " + Arrays.stream(WorkloadStatusView.Kind.values()).map(WorkloadStatusView.Kind::type)
+                        .collect(Collectors.joining(", ")),
+                text -> Arrays.stream(WorkloadStatusView.Kind.values()).filter(it -> it.type().equals(text))
+                        .findFirst());
+        List<WorkloadStatusView> found = source.workloads(name.substring(name.indexOf('/') + 1)).stream()
+                .filter(w -> w.name().equals(name) || (w.namespace() + "/" + w.name()).equals(name))
+                .filter(w -> namespace.isEmpty() || namespace.get().equals(w.namespace()))
+                .filter(w -> kind.isEmpty() || kind.get() == w.kind()).toList();
+        if (found.isEmpty()) {
+            throw new Unanswerable(404, unknown(name));
+        }
+        if (found.size() > 1) {
+            throw new Unanswerable(400, found.size() + " workloads are called " + name + ": "
+                    + found.stream().map(w -> name(w).toString()).collect(Collectors.joining(", "))
+                    + "; say which, by namespace or kind");
+        }
+        return found.getFirst();
+    }
+}

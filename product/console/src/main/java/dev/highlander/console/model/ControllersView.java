@@ -1,0 +1,64 @@
+package dev.highlander.console.model;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The controllers of a tenant, as one of them sees them.
+ *
+ * @param leader empty if nobody is known to lead
+ * @param controllers the leader first, then by id
+ * @param clusters this one, and the active one if that is another
+ * @param raft absent if ownership is kept elsewhere
+ */
+public record ControllersView(String leader, long epoch, List<Controller> controllers, List<Cluster> clusters,
+        Optional<RaftView> raft) {
+    /** Copies the lists. */
+    public ControllersView {
+        controllers = List.copyOf(controllers);
+        clusters = List.copyOf(clusters);
+    }
+
+    /**
+     * A controller.
+     *
+     * @param role {@code leader} or {@code standby}
+     * @param self whether it is the one that answers
+     * @param note what else is known of it, for people; may be empty
+     */
+    public record Controller(String id, String role, boolean self, String note) {}
+
+    /**
+     * A cluster.
+     *
+     * @param active whether the tenant's workloads may run there
+     * @param self whether the controller that answers is in it
+     * @param healthy whether its API server answers; known of the own cluster only
+     */
+    public record Cluster(String name, boolean active, boolean self, Optional<Boolean> healthy) {}
+
+    /** What a source says of itself and the leader, with these other standbys. */
+    public static ControllersView of(StatusSource source, List<Controller> standbys) {
+        ControllerStatus own = source.controller();
+        String leader = own.leadership().currentLeader();
+        List<Controller> all = new ArrayList<>();
+        if (!leader.isEmpty()) {
+            all.add(new Controller(leader, "leader", leader.equals(own.id()), ""));
+        }
+        if (!leader.equals(own.id())) {
+            all.add(new Controller(own.id(), "standby", true, ""));
+        }
+        standbys.stream().filter(other -> all.stream().noneMatch(known -> known.id.equals(other.id)))
+                .forEachOrdered(all::add);
+        all.sort(Comparator.comparing(Controller::role).thenComparing(Controller::id));
+        String active = source.activeCluster().orElse(own.clusterName());
+        List<Cluster> clusters = new ArrayList<>(List.of(new Cluster(own.clusterName(),
+                active.equals(own.clusterName()), true, Optional.of(own.clusterHealthy()))));
+        if (!active.equals(own.clusterName())) {
+            clusters.add(new Cluster(active, true, false, Optional.empty()));
+        }
+        return new ControllersView(leader, own.leadership().epoch(), all, clusters, source.raft());
+    }
+}

@@ -1,0 +1,80 @@
+// Buttons that change something. Each asks for confirmation, sends one POST and reports the result.
+
+import { $, api, refresh, session, toast } from './link.js';
+import { KINDS, h } from './view.js';
+
+const ACTION_TIMEOUT = 60000;
+
+/** A button for an action: { label, title and effect for the dialog, path to POST to }; nothing for a user who may only read. */
+function button({ label, title, effect, path }) {
+  if (session.role !== 'operate') return '';
+  return h('button', { class: 'act', type: 'button', 'data-key': path, 'data-post': path, 'data-title': title, 'data-effect': effect,
+    'aria-haspopup': 'dialog', 'aria-label': title.startsWith(label) ? title : `${label}: ${title}` }, label);
+}
+
+function workloadPath(w, action, more = {}) {
+  return `/api/workloads/${encodeURIComponent(w.name)}/${action}?${new URLSearchParams({ namespace: w.namespace, kind: w.type, ...more })}`;
+}
+
+const describe = (w) => `${KINDS[w.type] ?? w.type} ${w.namespace}/${w.name}`;
+
+/** The actions that apply to a workload in its present state. */
+export function workloadActions(w) {
+  const act = (action, label, effect) => button({ label, title: `${label} ${describe(w)}`, effect, path: workloadPath(w, action) });
+  const cron = w.type === 'cronjob';
+  const suspended = w.phase === 'Suspended' || w.details?.suspend;
+  return h('span', { class: 'acts' },
+    w.details?.standbys > 0 && !suspended ? switchover(w) : '',
+    cron ? act('run', 'Run', 'A run starts now, outside the schedule.') : '',
+    cron || suspended ? '' : act('restart', 'Restart', 'Its pods are replaced. It is down until the new ones have started.'),
+    suspended ? act('resume', 'Resume', cron ? 'Runs start on schedule again.' : 'It starts again.')
+      : act('suspend', 'Suspend', cron ? 'No scheduled run starts until it is resumed.' : 'It stops until it is resumed.'));
+}
+
+/** Moves a guarded workload to the standby in this pod, or to any. */
+export function switchover(w, pod) {
+  return button({ label: pod ? 'Switch to this pod' : 'Switch over', title: `Switch over ${describe(w)}${pod ? ` to ${pod}` : ''}`,
+    effect: 'The holder stops and releases its lease. Then a standby starts under a new epoch.',
+    path: workloadPath(w, 'switchover', pod ? { to: pod } : {}) });
+}
+
+/** Makes the leader hand over to this controller, or to any. */
+export function stepDown(leader, successor) {
+  return button({ label: successor ? 'Make leader' : 'Step down', title: successor ? `Hand leadership from ${leader} to ${successor}` : `Step down ${leader}`,
+    effect: `${leader} releases its lease and becomes a standby. ${successor ?? 'Another controller, or without one the same,'} then leads under a new epoch.`,
+    path: `/api/step-down${successor ? `?${new URLSearchParams({ successor })}` : ''}` });
+}
+
+/** The action that the dialog asks about. A copy, since a poll may redraw its button meanwhile. */
+let pending = null;
+
+/** The dialog opens with the focus on Cancel; Escape cancels too. */
+function ask(target) {
+  pending = { ...target.dataset };
+  $('confirm-title').textContent = `${pending.title}?`;
+  $('confirm-effect').textContent = pending.effect;
+  $('confirm-yes').textContent = target.textContent;
+  $('confirm').showModal();
+}
+
+async function perform({ post, title }) {
+  toast(`${title}…`, false);
+  try {
+    const intent = new URL(post, location.href).pathname.split('/').pop();
+    const result = await api(post, { method: 'POST', headers: { 'X-Highlander-Intent': intent } }, ACTION_TIMEOUT);
+    toast(result.message ?? `${result.steppedDown} has stepped down.`, false);
+  } catch (error) {
+    toast(error.status === 0 ? `${title}: no response. Check the state before you try again.` : `${title} failed: ${error.message}`, true);
+  }
+  refresh();
+}
+
+$('confirm-yes').addEventListener('click', () => {
+  $('confirm').close();
+  perform(pending);
+});
+$('confirm-no').addEventListener('click', () => $('confirm').close());
+$('main').addEventListener('click', (event) => {
+  const target = event.target.closest('button[data-post]');
+  if (target) ask(target);
+});

@@ -1,0 +1,181 @@
+// The connection to the controller: signs in, polls, and reports when the data are stale.
+// Pages poll rather than hold a stream, because a browser opens only six connections to a host: a seventh tab would hang.
+
+import { children } from './morph.js';
+import { ago, h, span } from './view.js';
+
+const MIN_INTERVAL = 1000;
+const MAX_INTERVAL = 5000;
+const REQUEST_TIMEOUT = 10000;
+export const $ = (id) => document.getElementById(id);
+
+/** The user's role, and whether the console requires authentication. */
+export const session = { role: 'read', guarded: false };
+
+let page = null;
+let signedIn = false;
+let clockOffset = 0; // the controller's clock minus ours, so that ages are right on a machine with a wrong clock
+let loadedAt = null;
+let timer = 0;
+let round = 0; // only the newest poll may draw
+
+/** Now, by the controller's clock. */
+export const now = () => Date.now() + clockOffset;
+
+/** A failed request; status is 0 if there was no response. */
+export class RequestError extends Error {
+  constructor(status, message) {
+    super(message);
+    this.status = status;
+  }
+}
+
+/** The successful response to a request, with its body as text. */
+export async function request(path, options = {}, timeout = REQUEST_TIMEOUT) {
+  let response;
+  let text;
+  try {
+    response = await fetch(path, { ...options, signal: AbortSignal.timeout(timeout) });
+    text = await response.text();
+  } catch {
+    throw new RequestError(0, 'The controller does not respond.');
+  }
+  if (response.ok) return { headers: response.headers, text };
+  // A proxy in front of the console may send errors that are not JSON.
+  const json = response.headers.get('Content-Type')?.startsWith('application/json');
+  throw new RequestError(response.status, (json && JSON.parse(text).error) || `HTTP ${response.status}`);
+}
+
+/** The data of a response under /api. */
+export async function api(path, options, timeout) {
+  return JSON.parse((await request(path, options, timeout)).text).data;
+}
+
+/** Starts a page: { load() fetches its data; draw(data, summary) shows them }. */
+export function open(view) {
+  page = view;
+  $('login').addEventListener('submit', signIn);
+  $('leave').addEventListener('click', signOut);
+  document.addEventListener('visibilitychange', () => { if (!document.hidden && $('login').hidden) refresh(); });
+  setInterval(ages, 1000);
+  refresh();
+}
+
+/** Polls now, and goes on polling while the tab is visible. */
+export async function refresh() {
+  clearTimeout(timer);
+  const mine = ++round;
+  const started = performance.now();
+  try {
+    if (!signedIn) Object.assign(session, await api('/api/session'));
+    // One after the other, so that they reuse one connection, and behind a Service reach one controller.
+    const summary = setClock(await api('/api/summary'));
+    const data = await page.load();
+    if (mine !== round) return;
+    signedIn = true;
+    loadedAt = performance.now();
+    drawFrame(summary.controller);
+    page.draw(data, summary);
+    ages();
+    $('main').removeAttribute('aria-busy');
+  } catch (error) {
+    if (mine !== round) return;
+    if (error.status === 401) return askForToken();
+    if (!(error instanceof RequestError)) reportError(error);
+    signedIn = false; // the controller may come back with other settings
+    showFailure(error);
+  }
+  // A controller that responds slowly is busy, and is polled less often.
+  const interval = Math.min(MAX_INTERVAL, Math.max(MIN_INTERVAL, 4 * (performance.now() - started)));
+  if (!document.hidden) timer = setTimeout(refresh, interval);
+}
+
+function setClock(summary) {
+  clockOffset = Date.parse(summary.now) - Date.now();
+  return summary;
+}
+
+function drawFrame(controller) {
+  $('login').hidden = $('lost').hidden = true;
+  $('main').hidden = $('raw').hidden = false;
+  $('main').classList.remove('stale');
+  $('leave').hidden = !session.guarded;
+  showLink('live', 'live');
+  children($('where'), [h('span', {}, h('b', {}, controller.id)), h('span', {}, `tenant ${controller.tenant}`), h('span', {}, `cluster ${controller.cluster}`)]);
+  setText('foot', `Highlander ${controller.version}`);
+}
+
+function showFailure(error) {
+  showLink('gone', error.status === 0 ? 'no connection' : 'error');
+  $('main').classList.toggle('stale', loadedAt !== null);
+  const age = loadedAt === null ? '' : ` Last updated ${ago(performance.now() - loadedAt)}.`;
+  setText('lost', `${error.message.replace(/\.?$/, '.')}${age} Retrying…`);
+}
+
+function showLink(style, text) {
+  $('link').className = `link ${style}`;
+  setText('link-text', text);
+}
+
+/** Sets an element's text, and hides it while that is empty. Equal text is left alone, so a selection in it survives. */
+export function setText(id, text) {
+  if ($(id).textContent !== text) $(id).textContent = text;
+  $(id).hidden = !text;
+}
+
+function askForToken() {
+  signedIn = false;
+  $('confirm').close();
+  $('main').hidden = $('raw').hidden = $('leave').hidden = $('lost').hidden = true;
+  showLink('', 'signed out');
+  $('where').replaceChildren();
+  document.title = 'Sign in · Highlander';
+  $('login').hidden = false;
+  $('token').focus();
+}
+
+async function signIn(event) {
+  event.preventDefault();
+  setText('login-said', '');
+  const token = $('token').value.trim();
+  if (!/^[ -~]+$/.test(token)) return setText('login-said', 'This token is not valid: a token has only ASCII characters.');
+  try {
+    await api('/api/session', { method: 'POST', headers: { 'X-Highlander-Intent': 'session', Authorization: `Bearer ${token}` } });
+  } catch (error) {
+    return setText('login-said', error.status === 401 ? 'This token is not valid.' : error.message);
+  }
+  $('token').value = '';
+  refresh();
+}
+
+async function signOut() {
+  try {
+    await api('/api/session', { method: 'DELETE' });
+  } catch (error) {
+    return toast(`You are still signed in. ${error.message}`, true);
+  }
+  location.reload(); // drops the data that the page holds
+}
+
+let toastTimer = 0;
+
+/** Reports the result of an action. A failure stays until it is dismissed. */
+export function toast(text, failed) {
+  clearTimeout(toastTimer);
+  const dismiss = h('button', { class: 'act', type: 'button' }, 'Dismiss');
+  const clear = () => $('said').replaceChildren();
+  dismiss.addEventListener('click', clear);
+  $('said').replaceChildren(h('p', { class: failed ? 'said bad' : 'said' }, h('span', {}, text), dismiss));
+  if (!failed) toastTimer = setTimeout(clear, 15000);
+}
+
+/** Updates every text that shows an age. */
+export function ages() {
+  const at = now();
+  for (const element of document.querySelectorAll('[data-since]')) {
+    const millis = at - Date.parse(element.dataset.since);
+    const { form } = element.dataset;
+    const text = form === 'ago' ? ago(millis) : form === 'in' ? `in ${span(-millis)}` : span(millis);
+    if (element.textContent !== text) element.textContent = text;
+  }
+}

@@ -1,0 +1,84 @@
+// The log panel of a workload's page. It polls on its own, so that a slow node delays nothing else.
+
+import { $, RequestError, request, setText } from './link.js';
+import { children } from './morph.js';
+import { h } from './view.js';
+
+const POLL_INTERVAL = 2000;
+const TAIL = 500;
+
+let workload = null;
+let previous = false;
+let loading = false;
+let loadedAt = -Infinity;
+let round = 0; // only the newest request may draw
+
+/** A log without terminal colour codes. */
+export const plainLog = (text) => text.replace(/\x1b\[[0-9;]*[A-Za-z]/g, '');
+
+/** Called after each poll of the page, with the workload's detail. */
+export function followLog(w) {
+  workload = w;
+  offer($('log-pod'), 'Active pod', w.pods.map((pod) => pod.name));
+  offer($('log-container'), 'Main container', w.pods.flatMap((pod) => pod.containers.slice(1)).map((container) => container.name));
+  if (!loading && performance.now() - loadedAt >= POLL_INTERVAL) load();
+}
+
+/** The chosen name stays on offer when it is gone, so that the panel never switches to another log by itself. */
+function offer(select, fallback, names) {
+  const chosen = select.value;
+  children(select, [h('option', { value: '' }, fallback),
+    ...[...new Set([...names, chosen].filter(Boolean))].sort().map((name) => h('option', { value: name, 'data-key': name }, name))]);
+  if (select.value !== chosen) select.value = chosen;
+  select.hidden = select.length === 1;
+}
+
+function address(more) {
+  const query = new URLSearchParams({ namespace: workload.namespace, kind: workload.type, previous, ...more });
+  if ($('log-pod').value) query.set('pod', $('log-pod').value);
+  if ($('log-container').value) query.set('container', $('log-container').value);
+  return `/api/logs/${encodeURIComponent(workload.name)}?${query}`;
+}
+
+async function load(switched = false) {
+  const mine = ++round;
+  const log = $('log');
+  loading = true;
+  $('log-all').href = address();
+  try {
+    const { headers, text } = await request(address({ tail: TAIL }));
+    if (mine !== round) return;
+    // Someone who has scrolled up or selected text is reading: the lines must not move.
+    const selecting = !getSelection().isCollapsed && log.contains(getSelection().anchorNode);
+    const paused = !switched && (selecting || log.scrollHeight - log.scrollTop - log.clientHeight > 24);
+    if (!paused) {
+      setText('log', plainLog(text));
+      log.scrollTop = log.scrollHeight;
+      log.dataset.pod = headers.get('X-Highlander-Pod');
+    }
+    setText('log-source', `${log.dataset.pod} · ${paused ? 'paused while you read' : `last ${TAIL} lines`}`);
+    setText('log-note', text ? '' : 'The log is empty.');
+  } catch (error) {
+    if (!(error instanceof RequestError)) reportError(error);
+    if (mine !== round) return;
+    setText('log-note', `No ${previous ? 'previous ' : ''}log: ${error.message}`);
+  }
+  loading = false;
+  loadedAt = performance.now();
+}
+
+function switchLog() {
+  for (const id of ['log', 'log-source']) setText(id, '');
+  setText('log-note', 'Loading…');
+  load(true);
+}
+
+for (const id of ['log-pod', 'log-container']) $(id).addEventListener('change', switchLog);
+for (const id of ['log-live', 'log-previous']) {
+  $(id).addEventListener('click', () => {
+    previous = id === 'log-previous';
+    $('log-live').setAttribute('aria-pressed', String(!previous));
+    $('log-previous').setAttribute('aria-pressed', String(previous));
+    switchLog();
+  });
+}

@@ -1,0 +1,112 @@
+// How the state looks: pure functions from data to text and elements. No time is read here and nothing is fetched.
+
+/** A span of milliseconds in the two largest units that say something: "3 d 4 h", "12 s". */
+export function span(millis) {
+  const s = Math.max(0, Math.floor(millis / 1000));
+  if (s < 60) return `${s} s`;
+  if (s < 3600) return s < 600 && s % 60 ? `${Math.floor(s / 60)} min ${s % 60} s` : `${Math.floor(s / 60)} min`;
+  const h = Math.floor(s / 3600);
+  if (h < 48) return Math.floor(s / 60) % 60 ? `${h} h ${Math.floor(s / 60) % 60} min` : `${h} h`;
+  return h % 24 ? `${Math.floor(h / 24)} d ${h % 24} h` : `${Math.floor(h / 24)} d`;
+}
+
+/** How long ago, in one unit: "just now", "5 min ago". */
+export function ago(millis) {
+  if (millis < 2000) return 'just now';
+  if (millis < 60000) return `${Math.floor(millis / 1000)} s ago`;
+  if (millis < 3600000) return `${Math.floor(millis / 60000)} min ago`;
+  if (millis < 172800000) return `${Math.floor(millis / 3600000)} h ago`;
+  return `${Math.floor(millis / 86400000)} d ago`;
+}
+
+/** When an instant was, in the reader's time zone: the time of day, or the date if that was another day. */
+export function when(iso, now) {
+  const at = new Date(iso);
+  return at.toDateString() === new Date(now).toDateString()
+    ? at.toLocaleTimeString([], { hour: '2-digit', minute: '2-digit', second: '2-digit', hourCycle: 'h23' })
+    : at.toLocaleDateString([], { day: 'numeric', month: 'short' });
+}
+
+/** An instant in full, in the reader's time zone: "2026-03-14 12:00:00", with milliseconds on request. */
+export function timestamp(at, millis = false) {
+  const date = new Date(at);
+  const local = new Date(date.getTime() - date.getTimezoneOffset() * 60000).toISOString();
+  return h('time', { datetime: date.toISOString(), title: date.toISOString() }, local.slice(0, millis ? 23 : 19).replace('T', ' '));
+}
+
+/** Like span, but exact enough for a gap: "340 ms", "2.4 s". */
+export function duration(millis) {
+  if (millis <= 0) return '< 1 s'; // container statuses have whole seconds
+  if (millis < 1000) return `${Math.round(millis)} ms`;
+  return millis < 59950 ? `${Number((millis / 1000).toFixed(1))} s` : span(Math.max(millis, 60000));
+}
+
+function fill(element, attributes, children) {
+  for (const [name, value] of Object.entries(attributes)) {
+    if (value !== undefined && value !== false) element.setAttribute(name, value === true ? '' : value);
+  }
+  element.append(...children.flat(Infinity).filter((child) => child !== undefined && child !== null && child !== ''));
+  return element;
+}
+
+/** An element with attributes and children; text is always text. */
+export const h = (tag, attributes = {}, ...children) => fill(document.createElement(tag), attributes, children);
+
+/** The same for SVG. */
+export const svg = (tag, attributes = {}, ...children) => fill(document.createElementNS('http://www.w3.org/2000/svg', tag), attributes, children);
+
+/** An age that the page updates every second. form: "ago", "span", or "in" for a time to come. */
+export function sinceText(iso, form) {
+  return iso ? h('span', { 'data-since': iso, 'data-form': form, title: new Date(iso).toLocaleString() }) : '–';
+}
+
+export const KINDS = { process: 'process', cronjob: 'cron job', service: 'service', persistent: 'persistent set' };
+const RESOURCES = { WorkloadProcess: 'process', WorkloadCronJob: 'cronjob', WorkloadService: 'service', WorkloadPersistent: 'persistent' };
+
+export function workloadAddress({ type, namespace, name }) {
+  return `/workloads/${[type, namespace, name].map(encodeURIComponent).join('/')}`;
+}
+
+export function fullName({ namespace, name }) {
+  return h('span', { class: 'name' }, h('span', { class: 'ns' }, `${namespace}/`), name);
+}
+
+export const badge = (tone, text) => h('span', { class: `state ${tone}` }, text);
+
+/** "good", "care", "bad", or "" for a workload that is not meant to run. */
+export function workloadTone(w) {
+  if (['Failed', 'Refused', 'Stalled'].includes(w.phase)) return 'bad';
+  if (w.phase === 'Completed' || w.phase === 'Suspended') return '';
+  return w.healthy ? 'good' : 'care';
+}
+
+/** The phase, as the CLI and kubectl show it. */
+export function workloadState(w) {
+  const tone = workloadTone(w);
+  return badge(tone, tone === 'care' && ['Running', 'Scheduled'].includes(w.phase) ? `${w.phase}, unhealthy` : w.phase);
+}
+
+export function podState(status) {
+  if (status === 'Running') return badge('good', status);
+  if (status === 'Succeeded') return badge('', status);
+  return badge(/Failed|Err|BackOff|Invalid/.test(status) ? 'bad' : 'care', status);
+}
+
+/** Events, which scroll by keyboard too; or a note if there are none. */
+export function eventList(events, now, empty) {
+  return events.length ? h('ol', { class: 'log', tabindex: 0, 'aria-label': 'Events' }, events.map((event) => eventItem(event, now))) : h('p', { class: 'empty' }, empty);
+}
+
+export function eventItem(e, now) {
+  const [, resource, namespace, name] = /^(Workload\w+) ([^/]+)\/(.+)$/.exec(e.subject) ?? [];
+  const subject = RESOURCES[resource] ? h('a', { class: 'name', href: workloadAddress({ type: RESOURCES[resource], namespace, name }) }, e.subject)
+    : h('span', { class: 'name' }, e.subject);
+  return h('li', { class: e.warning ? 'warn' : undefined },
+    h('time', { datetime: e.at, title: new Date(e.at).toLocaleString() }, when(e.at, now)),
+    h('p', { class: 'what' }, h('b', {}, e.warning ? `Warning: ${e.reason}` : e.reason), ` · ${e.message}`),
+    h('p', { class: 'more' }, subject, e.count > 1 ? `, ${e.count} times` : ''));
+}
+
+export function fact(name, value, { bad = false, more = '' } = {}) {
+  return h('div', {}, h('dt', {}, name), h('dd', { class: bad ? 'bad' : undefined }, value, more ? h('small', {}, ' ', more) : ''));
+}

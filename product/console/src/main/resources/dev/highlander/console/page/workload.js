@@ -1,0 +1,166 @@
+// The page of one workload, at /workloads/KIND/NAMESPACE/NAME.
+
+import { switchover, workloadActions } from './actions.js';
+import { $, ages, api, now, open, setText } from './link.js';
+import { followLog, plainLog } from './logs.js';
+import { children } from './morph.js';
+import { table } from './table.js';
+import { timeline, verdict } from './timeline.js';
+import { KINDS, badge, duration, eventList, fact, fullName, h, podState, sinceText, timestamp, workloadState, workloadTone } from './view.js';
+
+const [type, namespace, name] = location.pathname.split('/').slice(2).map(decodeURIComponent);
+const HEALTHY = { Running: 'Healthy.', Scheduled: 'Waiting for its next run.', Completed: 'It has finished and is not started again.' };
+const EXIT_LINES = 5;
+const RUN_TONES = { Succeeded: 'good', Running: 'care', Waiting: 'care', Failed: 'bad' };
+
+let shown = null;
+let timelinePage = 1;
+
+async function load() {
+  try {
+    return await api(`/api/workloads/${encodeURIComponent(namespace)}/${encodeURIComponent(name)}/detail?${new URLSearchParams({ kind: type })}`);
+  } catch (error) {
+    if (error.status === 404 || error.status === 400) return { missing: error.message };
+    throw error;
+  }
+}
+
+function draw(w) {
+  shown = w;
+  document.title = `${name} · ${w.missing ? 'not found' : w.phase} · Highlander`;
+  for (const panel of document.querySelectorAll('[data-detail]')) panel.hidden = Boolean(w.missing);
+  $('cron-panel').hidden = !w.cron;
+  children($('status'), [w.missing ? notFound(w.missing) : status(w)]);
+  if (w.missing) return;
+  children($('cron'), w.cron ? cron(w.cron) : []);
+  drawTimeline();
+  children($('pods'), [pods(w)]);
+  children($('events'), [eventList(w.events, now(), 'No recent events.')]);
+  children($('conditions'), [conditions(w.conditions)]);
+  setText('origin', w.origin ? `from ${w.origin}` : '');
+  setText('spec', Object.keys(w.spec).length ? yaml(w.spec).join('\n') : 'No valid spec is available.');
+  followLog(w);
+}
+
+function drawTimeline() {
+  const { source, knownSince } = shown.timeline;
+  children($('timeline-tally'), [h('span', {}, source === 'lease' ? 'from the guard’s lease' : 'from container statuses',
+    knownSince ? [', complete since ', timestamp(knownSince)] : '')]);
+  children($('timeline'), timeline(shown.timeline, { page: timelinePage, now: now(), width: $('timeline').clientWidth, scheduled: type === 'cronjob' }));
+}
+
+function notFound(why) {
+  return h('section', { class: 'leader', 'aria-labelledby': 'name' },
+    h('p', { class: 'eyebrow' }, 'Workload not found'),
+    h('h1', { id: 'name' }, fullName({ namespace, name })),
+    h('p', { class: 'cause' }, why, '. ', h('a', { href: '/' }, 'See all workloads')));
+}
+
+function status(w) {
+  const holder = w.pods.find((pod) => pod.role === 'holder');
+  const { epoch } = w.details;
+  return h('section', { class: 'leader', 'aria-labelledby': 'name' },
+    h('p', { class: 'eyebrow' }, `${w.guarded ? 'guarded ' : ''}${KINDS[w.type] ?? w.type}`),
+    h('h1', { id: 'name' }, fullName(w)),
+    h('div', { class: 'aside' }, workloadActions(w)),
+    h('p', { class: `cause ${workloadTone(w)}`, id: 'cause', role: 'status' }, workloadState(w), ' ',
+      w.cause.reason && w.cause.reason !== w.phase ? h('b', {}, w.cause.reason, w.cause.message ? ': ' : '') : '',
+      w.cause.message || (w.healthy && HEALTHY[w.phase]) || ''),
+    w.lastError && !w.cause.message.includes(w.lastError) ? h('p', { class: 'error past' }, `Last error: ${w.lastError}`) : '',
+    w.lastExit?.exitCode && !w.healthy ? lastExit(w.lastExit) : '',
+    h('dl', { class: 'facts' },
+      fact('Last change', sinceText(w.lastTransition, 'ago')),
+      fact('Restarts', String(w.restarts)),
+      // Each replica of a persistent set has a holder of its own: the pods' table names them.
+      w.guarded && w.type !== 'persistent' ? [
+        fact('Holder', holder?.name ?? 'none', { more: holder?.node ? `on ${holder.node}` : '' }),
+        fact('Epoch', epoch ? String(epoch) : '–'),
+        fact('Standbys', String(w.pods.filter((pod) => pod.role === 'standby').length))] : '',
+      fact('Ran twice?', verdict(w.timeline).answer, { bad: w.timeline.verdict === 'overlap',
+        more: w.timeline.verdict === 'no-overlap' && w.timeline.knownSince ? ['in the last ', sinceText(w.timeline.knownSince, 'span')] : '' })));
+}
+
+function lastExit({ pod, exitCode, at, log }) {
+  return h('div', { class: 'exit' },
+    h('p', { class: 'note' }, `Last exit: ${pod} with code ${exitCode}`, at ? [', ', sinceText(at, 'ago')] : ''),
+    log.length ? h('pre', { class: 'text', tabindex: 0, role: 'group', 'aria-label': 'Last log lines' }, plainLog(log.slice(-EXIT_LINES).join('\n'))) : '');
+}
+
+function cron({ schedule, timeZone, suspended, next, runs }) {
+  const took = (run) => {
+    if (run.startedAt && run.finishedAt) return duration(Date.parse(run.finishedAt) - Date.parse(run.startedAt));
+    return run.result === 'Running' ? sinceText(run.startedAt, 'span') : '–';
+  };
+  return [
+    h('dl', { class: 'facts' },
+      fact('Schedule', h('code', {}, schedule), { more: timeZone }),
+      next ? fact('Next run', sinceText(next, 'in'), { more: timestamp(next) }) : fact('Next run', suspended ? 'suspended' : 'none')),
+    table([
+      { title: 'Job', cell: (run) => [h('span', { class: 'name' }, run.job), problem(run.message)] },
+      { title: 'Result', style: 'badge', cell: (run) => badge(RUN_TONES[run.result] ?? '', run.result) },
+      { title: 'Scheduled', cell: (run) => (run.scheduledAt ? timestamp(run.scheduledAt) : 'manually') },
+      { title: 'Started', cell: (run) => (run.startedAt ? timestamp(run.startedAt) : '–') },
+      { title: 'Duration', style: 'num', cell: took }],
+    runs, { caption: 'Runs, newest first', empty: 'No runs are kept.', key: (run) => run.job })];
+}
+
+const problem = (text) => (text ? h('span', { class: 'error' }, text) : '');
+
+function pods(w) {
+  const role = { title: 'Role', style: 'badge', cell: (pod) => (pod.role ? badge(pod.role === 'holder' ? 'good' : '', pod.role) : '') };
+  const action = { title: 'Actions', style: 'end', cell: (pod) => h('span', { class: 'acts' }, pod.role === 'standby' ? switchover(w, pod.name) : '') };
+  return table([
+    { title: 'Name', cell: (pod) => [h('span', { class: 'name' }, pod.name), problem(pod.message), pod.containers.map((c) => container(c, pod))] },
+    { title: 'Status', style: 'badge', cell: (pod) => podState(pod.status) },
+    ...(w.guarded ? [role] : []),
+    { title: 'Ready', cell: (pod) => (pod.ready ? 'yes' : 'no') },
+    { title: 'Node', cell: (pod) => pod.node || '–' },
+    { title: 'Restarts', style: 'num', cell: (pod) => String(pod.restarts) },
+    { title: 'Age', style: 'num', cell: (pod) => sinceText(pod.createdAt, 'span') },
+    ...(w.guarded ? [action] : [])],
+  w.pods, { caption: 'Pods', empty: 'No pods.', key: (pod) => pod.name });
+}
+
+/** A line about a container, unless it simply runs, has completed, or adds nothing to its pod's message. */
+function container(c, pod) {
+  if (pod.message && c.state === 'terminated' && c.reason === 'Error' && !c.message) return '';
+  if (c.state !== 'waiting' && !c.exitCode) return '';
+  const exit = c.exitCode === null ? '' : `${c.state === 'terminated' ? '' : 'last '}exit code ${c.exitCode}`;
+  const failing = c.state !== 'running' && Boolean(c.exitCode || c.message);
+  return h('span', { class: failing ? 'error' : 'error past' }, `${c.name}: ${[c.reason || c.state, exit, c.message].filter(Boolean).join(', ')}`);
+}
+
+function conditions(rows) {
+  return table([
+    { title: 'Type', cell: (c) => c.type },
+    { title: 'Status', cell: (c) => c.status },
+    { title: 'Reason', cell: (c) => c.reason },
+    { title: 'Message', style: 'full', cell: (c) => c.message },
+    { title: 'Changed', style: 'num', cell: (c) => sinceText(c.since, 'ago') }],
+  rows, { caption: 'Conditions', empty: 'No conditions are reported.', key: (c) => c.type });
+}
+
+/** The lines of a JSON value in YAML's block style. */
+function yaml(value) {
+  const nested = (v) => v !== null && typeof v === 'object' && Object.keys(v).length > 0;
+  const plain = (v) => typeof v === 'string' && /^[\w/][ -~]*$/.test(v) && !/: | #|[: ]$/.test(v)
+    && !/^(true|false|null|yes|no|on|off|y|n|\d[\da-fxo_.:+-]*)$/i.test(v);
+  const scalar = (v) => (plain(v) ? v : JSON.stringify(v));
+  if (typeof value === 'string' && /^\S.*\n/.test(value)) return [value.endsWith('\n') ? '|' : '|-', ...value.replace(/\n$/, '').split('\n')];
+  if (!nested(value)) return [scalar(value)];
+  return Object.entries(value).flatMap(([key, item]) => {
+    const lines = yaml(item);
+    const head = Array.isArray(value) ? '-' : `${scalar(key)}:`;
+    const first = nested(item) && !Array.isArray(value) ? head : `${head} ${lines.shift()}`;
+    return [first, ...lines.map((line) => `  ${line}`)];
+  });
+}
+
+$('timeline').addEventListener('click', (event) => {
+  const page = event.target.closest('button')?.dataset.page;
+  if (!page) return;
+  timelinePage = Number(page);
+  drawTimeline();
+  ages();
+});
+open({ load, draw });

@@ -1,0 +1,64 @@
+package dev.highlander.console;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import org.eclipse.jetty.util.Fields;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class OverviewTest {
+    private final ScenarioSource source = new ScenarioSource(SampleSource.NOW);
+    private final Overview overview = new Overview(source, InstantSource.fixed(SampleSource.NOW));
+
+    @ParameterizedTest
+    @CsvSource({"state,legacy-importer", "-state,nightly-backfill", "name,nightly-backfill", "-name,now-and-then",
+        "kind,daily-report", "-restarts,legacy-importer", "-changed,now-and-then"})
+    void workloadsAreSortedByAColumnAndThenByName(String sort, String first) throws IOException {
+        assertThat(get("sort", sort).at("/data/workloads/rows/0/name").asText()).isEqualTo(first);
+    }
+
+    @Test
+    void thePagesHoldEveryWorkloadOnceAndOnePastTheEndIsTheLast() throws IOException {
+        source.addWorkers(120);
+        List<String> names = new ArrayList<>();
+        for (String page : List.of("1", "2", "999")) {
+            names.addAll(get("page", page).at("/data/workloads/rows").findValuesAsText("name"));
+        }
+        assertThat(names).hasSize(128).doesNotHaveDuplicates();
+        assertThat(get("page", "999").at("/data/workloads/page").asInt()).isEqualTo(3);
+    }
+
+    @Test
+    void theResponseStaysSmallWithFiveThousandWorkloads() {
+        source.addWorkers(5000);
+        assertThat(overview.answer(new Fields()).body().length).isLessThan(20_000);
+    }
+
+    @Test
+    void theFilterAppliesToWorkloadsPodsAndEventsButNotToTheCounts() throws IOException {
+        JsonNode data = get("filter", " Billing/LEG ").get("data");
+        assertThat(data.findValuesAsText("name")).containsExactly("legacy-importer", "legacy-importer-pod");
+        assertThat(data.get("events").findValuesAsText("reason")).containsExactly("RestartLimitReached");
+        assertThat(data.at("/counts/workloads").asInt()).isEqualTo(8);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"sort,size,'changed, kind, name'", "podSort,-,'age, name'", "page,0,a page number",
+        "podPage,99999999999,a page number"})
+    void aBadParameterIsNamedWithWhatIsExpected(String name, String value, String expected) throws IOException {
+        assertThat(get(name, value).get("error").asText()).startsWith(name + ":").contains(value, expected);
+    }
+
+    private JsonNode get(String name, String value) throws IOException {
+        Fields query = new Fields();
+        query.put(name, value);
+        return new ObjectMapper().readTree(overview.answer(query).body());
+    }
+}

@@ -1,0 +1,293 @@
+package dev.highlander.console;
+
+import static dev.highlander.console.Browser.eventually;
+import static dev.highlander.console.ScenarioSource.MARKUP;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.highlander.console.Browser.Layout;
+import dev.highlander.console.access.Access;
+import dev.highlander.console.access.Role;
+import dev.highlander.console.access.TokenFile;
+import dev.highlander.console.metrics.HighlanderMetrics;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.openqa.selenium.Keys;
+
+/** The console's pages in Chromium. */
+@Timeout(300)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class PagesTest {
+    private static final InstantSource CLOCK = InstantSource.fixed(SampleSource.NOW);
+    private static final String GUARDED = "/workloads/process/billing/id-generator";
+    private static final String NAMES = "#workloads tbody a";
+
+    private Browser browser;
+    private ScenarioSource source;
+    private Console console;
+
+    @BeforeAll
+    void startBrowser() {
+        browser = Browser.start();
+    }
+
+    @AfterAll
+    void stopBrowser() {
+        if (browser != null) { // null if the tests are skipped
+            browser.close();
+        }
+    }
+
+    @BeforeEach
+    void startConsole() throws IOException {
+        source = new ScenarioSource(SampleSource.NOW);
+        console = start(Access.EVERYBODY);
+        browser.use(Layout.LIGHT);
+    }
+
+    @AfterEach
+    void noScriptFailed() {
+        console.close();
+        assertThat(browser.errors()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/", GUARDED, "/workloads/cronjob/default/daily-report", "/controllers", "/shards"})
+    void everyViewPassesTheAuditInEveryLayout(String path) {
+        open(path);
+        audit();
+    }
+
+    @Test
+    void aBrokenWorkloadShowsItsCauseAtItsOwnAddress() {
+        open("/");
+        browser.find("#workloads a[href$='legacy-importer']").click();
+        shows("#cause", "Failed", "RestartLimitReached", "main exited with code 1");
+        assertThat(browser.address()).endsWith("/workloads/process/billing/legacy-importer");
+
+        browser.reload();
+        shows("#pods", "legacy-importer-pod", "exit code 1", "import: <b>not found</b>");
+        shows("#spec", "image: example/importer:0.9", "script:\n  commands:\n    - ", "    - import --all");
+        shows("#events", "Warning: RestartLimitReached", "main exited");
+
+        open("/workloads/service/billing/legacy-importer");
+        shows("#status", "Workload not found", "billing/legacy-importer");
+    }
+
+    @Test
+    void theTimelineShowsHoldersGapsAndOverlaps() {
+        open(GUARDED);
+        shows(".verdict", "No overlap");
+        assertThat(column("Period")).satisfiesExactly(
+                period -> assertThat(period).isEqualTo("Heldid-generator-b"),
+                period -> assertThat(period).isEqualTo("Gap"),
+                period -> assertThat(period).contains("id-generator-a", "the lease expired"),
+                period -> assertThat(period).isEqualTo("Gap"),
+                period -> assertThat(period).contains("id-generator-pod", "switchover"));
+        assertThat(column("Node")).containsExactly("node-b", "", "node-a", "", "");
+        assertThat(column("Epoch")).containsExactly("3", "", "2", "", "1");
+        assertThat(column("Duration")).endsWith("15 s", "58 min", "1 s", "unknown");
+        assertThat(browser.texts(".chart .gap")).hasSize(2);
+
+        open("/workloads/process/default/heartbeat");
+        shows("#status", "Ran twice?yes");
+        assertThat(column("Period").getFirst()).isEqualTo("Overlapheartbeat-old, heartbeat-pod");
+        assertThat(browser.text(".chart .overlap")).contains("1 min");
+        assertThat(column("To").getLast()).isEqualTo("unknown");
+        browser.use(Layout.DARK);
+        assertThat(browser.audit()).isEmpty();
+    }
+
+    @Test
+    void anOverlapOnAnotherPageOfTheTimelineIsOneClickAway() {
+        open("/workloads/process/default/now-and-then");
+        assertThat(column("Period")).hasSize(10).startsWith("Heldrun-0");
+        browser.find(".verdict button").click();
+        eventually(() -> assertThat(column("Period")).endsWith("Overlaprun-29"));
+    }
+
+    @Test
+    void aCronJobShowsItsScheduleAndRuns() {
+        open("/workloads/cronjob/default/daily-report");
+        shows("#cron", "30 10 * * *", "Europe/Berlin", "in 21 h", "manually", "BackoffLimitExceeded");
+        assertThat(browser.texts("#cron td[data-label=Result]")).containsExactly("Succeeded", "Succeeded", "Failed");
+        assertThat(column("Period")).startsWith("Idle");
+    }
+
+    @Test
+    void theLogFollowsAndThePreviousOneCanBeChosen() {
+        open(GUARDED);
+        shows("#log", "started");
+        source.liveLog = "started\n\u001b[31mnext line\n";
+        shows("#log", "started\nnext line");
+        browser.find("#log-previous").click();
+        shows("#log", "last words of id-generator-pod");
+        browser.find("#log-pod").sendKeys("id-generator-c");
+        shows("#log", "last words of id-generator-c");
+        browser.find("#log-container").sendKeys("highlander-guard");
+        shows("#log", "last words of highlander-guard");
+    }
+
+    @Test
+    void markupStaysText() {
+        source.addMarkup();
+        open("/");
+        for (String part : List.of(NAMES, "#workloads .error", "#pods", "#events")) {
+            shows(part, MARKUP);
+        }
+        browser.find("#workloads button[data-title*='<img']").click();
+        shows("#confirm-title", MARKUP);
+        assertThat(browser.count("#injected")).isZero();
+
+        open("/workloads/cronjob/default/markup");
+        for (String part : List.of("#cause", "#cron", ".chart", "#timeline table", "#pods", "#log", "#events", "#spec",
+                "#conditions", ".exit pre")) {
+            shows(part, MARKUP);
+        }
+        assertThat(browser.count("#injected")).isZero();
+        browser.use(Layout.PHONE);
+        assertThat(browser.audit()).isEmpty();
+    }
+
+    @Test
+    void aStepDownNeedsAConfirmationThatWorksByKeyboard() {
+        open("/controllers");
+        shows("#raft-panel", "quorum 2 of 3", "unreachable");
+        assertThat(browser.texts("#controllers .state")).containsExactly("leader", "standby", "unreachable");
+        assertThat(browser.texts("#controllers button")).containsExactly("Make leader");
+
+        browser.find("#leader button").sendKeys(Keys.ENTER);
+        shows("#confirm", "Step down node-a?");
+        assertThat(browser.text(":focus")).isEqualTo("Cancel");
+        audit();
+        browser.press(Keys.ESCAPE);
+        eventually(() -> assertThat(browser.text(":focus")).isEqualTo("Step down"));
+
+        browser.find("#controllers button[data-post$='node-b']").sendKeys(Keys.ENTER);
+        shows("#confirm", "from node-a to node-b?");
+        browser.press(Keys.TAB, Keys.ENTER);
+        shows("#said", "node-a has stepped down");
+        assertThat(source.successors).containsExactly("node-b");
+
+        source.leads = false;
+        shows("#controllers", "open the console of node-b");
+        assertThat(browser.texts("button[data-post]")).isEmpty();
+    }
+
+    @Test
+    void aSwitchoverNeedsAConfirmationAndARefusalIsShown() {
+        open(GUARDED);
+        browser.find("#status button[data-post*=switchover]").click();
+        browser.find("#confirm-no").click();
+        browser.find("#pods button").click();
+        browser.find("#confirm-yes").click();
+        shows("#said", "switches over");
+        assertThat(source.orders).containsExactly("SWITCHOVER process billing/id-generator to id-generator-c");
+
+        source.refusal = MARKUP;
+        browser.find("#status button[data-post*=restart]").click();
+        browser.find("#confirm-yes").click();
+        shows("#said", "Restart process billing/id-generator failed: " + MARKUP);
+    }
+
+    @Test
+    void fiveThousandWorkloadsArePagedSortedAndFiltered() {
+        source.addWorkers(5000);
+        open("/");
+        assertThat(browser.texts(NAMES)).hasSize(50).startsWith("billing/legacy-importer", "default/admin-api",
+                "fleet/worker-5000", "default/now-and-then", "batch/nightly-backfill");
+        assertThat(browser.texts("#workloads button[data-post*=suspend]")).as("visible without hovering").hasSize(50);
+        assertThat(browser.count("*")).isLessThan(2000);
+
+        browser.find("#workloads .pager button:last-child").click();
+        shows("#workloads .pager", "5,001–5,008 of 5,008");
+        assertThat(browser.texts(NAMES)).endsWith("fleet/worker-4999");
+
+        browser.find("#workloads [data-sort='-restarts']").click();
+        eventually(() -> assertThat(browser.texts(NAMES)).startsWith("fleet/worker-0077", "billing/legacy-importer"));
+        assertThat(browser.text("#workloads [aria-sort=descending] :focus")).isEqualTo("Restarts");
+
+        browser.find("#filter").sendKeys("R-4321");
+        eventually(() -> assertThat(browser.texts(NAMES)).containsExactly("fleet/worker-4321"));
+        browser.reload();
+        eventually(() -> assertThat(browser.texts("#pods .name")).containsExactly("fleet/worker-4321-pod"));
+        assertThat(browser.audit()).isEmpty();
+    }
+
+    @Test
+    void anAddressSurvivesSignInAndAReaderGetsNoActions(@TempDir Path folder) throws IOException {
+        String token = "reads-0123456789abcdef";
+        console.close();
+        console = start(Access.by(
+                List.of(TokenFile.open(Role.READ, Files.writeString(folder.resolve("read"), token))), false, CLOCK));
+        browser.open(address(GUARDED));
+        browser.find("#token").sendKeys("wrong", Keys.ENTER);
+        shows("#login-said", "not valid");
+        audit();
+
+        browser.find("#token").clear();
+        browser.find("#token").sendKeys(token, Keys.ENTER);
+        shows("#cause", "pod id-generator-b is running");
+        assertThat(browser.count("button[data-post]")).isZero();
+
+        browser.find("#leave").click();
+        browser.find("#token");
+        assertThat(browser.count("#cause")).isZero();
+    }
+
+    @Test
+    void staleDataAreMarkedUntilTheControllerRecovers() {
+        open("/");
+        source.broken = true;
+        shows("#lost", "the status could not be read", "Last updated");
+        source.broken = false;
+        eventually(() -> assertThat(browser.texts("#lost")).isEmpty());
+        console.close();
+        shows("#lost", "The controller does not respond");
+        assertThat(browser.texts(NAMES)).hasSize(8);
+    }
+
+    private Console start(Access access) throws IOException {
+        return Console.start(
+                new ConsoleSettings("127.0.0.1", 0, Optional.empty(), "/metrics", access, Optional.empty()),
+                source, source, source, new HighlanderMetrics(false), CLOCK);
+    }
+
+    private String address(String path) {
+        return "http://127.0.0.1:" + console.port() + path;
+    }
+
+    private void open(String path) {
+        browser.open(address(path));
+        browser.find("#main:not([aria-busy])");
+    }
+
+    private void shows(String selector, String... texts) {
+        eventually(() -> assertThat(browser.text(selector)).as(selector).contains(texts));
+    }
+
+    private List<String> column(String title) {
+        return browser.texts("#timeline td[data-label=" + title + "]");
+    }
+
+    private void audit() {
+        for (Layout layout : Layout.values()) {
+            browser.use(layout);
+            assertThat(browser.audit()).as("%s", layout).isEmpty();
+        }
+        browser.use(Layout.LIGHT);
+    }
+}

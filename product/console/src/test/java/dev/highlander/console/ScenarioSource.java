@@ -1,0 +1,150 @@
+package dev.highlander.console;
+
+import dev.highlander.console.model.EventView;
+import dev.highlander.console.model.PodView;
+import dev.highlander.console.model.RaftView;
+import dev.highlander.console.model.Timeline;
+import dev.highlander.console.model.WorkloadDetail;
+import dev.highlander.console.model.WorkloadStatusView;
+import dev.highlander.console.model.WorkloadStatusView.Kind;
+import java.io.ByteArrayInputStream;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** The sample with a Raft group and a standby, to which a test of the pages can add many workloads or hostile text. */
+final class ScenarioSource extends SampleSource {
+    static final String MARKUP = "<img id=\"injected\" src=x onerror=\"document.title='injected'\"></pre><b>'&amp;";
+
+    volatile String liveLog = "started\n";
+    private final Instant now;
+    private volatile List<WorkloadStatusView> moreWorkloads = List.of();
+    private volatile List<PodView> morePods = List.of();
+    private volatile List<EventView> moreEvents = List.of();
+
+    ScenarioSource(Instant now) {
+        super(now);
+        this.now = now;
+    }
+
+    /** Adds {@code fleet/worker-0001} and so on, in no order, each with a pod. The last has failed. */
+    void addWorkers(int count) {
+        List<WorkloadStatusView> workers = new ArrayList<>(IntStream.rangeClosed(1, count)
+                .mapToObj(i -> new WorkloadStatusView(Kind.PROCESS, "fleet", "worker-%04d".formatted(i), i < count,
+                        i < count, i < count ? "Running" : "Failed", i == 77 ? 99 : 0,
+                        Optional.of(now.minusSeconds(i)), "", "config.yaml", Map.of()))
+                .toList());
+        Collections.shuffle(workers, new Random(1));
+        moreWorkloads = workers;
+        morePods = workers.stream()
+                .map(w -> new PodView("fleet", w.name() + "-pod", "Running", "node-a", w.lastTransition())).toList();
+    }
+
+    /** Adds {@code default/markup}, all of whose texts are markup, and a workload and a pod with markup as their names. */
+    void addMarkup() {
+        moreWorkloads = Stream.of("markup", MARKUP).map(name -> new WorkloadStatusView(Kind.CRON_JOB, "default", name,
+                false, false, "Failed", 0, Optional.of(now), MARKUP, MARKUP, Map.of())).toList();
+        morePods = List.of(new PodView("default", MARKUP, MARKUP, MARKUP, Optional.of(now)));
+        moreEvents = List.of(new EventView(now, true, MARKUP, "WorkloadProcess default/" + MARKUP, MARKUP, 1));
+        liveLog = MARKUP;
+    }
+
+    @Override
+    public List<WorkloadStatusView> workloads() {
+        return Stream.concat(super.workloads().stream().map(ScenarioSource::withStandby), moreWorkloads.stream())
+                .toList();
+    }
+
+    private static WorkloadStatusView withStandby(WorkloadStatusView w) {
+        return !w.name().equals("id-generator")
+                ? w
+                : new WorkloadStatusView(w.kind(), w.namespace(), w.name(), w.active(), w.healthy(), w.phase(),
+                        w.restarts(), w.lastTransition(), w.lastError(), w.origin(),
+                        Map.of("holder", "id-generator-b", "epoch", 3, "standbys", 1));
+    }
+
+    @Override
+    public List<PodView> pods() {
+        return Stream.concat(super.pods().stream(), morePods.stream()).toList();
+    }
+
+    @Override
+    public List<EventView> events() {
+        return Stream.concat(moreEvents.stream(), super.events().stream()).toList();
+    }
+
+    @Override
+    public Optional<RaftView> raft() {
+        return Optional.of(new RaftView("node-a", "leader", 4, "node-a", 1200, 1200, 3, "",
+                List.of(new RaftView.Member("node-a", "10.0.0.1:7000", true, 0, 0),
+                        new RaftView.Member("node-b", "10.0.0.2:7000", true, 0, 40),
+                        new RaftView.Member("node-c", "10.0.0.3:7000", true, 17, 9000))));
+    }
+
+    @Override
+    public WorkloadDetail detail(WorkloadStatusView workload) {
+        return switch (workload.name()) {
+            case "markup" -> markup();
+            case "now-and-then" -> longHistory();
+            case "id-generator" -> withGuardContainer(super.detail(workload));
+            default -> super.detail(workload);
+        };
+    }
+
+    private static WorkloadDetail withGuardContainer(WorkloadDetail d) {
+        WorkloadDetail.Container guard = new WorkloadDetail.Container("highlander-guard", "highlander", "running", "",
+                "", 0, Optional.empty());
+        List<WorkloadDetail.Pod> pods = d.pods().stream()
+                .map(p -> new WorkloadDetail.Pod(p.name(), p.status(), p.node(), p.role(), p.ready(), p.restarts(),
+                        p.createdAt(), p.message(), List.of(p.containers().getFirst(), guard)))
+                .toList();
+        return new WorkloadDetail(d.cause(), d.guarded(), d.conditions(), d.spec(), pods, d.events(), d.cron(),
+                d.timeline());
+    }
+
+    /** Thirty periods of a minute, the oldest an overlap. */
+    private WorkloadDetail longHistory() {
+        List<Timeline.Entry> entries = IntStream.range(0, 30)
+                .mapToObj(i -> new Timeline.Entry(i == 29 ? "overlap" : "held", "", "run-" + i, "node-a", "primary",
+                        Optional.empty(), Optional.of(now.minusSeconds(60L * i + 60)),
+                        Optional.of(now.minusSeconds(60L * i)), false, "", ""))
+                .toList();
+        return new WorkloadDetail(new WorkloadDetail.Cause("BackingOff", ""), false, List.of(), Map.of(), List.of(),
+                List.of(), Optional.empty(), new Timeline("pods", Optional.empty(), "overlap", "", entries));
+    }
+
+    private WorkloadDetail markup() {
+        Optional<Instant> at = Optional.of(now.minusSeconds(60));
+        return new WorkloadDetail(new WorkloadDetail.Cause(MARKUP, MARKUP), false,
+                List.of(new WorkloadDetail.Condition(MARKUP, "False", MARKUP, MARKUP, at)),
+                Map.of("script", List.of("echo\n" + MARKUP)),
+                List.of(new WorkloadDetail.Pod(MARKUP, "Failed", MARKUP, "", false, 0, at, MARKUP, List.of(
+                        new WorkloadDetail.Container(MARKUP, MARKUP, "waiting", MARKUP, MARKUP, 0, Optional.empty())))),
+                moreEvents,
+                Optional.of(new WorkloadDetail.Cron(MARKUP, MARKUP, true, Optional.empty(),
+                        List.of(new WorkloadDetail.Run(MARKUP, at, at, at, "Failed", MARKUP)))),
+                new Timeline("pods", at, "unconfirmed", MARKUP, List.of(new Timeline.Entry("held", MARKUP, MARKUP,
+                        MARKUP, MARKUP, Optional.empty(), at, Optional.empty(), true, MARKUP, MARKUP))),
+                Optional.of(new WorkloadDetail.Exit(MARKUP, 1, at, List.of(MARKUP))));
+    }
+
+    @Override
+    public String switchover(Name workload, Optional<String> successor) {
+        orders.add("SWITCHOVER " + workload + " to " + successor.orElse("any"));
+        return workload + " switches over";
+    }
+
+    @Override
+    public Log log(Name workload, LogPart part) {
+        String pod = part.pod().orElse(workload.name() + "-pod");
+        String text = part.previous() ? "last words of " + part.container().orElse(pod) + "\n" : liveLog;
+        return new Log(pod, 1, new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8)));
+    }
+}

@@ -1,0 +1,219 @@
+package dev.highlander.guard.agent;
+
+import dev.highlander.guard.agent.PodLayout.Variable;
+import dev.highlander.guard.lease.CrossClusterLease;
+import dev.highlander.guard.lease.GuardLease;
+import dev.highlander.guard.lease.KubernetesGuardLease;
+import dev.highlander.guard.lease.LeaseRecord;
+import dev.highlander.guard.lease.RemoteLeaseObject;
+import dev.highlander.guard.lease.StoreGuardLease;
+import dev.highlander.ownership.LeaseStore;
+import dev.highlander.ownership.time.SystemTime;
+import dev.highlander.ownership.time.TimeSource;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The program {@code highlander-guard} in a pod: {@code install} copies the gate's tools, {@code agent} is the sidecar. With {@code --local} before either, the
+ * pod's containers are processes of this machine.
+ */
+public final class PodAgent implements Agent.Listener {
+
+    private static final Duration WATCH_RETRY = Duration.ofSeconds(1);
+
+    private final InstantSource clock;
+    private final Duration duration;
+    private final boolean labelsHolder;
+    private final InClusterApi api;
+    private final RemoteLeaseObject object;
+    private final KubernetesGuardLease lease;
+    private final OwnPod pod;
+    private final Agent agent;
+    private final Semaphore leaseChanged = new Semaphore(0);
+    private final Semaphore roleChanged = new Semaphore(0);
+    private final CountDownLatch finished = new CountDownLatch(1);
+    private volatile boolean holder;
+    private volatile boolean terminating;
+    private String waitsFor = "?";
+
+    private PodAgent(Map<String, String> environment, Optional<LeaseStore> shared, TimeSource time, InstantSource clock)
+            throws IOException {
+        this.clock = clock;
+        this.duration = Duration.ofMillis(Long.parseLong(required(environment, Variable.GUARD_LEASE_MILLIS.name())));
+        this.labelsHolder = Boolean.parseBoolean(environment.get(Variable.GUARD_LABELS_HOLDER.name()));
+        String name = required(environment, Variable.POD_NAME.name());
+        String namespace = required(environment, Variable.POD_NAMESPACE.name());
+        String uid = required(environment, Variable.POD_UID.name());
+        String leaseName = required(environment, Variable.GUARD_LEASE.name());
+        this.api = new InClusterApi(required(environment, "KUBERNETES_SERVICE_HOST"),
+                required(environment, "KUBERNETES_SERVICE_PORT"), PodLayout.CREDENTIALS, duration.dividedBy(5));
+        this.object = new RemoteLeaseObject(api, namespace, PodLayout.leaseName(leaseName, name));
+        this.lease = new KubernetesGuardLease(object,
+                new LeaseRecord.Candidate(name, uid, required(environment, Variable.NODE_NAME.name()), duration),
+                environment.getOrDefault(Variable.GUARD_WORK.name(), ""), time, clock);
+        this.pod = new OwnPod(api, namespace, name, uid, time);
+        GuardLease all = shared.isEmpty()
+                ? lease
+                : new CrossClusterLease(lease, new StoreGuardLease(shared.get(),
+                        PodLayout.sharedLease(required(environment, Variable.GUARD_TENANT.name()), namespace,
+                                PodLayout.leaseName(leaseName, name)),
+                        required(environment, Variable.GUARD_CLUSTER.name()) + "/" + name, duration, time, clock));
+        this.agent = new Agent(PodLayout.FILES, all, duration, Duration.ZERO, time, this);
+    }
+
+    /** Runs the agent of a pod that must also hold a lease in a store that clusters share. The store stays the caller's. */
+    public static void runWith(LeaseStore shared, Map<String, String> environment, TimeSource time, InstantSource clock)
+            throws IOException, InterruptedException {
+        new PodAgent(environment, Optional.of(shared), time, clock).run();
+    }
+
+    /** Runs a subcommand. */
+    public static void main(String[] arguments) throws IOException, InterruptedException {
+        List<String> words = List.of(arguments);
+        if (words.contains("install")) {
+            PodLayout.TOOLS.installScripts();
+            PodLayout.TOOLS.installBash();
+            if (words.contains("--local")) {
+                PodLayout.TOOLS.installSubreaper();
+            }
+        } else if (words.contains("agent")) {
+            if (System.getenv(Variable.GUARD_STORE.name()) != null) {
+                throw new IOException(
+                        "GUARD_STORE is set, but this agent cannot reach a shared store; use the controller's image as cluster.guardImage");
+            }
+            new PodAgent(System.getenv(), Optional.empty(), new SystemTime("timer"), InstantSource.system()).run();
+        } else {
+            System.err.println("usage: highlander-guard [--local] install|agent; it is meant to run in guarded pods");
+            System.exit(2);
+        }
+    }
+
+    @Override
+    public void acquired(long epoch) {
+        log("acquired the lease epoch=" + epoch);
+        waitsFor = "?";
+        holder = true;
+        roleChanged.release();
+    }
+
+    @Override
+    public void denied(GuardLease.Result.Denied denial) {
+        if (!denial.holder().equals(waitsFor)) {
+            waitsFor = denial.holder();
+            log(waitsFor.isEmpty()
+                    ? "waiting until no earlier holder can be running"
+                    : "waiting for the lease holder=" + waitsFor);
+        }
+    }
+
+    @Override
+    public void ended(long epoch, String reason) {
+        log("no longer holding the lease epoch=" + epoch + " reason=\"" + reason + "\"");
+        holder = false;
+        roleChanged.release();
+    }
+
+    @Override
+    public void failed(IOException failure) {
+        log("cannot reach the lease; trying again error=\"" + failure.getMessage() + "\"");
+    }
+
+    private void run() throws InterruptedException {
+        Thread.ofPlatform().daemon().name("lease-watch").start(() -> repeat("watch the lease", new Semaphore(0),
+                WATCH_RETRY, () -> api.watch(object.watchPath(), event -> {
+                    object.announce(event);
+                    leaseChanged.release();
+                })));
+        Thread.ofPlatform().daemon().name("own-pod")
+                .start(() -> repeat("read or label the pod", roleChanged, duration.dividedBy(3), this::keepPod));
+        // After SIGTERM it goes on until the program has stopped, however long that takes.
+        Runtime.getRuntime().addShutdownHook(new Thread(this::awaitEnd, "shutdown"));
+        try {
+            while (true) {
+                boolean last = terminating;
+                Duration pause = agent.step();
+                if (last && (agent.idle() || !holder)) {
+                    return;
+                }
+                sleep(leaseChanged, pause);
+            }
+        } finally {
+            finished.countDown();
+        }
+    }
+
+    private void keepPod() throws IOException {
+        if (labelsHolder) {
+            pod.label(holder, lease.previousHolder());
+        }
+        if (pod.abandoned()) {
+            agent.retire();
+            throw new IOException("the pod was deleted; its program is stopped and not started again");
+        }
+        if (!Files.exists(PodLayout.AGENT_STARTED)) {
+            Files.createFile(PodLayout.AGENT_STARTED);
+        }
+    }
+
+    private void awaitEnd() {
+        terminating = true;
+        leaseChanged.release();
+        try {
+            finished.await();
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Runs a task for ever, and logs the first of its failures in a row. */
+    private void repeat(String what, Semaphore wakeUp, Duration period, Task task) {
+        boolean failing = false;
+        while (true) {
+            try {
+                task.run();
+                failing = false;
+            } catch (IOException e) {
+                if (!failing) {
+                    log("cannot " + what + " error=\"" + e.getMessage() + "\"");
+                }
+                failing = true;
+            }
+            try {
+                sleep(wakeUp, period);
+            } catch (InterruptedException _) {
+                log("interrupted while waiting to " + what); // the late end of a watch; nothing else interrupts
+            }
+        }
+    }
+
+    private void log(String line) {
+        System.err.println(clock.instant() + " " + line);
+    }
+
+    private static void sleep(Semaphore wakeUp, Duration longest) throws InterruptedException {
+        if (wakeUp.tryAcquire(longest.toNanos(), TimeUnit.NANOSECONDS)) {
+            wakeUp.drainPermits();
+        }
+    }
+
+    private static String required(Map<String, String> environment, String name) throws IOException {
+        String value = environment.get(name);
+        if (value == null || value.isEmpty()) {
+            throw new IOException(
+                    "the variable " + name + " is not set; the agent runs only in a pod that Highlander has guarded");
+        }
+        return value;
+    }
+
+    private interface Task {
+        void run() throws IOException;
+    }
+}

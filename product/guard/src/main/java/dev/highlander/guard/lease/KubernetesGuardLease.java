@@ -1,0 +1,156 @@
+package dev.highlander.guard.lease;
+
+import dev.highlander.guard.lease.LeaseRecord.Candidate;
+import dev.highlander.guard.lease.LeaseRecord.Field;
+import dev.highlander.ownership.time.TimeSource;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Optional;
+
+/** A guard's lease as a Kubernetes Lease. Every write is a compare-and-swap; a Lease that is missing is replaced by one that has to be waited out. */
+public final class KubernetesGuardLease implements GuardLease {
+    private static final int TRIES = 4;
+
+    private final LeaseObject object;
+    private final Candidate me;
+    private final String work;
+    private final TimeSource time;
+    private final InstantSource clock;
+    private final LeaseObserver observer;
+    private volatile Optional<LeaseRecord> last = Optional.empty();
+    private long offeredEpoch = -1;
+    private long offeredAt;
+
+    /** Another lease that must be held too. */
+    interface Precondition {
+        /** Takes or renews it; one that is taken gets at least this epoch. */
+        Result hold(long lowestEpoch) throws IOException;
+    }
+
+    /**
+     * A lease for one agent.
+     *
+     * @param work names what is to be done once, so that nobody with the same starts after a completion; empty for a program that always runs
+     */
+    public KubernetesGuardLease(LeaseObject object, Candidate me, String work, TimeSource time, InstantSource clock) {
+        this.object = object;
+        this.me = me;
+        this.work = work;
+        this.time = time;
+        this.clock = clock;
+        this.observer = new LeaseObserver(time);
+    }
+
+    @Override
+    public Result hold(String claim, boolean acquire) throws IOException {
+        return hold(claim, acquire, lowestEpoch -> new Result.Held(lowestEpoch, false));
+    }
+
+    /** The same, but the Lease is taken or renewed only if a precondition holds, which also chooses the epoch. */
+    Result hold(String claim, boolean acquire, Precondition precondition) throws IOException {
+        for (int i = 0; i < TRIES; i++) {
+            // A holder need not read first: its write fails if anything has changed.
+            Optional<LeaseRecord> found = i == 0 && last.filter(record -> isHeldBy(record, claim)).isPresent()
+                    ? last
+                    : readOrReplace();
+            if (found.isEmpty()) {
+                continue;
+            }
+            LeaseRecord record = found.get();
+            Duration left = observer.observe(record, me.duration());
+            Instant now = clock.instant();
+            boolean held = isHeldBy(record, claim);
+            if (!held) {
+                Optional<Result> denial = left.isPositive() || !acquire
+                        ? Optional.of(new Result.Denied(liveHolder(record, now), left))
+                        : deferral(record, now);
+                if (denial.isPresent()) {
+                    return denial.get();
+                }
+            }
+            Result outer = precondition.hold(held ? record.epoch() : observer.highestEpoch() + 1);
+            if (!(outer instanceof Result.Held(long epoch, boolean _))) {
+                return outer;
+            }
+            Optional<LeaseRecord> written = write(held
+                    ? record.with(Field.EPOCH, Long.toString(Math.max(epoch, record.epoch()))).renewed(now)
+                    : (record.isFree() ? record : record.expired(now)).acquired(me, claim, epoch, now));
+            if (written.isPresent()) {
+                Duration _ = observer.observe(written.get(), me.duration());
+                return new Result.Held(written.get().epoch(), !written.get().get(Field.SWITCHOVER).isEmpty());
+            }
+        }
+        throw new IOException("the Lease has changed " + TRIES + " times between a read and a write");
+    }
+
+    @Override
+    public void release(String claim, boolean completed, Duration reserved) throws IOException {
+        for (int i = 0; i < TRIES; i++) {
+            Optional<LeaseRecord> held = (i == 0 && last.filter(record -> isHeldBy(record, claim)).isPresent()
+                    ? last
+                    : object.read()).filter(record -> isHeldBy(record, claim));
+            if (held.isEmpty()
+                    || write(held.get().released(completed ? work : "", reserved, clock.instant())).isPresent()) {
+                return;
+            }
+        }
+        throw new IOException("the Lease has changed " + TRIES + " times between a read and a write");
+    }
+
+    @Override
+    public boolean changed() {
+        return object.announcedVersion().filter(version -> !version.equals(last.map(LeaseRecord::version).orElse("")))
+                .isPresent();
+    }
+
+    /** Who held the lease before its present holder; empty if that is not known. Thread-safe. */
+    public String previousHolder() {
+        return last.map(record -> record.get(Field.PREVIOUS_HOLDER)).orElse("");
+    }
+
+    /** Reasons not to take a lease that could safely be taken. */
+    private Optional<Result> deferral(LeaseRecord record, Instant now) {
+        if (!work.isEmpty() && work.equals(record.get(Field.COMPLETED))) {
+            return Optional.of(new Result.Denied(record.get(Field.PREVIOUS_HOLDER), me.duration()));
+        }
+        if (now.isBefore(record.time(Field.RESERVED_UNTIL))) {
+            return Optional.of(new Result.Denied(record.get(Field.PREVIOUS_HOLDER),
+                    Duration.between(now, record.time(Field.RESERVED_UNTIL))));
+        }
+        String successor = record.get(Field.SWITCHOVER);
+        boolean forAnother = successor.equals(LeaseRecord.ANYBODY)
+                ? record.get(Field.PREVIOUS_HOLDER).equals(me.name())
+                : !successor.isEmpty() && !successor.equals(me.name());
+        if (offeredEpoch != record.epoch()) {
+            offeredEpoch = record.epoch();
+            offeredAt = time.nanos();
+        }
+        Duration courtesy = me.duration().dividedBy(5).minus(time.since(offeredAt));
+        return record.isFree() && forAnother && courtesy.isPositive()
+                ? Optional.of(new Result.Denied(successor, courtesy))
+                : Optional.empty();
+    }
+
+    /** The time of day only decides whom to name, so that a caller who does not wait for a live holder still outlasts a dead one. */
+    private static String liveHolder(LeaseRecord record, Instant now) {
+        return now.isBefore(record.time(Field.RENEWED).plus(record.duration())) ? record.get(Field.HOLDER) : "";
+    }
+
+    private Optional<LeaseRecord> readOrReplace() throws IOException {
+        last = Optional.empty();
+        last = object.read();
+        return last.isPresent() ? last : write(observer.placeholder(me.duration(), clock.instant()));
+    }
+
+    private Optional<LeaseRecord> write(LeaseRecord record) throws IOException {
+        last = object.write(record);
+        return last;
+    }
+
+    private boolean isHeldBy(LeaseRecord record, String claim) {
+        return record.get(Field.CLAIM).equals(claim) && record.get(Field.HOLDER).equals(me.name())
+                && record.epoch() >= observer.highestEpoch();
+    }
+}

@@ -1,0 +1,172 @@
+package dev.highlander.controlplane.apiserver.http.pki;
+
+import dev.highlander.controlplane.apiserver.http.pki.CertificateEncoding.Purpose;
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.security.KeyPair;
+import java.security.PublicKey;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import javax.security.auth.x500.X500Principal;
+import org.jspecify.annotations.Nullable;
+
+/** Vouches for servers and clients of one cluster. */
+public final class CertificateAuthority {
+    /** How long an authority lasts. */
+    static final Duration AUTHORITY_LIFE = Duration.ofDays(3653);
+    /** How long a server's or client's certificate lasts. */
+    static final Duration LEAF_LIFE = Duration.ofDays(365);
+    /** Certificates begin a little earlier, for clients whose clock is behind. */
+    private static final Duration CLOCK_SLACK = Duration.ofMinutes(5);
+
+    private final Credential own;
+    private final InstantSource clock;
+
+    /** An authority that exists already. */
+    public CertificateAuthority(Credential own, InstantSource clock) {
+        this.own = own;
+        this.clock = clock;
+    }
+
+    /**
+     * Makes a new authority.
+     *
+     * @param name its common name
+     * @param clock tells from when on it is valid
+     */
+    public static CertificateAuthority create(String name, InstantSource clock) throws PkiException {
+        try {
+            KeyPair keys = Credential.newKeys();
+            return selfSigned(CertificateEncoding.name(name, List.of()), keys,
+                    CertificateEncoding.authorityExtensions(keys.getPublic()), clock);
+        } catch (GeneralSecurityException e) {
+            throw new PkiException("cannot create a CA: " + e.getMessage(), e);
+        }
+    }
+
+    private static CertificateAuthority selfSigned(byte[] name, KeyPair keys, List<byte[]> extensions,
+            InstantSource clock) throws GeneralSecurityException {
+        Instant now = clock.instant();
+        return new CertificateAuthority(new Credential(keys.getPrivate(), CertificateEncoding.sign(name,
+                keys.getPublic(), now.minus(CLOCK_SLACK), now.plus(AUTHORITY_LIFE), extensions, name,
+                keys.getPrivate())), clock);
+    }
+
+    /** The authority's own certificate, for those who shall trust it. */
+    public X509Certificate certificate() {
+        return own.certificate();
+    }
+
+    /** The authority's certificate and key. */
+    Credential own() {
+        return own;
+    }
+
+    /** This authority with a new certificate for the same name and key: what it has signed stays valid, and who trusts it goes on doing so. */
+    CertificateAuthority extended() throws PkiException {
+        try {
+            X509Certificate old = own.certificate();
+            return selfSigned(old.getSubjectX500Principal().getEncoded(), new KeyPair(old.getPublicKey(), own.key()),
+                    CertificateEncoding.lastingExtensions(old), clock);
+        } catch (GeneralSecurityException e) {
+            throw new PkiException("cannot renew the CA: " + e.getMessage(), e);
+        }
+    }
+
+    /** A new certificate for the name and key of an old one. */
+    Credential reissue(Credential old) throws PkiException {
+        return new Credential(old.key(), issue(old.certificate().getSubjectX500Principal().getEncoded(),
+                old.certificate().getPublicKey(), LEAF_LIFE, List.of(Purpose.CLIENT), null));
+    }
+
+    /**
+     * Vouches for a server.
+     *
+     * @param names its DNS names and IP addresses, the first is also its common name; not empty
+     */
+    public Credential server(Collection<String> names) throws PkiException {
+        return leaf(names.iterator().next(), List.of(), List.of(Purpose.SERVER), names);
+    }
+
+    /**
+     * Vouches for one of several equals, which is server and client to the others.
+     *
+     * @param name who it is (CN)
+     * @param addresses the DNS names and IP addresses that the others reach it by; not empty
+     */
+    public Credential peer(String name, Collection<String> addresses) throws PkiException {
+        return member(name, List.of(), addresses);
+    }
+
+    /**
+     * Vouches for somebody who is a user of the cluster and serves others as well: a node, for example.
+     *
+     * @param user the user's name (CN)
+     * @param groups the user's groups (O)
+     * @param addresses the DNS names and IP addresses that the others reach it by; not empty
+     */
+    public Credential member(String user, List<String> groups, Collection<String> addresses) throws PkiException {
+        return leaf(user, groups, List.of(Purpose.SERVER, Purpose.CLIENT), addresses);
+    }
+
+    /**
+     * Vouches for a client.
+     *
+     * @param user the user's name (CN)
+     * @param groups the user's groups (O)
+     */
+    public Credential client(String user, List<String> groups) throws PkiException {
+        return leaf(user, groups, List.of(Purpose.CLIENT), List.of());
+    }
+
+    /**
+     * Vouches for the key and the names of somebody who asks for it.
+     *
+     * @param server whether the certificate is for a server rather than for a client
+     * @param life how long it lasts, at most as long as the authority's own
+     */
+    public X509Certificate answer(SigningRequest request, boolean server, Duration life) throws PkiException {
+        try {
+            return issue(request.subject(), request.key(), life, List.of(server ? Purpose.SERVER : Purpose.CLIENT),
+                    request.furtherNames());
+        } catch (GeneralSecurityException | IOException e) {
+            throw new PkiException("cannot answer the request of " + request.user() + ": " + e.getMessage(), e);
+        }
+    }
+
+    private Credential leaf(String name, List<String> groups, List<Purpose> purposes, Collection<String> addresses)
+            throws PkiException {
+        try {
+            KeyPair keys = Credential.newKeys();
+            return new Credential(keys.getPrivate(), issue(CertificateEncoding.name(name, groups), keys.getPublic(),
+                    LEAF_LIFE, purposes, addresses.isEmpty() ? null : CertificateEncoding.generalNames(addresses)));
+        } catch (GeneralSecurityException | IllegalArgumentException e) {
+            throw new PkiException("cannot make a certificate for " + name + ": " + e.getMessage(), e);
+        }
+    }
+
+    private X509Certificate issue(byte[] subject, PublicKey key, Duration life, List<Purpose> purposes,
+            byte @Nullable [] generalNames) throws PkiException {
+        Instant now = clock.instant();
+        Instant ownEnd = own.certificate().getNotAfter().toInstant();
+        Instant end = now.plus(life).isBefore(ownEnd) ? now.plus(life) : ownEnd;
+        try {
+            List<byte[]> extensions = new ArrayList<>(
+                    CertificateEncoding.leafExtensions(key, own.certificate(), purposes));
+            if (generalNames != null) {
+                extensions.add(CertificateEncoding.alternativeNames(generalNames));
+            }
+            return CertificateEncoding.sign(subject, key, now.minus(CLOCK_SLACK), end, extensions,
+                    own.certificate().getSubjectX500Principal().getEncoded(), own.key());
+        } catch (GeneralSecurityException e) {
+            throw new PkiException(
+                    "cannot make a certificate for " + new X500Principal(subject) + ": " + e.getMessage(),
+                    e);
+        }
+    }
+}

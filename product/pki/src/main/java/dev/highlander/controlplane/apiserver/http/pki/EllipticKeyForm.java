@@ -1,0 +1,61 @@
+package dev.highlander.controlplane.apiserver.http.pki;
+
+import dev.highlander.tls.Der;
+import java.math.BigInteger;
+import java.security.PrivateKey;
+import java.security.interfaces.ECPrivateKey;
+import java.security.interfaces.ECPublicKey;
+import java.util.Arrays;
+import java.util.HexFormat;
+
+/**
+ * Writes elliptic curve keys in their own form (RFC 5915, {@code EC PRIVATE KEY}) instead of the general one (PKCS #8, RFC 5208).
+ *
+ * <p>Files are written in the former, because clients that don't look into a key take one of the general form for an RSA key.
+ */
+final class EllipticKeyForm {
+    private static final int BITS = 0x03;
+    private static final int PARAMETERS = 0xA0;
+    private static final int COMPANION = 0xA1;
+    private static final byte[] ALL_BITS_USED = {0};
+    /** A point of which both coordinates follow (SEC 1, section 2.3.3). */
+    private static final byte[] UNCOMPRESSED = {4};
+    private static final byte[] VERSION_ONE = {2, 1, 1};
+    /** The object identifier 1.2.840.10045.3.1.7, the curve P-256. */
+    private static final byte[] P256 = HexFormat.of().parseHex("06082a8648ce3d030107");
+    private static final int P256_BITS = 256;
+
+    private EllipticKeyForm() {}
+
+    /** Whether the key can be written in its own form here: one on P-256. */
+    static boolean fits(PrivateKey key) {
+        return key instanceof ECPrivateKey elliptic
+                && elliptic.getParams().getOrder().bitLength() == P256_BITS
+                && elliptic.getParams().getCofactor() == 1
+                && endsWithCurve(key.getEncoded());
+    }
+
+    private static boolean endsWithCurve(byte[] general) {
+        // Other curves of 256 bits have other identifiers; it stands in the head of the general form.
+        byte[] head = Arrays.copyOf(general, Math.min(general.length, 40));
+        return HexFormat.of().formatHex(head).contains(HexFormat.of().formatHex(P256));
+    }
+
+    /** The key in its own form. The public key may be left out by the standard, but not for Bouncy Castle, which the official Java client uses. */
+    static byte[] own(ECPrivateKey key, ECPublicKey companion) {
+        int size = P256_BITS / 8;
+        byte[] point = Der.element(BITS, ALL_BITS_USED, UNCOMPRESSED, fixed(companion.getW().getAffineX(), size),
+                fixed(companion.getW().getAffineY(), size));
+        return Der.element(Der.SEQUENCE, VERSION_ONE, Der.element(Der.OCTET_STRING, fixed(key.getS(), size)),
+                Der.element(PARAMETERS, P256),
+                Der.element(COMPANION, point));
+    }
+
+    private static byte[] fixed(BigInteger number, int size) {
+        byte[] bytes = number.toByteArray();
+        byte[] fixed = new byte[size];
+        int count = Math.min(bytes.length, size);
+        System.arraycopy(bytes, bytes.length - count, fixed, size - count, count);
+        return fixed;
+    }
+}

@@ -1,0 +1,105 @@
+package dev.highlander.controlplane.apiserver.http.pki;
+
+import dev.highlander.tls.PemCertificates;
+import dev.highlander.tls.PemKeys;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.PrivateKey;
+import java.security.PublicKey;
+import java.security.cert.CertificateEncodingException;
+import java.security.cert.X509Certificate;
+import java.security.interfaces.ECPrivateKey;
+import java.security.interfaces.ECPublicKey;
+import java.util.Base64;
+import java.util.List;
+
+/** Keys and certificates as PEM text (RFC 7468). */
+public final class Pem {
+    private static final String ELLIPTIC_LABEL = "EC PRIVATE KEY";
+    private static final Base64.Encoder LINES = Base64.getMimeEncoder(64, new byte[]{'\n'});
+
+    private Pem() {}
+
+    /** A certificate as text. */
+    public static String encode(X509Certificate certificate) {
+        try {
+            return block("CERTIFICATE", certificate.getEncoded());
+        } catch (CertificateEncodingException e) {
+            throw new IllegalArgumentException("a certificate that can't be encoded", e);
+        }
+    }
+
+    /**
+     * A private key as unencrypted text: {@code EC PRIVATE KEY} if it is on P-256, else PKCS #8. Keep it secret.
+     *
+     * @param companion its public key
+     */
+    public static String encode(PrivateKey key, PublicKey companion) {
+        return key instanceof ECPrivateKey elliptic && companion instanceof ECPublicKey point
+                && EllipticKeyForm.fits(key)
+                        ? block(ELLIPTIC_LABEL, EllipticKeyForm.own(elliptic, point))
+                        : block("PRIVATE KEY", key.getEncoded());
+    }
+
+    private static String block(String label, byte[] content) {
+        return "-----BEGIN " + label + "-----\n" + LINES.encodeToString(content) + "\n-----END " + label + "-----\n";
+    }
+
+    /**
+     * Reads all certificates of a file, in order.
+     *
+     * @throws PkiException if there is none, or one is damaged
+     */
+    public static List<X509Certificate> certificates(Path file) throws PkiException {
+        return certificates(file.toString(), text(file));
+    }
+
+    /**
+     * The same of a text.
+     *
+     * @param source where it comes from, for people
+     */
+    public static List<X509Certificate> certificates(String source, String text) throws PkiException {
+        try {
+            return PemCertificates.parse(source, text);
+        } catch (IOException e) {
+            throw unusable(e);
+        }
+    }
+
+    /**
+     * Reads a file's private key: elliptic curve or RSA, unencrypted, in the general form (PKCS #8) or its own.
+     *
+     * @throws PkiException if there is none, it is damaged, or it is of another kind
+     */
+    public static PrivateKey privateKey(Path file) throws PkiException {
+        return privateKey(file.toString(), text(file));
+    }
+
+    /**
+     * The same of a text.
+     *
+     * @param source where it comes from, for people
+     */
+    public static PrivateKey privateKey(String source, String text) throws PkiException {
+        try {
+            return PemKeys.parse(source, text, null, null);
+        } catch (IOException e) {
+            throw unusable(e);
+        }
+    }
+
+    private static String text(Path file) throws PkiException {
+        try {
+            return Files.readString(file, StandardCharsets.ISO_8859_1);
+        } catch (IOException e) {
+            throw new PkiException(file + ": not readable as PEM text (" + e + "); put a good file there", e);
+        }
+    }
+
+    private static PkiException unusable(IOException reason) {
+        return new PkiException(reason.getMessage() + "; put a good file there", reason);
+    }
+}

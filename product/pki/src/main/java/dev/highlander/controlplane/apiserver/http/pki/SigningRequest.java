@@ -1,0 +1,101 @@
+package dev.highlander.controlplane.apiserver.http.pki;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.PublicKey;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import org.bouncycastle.asn1.ASN1Encoding;
+import org.bouncycastle.asn1.ASN1ObjectIdentifier;
+import org.bouncycastle.asn1.x500.style.BCStyle;
+import org.bouncycastle.asn1.x500.style.IETFUtils;
+import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.asn1.x509.Extensions;
+import org.bouncycastle.asn1.x509.GeneralNames;
+import org.bouncycastle.operator.OperatorCreationException;
+import org.bouncycastle.operator.jcajce.JcaContentVerifierProviderBuilder;
+import org.bouncycastle.pkcs.PKCSException;
+import org.bouncycastle.pkcs.jcajce.JcaPKCS10CertificationRequest;
+import org.jspecify.annotations.Nullable;
+
+/** What somebody who has a key asks an authority for (PKCS #10): a certificate under a name. Needs Bouncy Castle. */
+public final class SigningRequest {
+    private static final String BEGIN = "-----BEGIN CERTIFICATE REQUEST-----";
+    private static final String END = "-----END CERTIFICATE REQUEST-----";
+
+    private final JcaPKCS10CertificationRequest request;
+
+    private SigningRequest(JcaPKCS10CertificationRequest request) {
+        this.request = request;
+    }
+
+    /**
+     * Reads one, and checks that whoever asks has the key.
+     *
+     * @param encoded PEM text in Base64, as the field {@code request} of a {@code CertificateSigningRequest} has it
+     * @throws PkiException if it is none
+     */
+    public static SigningRequest read(String encoded) throws PkiException {
+        try {
+            String text = new String(Base64.getDecoder().decode(encoded), StandardCharsets.US_ASCII);
+            int begin = text.indexOf(BEGIN);
+            int end = text.indexOf(END);
+            if (begin < 0 || end < begin) {
+                throw new PkiException("PEM block type must be CERTIFICATE REQUEST", null);
+            }
+            JcaPKCS10CertificationRequest request = new JcaPKCS10CertificationRequest(
+                    Base64.getMimeDecoder().decode(text.substring(begin + BEGIN.length(), end)));
+            if (!request.isSignatureValid(new JcaContentVerifierProviderBuilder().build(request.getPublicKey()))) {
+                throw new PkiException("the certificate request is not signed by its own key", null);
+            }
+            return new SigningRequest(request);
+        } catch (PkiException e) {
+            throw e;
+        } catch (IOException | IllegalArgumentException | GeneralSecurityException | OperatorCreationException
+                | PKCSException e) {
+            throw new PkiException("the certificate request is damaged: " + e.getMessage(), e);
+        }
+    }
+
+    /** Who it is for: the common name; empty if there is none. */
+    public String user() {
+        List<String> names = values(BCStyle.CN);
+        return names.isEmpty() ? "" : names.getFirst();
+    }
+
+    /** The groups that they want to be in: the organizations. */
+    public List<String> groups() {
+        return values(BCStyle.O);
+    }
+
+    private List<String> values(ASN1ObjectIdentifier type) {
+        return Arrays.stream(request.getSubject().getRDNs(type))
+                .map(name -> IETFUtils.valueToString(name.getFirst().getValue())).toList();
+    }
+
+    /** Whether it names DNS names or addresses besides. */
+    public boolean hasFurtherNames() {
+        return alternativeNames() != null;
+    }
+
+    /** The requested {@code GeneralNames} in DER; null if there are none. */
+    byte @Nullable [] furtherNames() throws IOException {
+        GeneralNames names = alternativeNames();
+        return names == null ? null : names.getEncoded(ASN1Encoding.DER);
+    }
+
+    private @Nullable GeneralNames alternativeNames() {
+        Extensions extensions = request.getRequestedExtensions();
+        return extensions == null ? null : GeneralNames.fromExtensions(extensions, Extension.subjectAlternativeName);
+    }
+
+    byte[] subject() throws IOException {
+        return request.getSubject().getEncoded(ASN1Encoding.DER);
+    }
+
+    PublicKey key() throws GeneralSecurityException {
+        return request.getPublicKey();
+    }
+}

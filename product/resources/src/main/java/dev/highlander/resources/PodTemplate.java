@@ -1,0 +1,101 @@
+package dev.highlander.resources;
+
+import dev.highlander.resources.placement.Affinity;
+import dev.highlander.resources.placement.Toleration;
+import dev.highlander.resources.schema.Field;
+import dev.highlander.resources.schema.Format;
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.ContainerPort;
+import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.PodTemplateSpec;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * What every workload says, of whichever kind it is: above all about its pods.
+ *
+ * @param image empty if {@code template} supplies it
+ * @param script wins over {@code command} and {@code args}
+ * @param env wins over {@code envFrom}
+ * @param restartPolicy the kind's own default if left out
+ * @param suspend whether nothing of it runs for now; what it has stored stays
+ */
+public record PodTemplate(
+        @Field(doc = "Image of the main container.", presence = Field.Presence.REQUIRED, unless = "template", format = Format.IMAGE) String image,
+        @Field(doc = "What the main container runs, as shell commands.") Optional<Script> script,
+        @Field(doc = "The main container's command, where there is no script; the image's entry point by default.", max = 1000) List<String> command,
+        @Field(doc = "The command's arguments.", max = 1000) List<String> args,
+        @Field(doc = "Environment variables of the main container.", names = Format.VARIABLE) Map<String, String> env,
+        @Field(doc = "ConfigMaps and Secrets whose entries are environment variables of the main container.", max = 100) List<EnvSource> envFrom,
+        @Field(doc = "CPU and memory of the main container.") ResourceAmounts resources,
+        @Field(doc = "ConfigMaps, each mounted at /etc/config/NAME.", format = Format.SUBDOMAIN, max = 100) List<String> configMaps,
+        @Field(doc = "Secrets, each mounted at /etc/secrets/NAME.", format = Format.SUBDOMAIN, max = 100) List<String> secrets,
+        @Field(doc = "Additional labels of the pods.", names = Format.LABEL_NAME, format = Format.LABEL_VALUE) Map<String, String> labels,
+        @Field(doc = "Annotations of the pods.", names = Format.LABEL_NAME) Map<String, String> annotations,
+        @Field(doc = "Labels that a node must have.", names = Format.LABEL_NAME, format = Format.LABEL_VALUE) Map<String, String> nodeSelector,
+        @Field(doc = "Whether the kubelet restarts a container that has exited.") Optional<RestartPolicy> restartPolicy,
+        @Field(doc = "Ports of the main container.", max = 100, listKey = "name") List<Port> ports,
+        @Field(doc = "Additional containers.", max = 20, listKey = "name") List<Sidecar> sidecars,
+        @Field(doc = "The time between SIGTERM and SIGKILL.", byDefault = "30s", format = Format.DURATION, aliases = "gracePeriod") Duration terminationGracePeriod,
+        @Field(doc = "The main container's security context.") Optional<SecurityContext> securityContext,
+        @Field(doc = "ServiceAccount of the pods; the namespace's default one if unset.", format = Format.SUBDOMAIN) Optional<String> serviceAccountName,
+        @Field(doc = "Secrets with credentials for the image registries.", max = 100, listKey = "name") List<PullSecret> imagePullSecrets,
+        @Field(doc = "Node taints that the pods tolerate.", max = 100) List<Toleration> tolerations,
+        @Field(doc = "Node affinity, pod affinity and pod anti-affinity.") Optional<Affinity> affinity,
+        @Field(doc = "Whether the workload is suspended.", byDefault = "false") boolean suspend,
+        @Field(doc = "A whole PodTemplateSpec. The short fields are merged over it; the main container is the one named main, else the first.") Optional<PodTemplateSpec> template,
+        @Field(doc = "Makes the workload hold a lease itself, so that it fails over from a lost node and never runs twice.") Optional<Guard> guard) {
+
+    /** Short fields only. */
+    public PodTemplate(String image, Optional<Script> script, List<String> command, List<String> args,
+            Map<String, String> env, List<EnvSource> envFrom, ResourceAmounts resources, List<String> configMaps,
+            List<String> secrets, Map<String, String> labels, Map<String, String> annotations,
+            Map<String, String> nodeSelector, Optional<RestartPolicy> restartPolicy, List<Port> ports,
+            List<Sidecar> sidecars, Duration terminationGracePeriod, Optional<SecurityContext> securityContext,
+            Optional<String> serviceAccountName, List<PullSecret> imagePullSecrets, List<Toleration> tolerations,
+            Optional<Affinity> affinity, boolean suspend) {
+        this(image, script, command, args, env, envFrom, resources, configMaps, secrets, labels, annotations,
+                nodeSelector, restartPolicy, ports, sidecars, terminationGracePeriod, securityContext,
+                serviceAccountName, imagePullSecrets, tolerations, affinity, suspend, Optional.empty(),
+                Optional.empty());
+    }
+
+    /** The main container of {@code template}: the one named {@code main}, else the first. */
+    public Optional<Container> mainContainer() {
+        List<Container> containers = template.map(PodTemplateSpec::getSpec).map(PodSpec::getContainers)
+                .orElse(List.of());
+        return containers.stream().filter(container -> "main".equals(container.getName())).findFirst()
+                .or(() -> containers.stream().findFirst());
+    }
+
+    /** The restart policy of the short field, else that of {@code template}. */
+    public Optional<RestartPolicy> effectiveRestartPolicy() {
+        return restartPolicy.or(() -> template.map(PodTemplateSpec::getSpec).map(PodSpec::getRestartPolicy)
+                .flatMap(name -> Stream.of(RestartPolicy.values()).filter(policy -> policy.name().equals(name))
+                        .findFirst()));
+    }
+
+    /** The first port of the short field, else that of the main container of {@code template}. */
+    public Optional<Integer> firstPort() {
+        return ports.stream().findFirst().map(Port::containerPort)
+                .or(() -> mainContainer().flatMap(main -> main.getPorts().stream().findFirst())
+                        .map(ContainerPort::getContainerPort));
+    }
+
+    /**
+     * The same with another word on whether it is stopped for now, and more annotations.
+     *
+     * @param more annotations that win over its own
+     */
+    public PodTemplate with(boolean stopped, Map<String, String> more) {
+        Map<String, String> together = new TreeMap<>(annotations);
+        together.putAll(more);
+        return new PodTemplate(image, script, command, args, env, envFrom, resources, configMaps, secrets, labels,
+                together, nodeSelector, restartPolicy, ports, sidecars, terminationGracePeriod, securityContext,
+                serviceAccountName, imagePullSecrets, tolerations, affinity, stopped, template, guard);
+    }
+}

@@ -1,0 +1,39 @@
+package dev.highlander.resources;
+
+import dev.highlander.resources.schema.Field;
+import dev.highlander.resources.schema.Format;
+import java.util.List;
+import java.util.Optional;
+
+/** What a container may do, in Kubernetes' words; what is left out is decided by the image and the cluster. */
+public record SecurityContext(
+        @Field(doc = "Whether the container is privileged.") Optional<Boolean> privileged,
+        @Field(doc = "User id it runs as.", min = 0) Optional<Long> runAsUser,
+        @Field(doc = "Group id it runs as.", min = 0) Optional<Long> runAsGroup,
+        @Field(doc = "Whether the container must run as a user other than root.") Optional<Boolean> runAsNonRoot,
+        @Field(doc = "Whether the root file system is read-only.") Optional<Boolean> readOnlyRootFilesystem,
+        @Field(doc = "Whether a process can gain more privileges than its parent.") Optional<Boolean> allowPrivilegeEscalation,
+        @Field(doc = "Linux capabilities to add or drop.") Optional<Capabilities> capabilities,
+        @Field(doc = "The seccomp profile.") Optional<SeccompProfile> seccompProfile) {
+
+    /** Single rights of root, such as {@code NET_BIND_SERVICE}; {@code ALL} for all. */
+    public record Capabilities(
+            @Field(doc = "Capabilities to add.", format = Format.FILLED, max = 100) List<String> add,
+            @Field(doc = "Capabilities to drop.", format = Format.FILLED, max = 100) List<String> drop) {}
+
+    /** Which system calls a container may make. */
+    public record SeccompProfile(
+            @Field(doc = "RuntimeDefault, Unconfined or Localhost.", presence = Field.Presence.REQUIRED) Type type,
+            @Field(doc = "The file on the node, for Localhost.", format = Format.FILLED) Optional<String> localhostProfile) {
+
+        /** Where the profile is from. */
+        public enum Type {
+            /** The node's container runtime has one. */
+            RuntimeDefault,
+            /** There is none. */
+            Unconfined,
+            /** It is a file on the node. */
+            Localhost
+        }
+    }
+}

@@ -1,0 +1,28 @@
+package dev.highlander.resources;
+
+import dev.highlander.resources.schema.Field;
+import dev.highlander.resources.schema.Format;
+import dev.highlander.resources.schema.Inline;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * A service with an address, run once or as so many replicas.
+ *
+ * @param healthCheckPort the first port if left out
+ * @param readinessTimeout how long it may take to become ready before it counts as unhealthy
+ */
+public record ServiceSpec(@Inline PodTemplate template,
+        @Field(doc = "The number of pods.", presence = Field.Presence.REQUIRED_IN_CUSTOM_RESOURCE, byDefault = "1", min = 0, max = 10_000) int replicas,
+        @Field(doc = "The HTTP path of the readiness probe.", format = Format.URL_PATH) Optional<String> healthCheckPath,
+        @Field(doc = "Port of the health check; the first port by default.", min = 1, max = 65535) Optional<Integer> healthCheckPort,
+        @Field(doc = "How long a pod may take to become ready.", byDefault = "5m", format = Format.DURATION) Duration readinessTimeout,
+        @Field(doc = "How updated pods replace old ones; by default Recreate with one replica, else RollingUpdate.") Optional<UpdateStrategy> updateStrategy)
+        implements
+            WorkloadSpec {
+
+    /** The strategy written, else the one by which there are never more pods than one where one is wanted. */
+    public UpdateStrategy strategy() {
+        return updateStrategy.orElse(replicas <= 1 ? UpdateStrategy.Recreate : UpdateStrategy.RollingUpdate);
+    }
+}

@@ -1,0 +1,40 @@
+package dev.highlander.resources;
+
+/** What is wanted of a workload: one type for each kind. */
+public sealed interface WorkloadSpec permits ProcessSpec, CronJobSpec, ServiceSpec, PersistentSpec {
+    /** What all kinds have in common. */
+    PodTemplate template();
+
+    /** Which kind this is the spec of. */
+    default WorkloadKind kind() {
+        return switch (this) {
+            case ProcessSpec ignored -> WorkloadKind.PROCESS;
+            case CronJobSpec ignored -> WorkloadKind.CRON_JOB;
+            case ServiceSpec ignored -> WorkloadKind.SERVICE;
+            case PersistentSpec ignored -> WorkloadKind.PERSISTENT;
+        };
+    }
+
+    /** The same with another template. */
+    default WorkloadSpec with(PodTemplate other) {
+        return switch (this) {
+            case ProcessSpec it -> new ProcessSpec(other, it.maxRestarts(), it.nodeLossPolicy());
+            case CronJobSpec it ->
+                new CronJobSpec(other, it.schedule(), it.timeZone(), it.concurrencyPolicy(), it.limits());
+            case ServiceSpec it -> new ServiceSpec(other, it.replicas(), it.healthCheckPath(), it.healthCheckPort(),
+                    it.readinessTimeout(), it.updateStrategy());
+            case PersistentSpec it -> new PersistentSpec(other, it.replicas(), it.healthCheckPath(),
+                    it.healthCheckPort(), it.readinessTimeout(), it.serviceName(), it.persistentVolumes());
+        };
+    }
+
+    /** The type of record that holds the spec of a kind. */
+    static Class<? extends Record> type(WorkloadKind kind) {
+        return switch (kind) {
+            case PROCESS -> ProcessSpec.class;
+            case CRON_JOB -> CronJobSpec.class;
+            case SERVICE -> ServiceSpec.class;
+            case PERSISTENT -> PersistentSpec.class;
+        };
+    }
+}

@@ -1,0 +1,96 @@
+package dev.highlander.resources.config;
+
+import java.net.URLDecoder;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * A PostgreSQL database as its users write it, {@code postgres://user:password@host:5432/name?sslmode=disable} or
+ * {@code host=db dbname=name}, split far enough to keep its password apart. The store gives the parts their meaning.
+ *
+ * @param user empty if none is given
+ * @param hosts {@code host[:port]}, separated by commas; empty if the parameters or the environment tell
+ * @param database the database's name; empty likewise
+ * @param parameters what stands behind the question mark; may be empty
+ */
+public record DatabaseUrl(String user, Secret password, String hosts, String database, String parameters) {
+    private static final Pattern URL = Pattern
+            .compile("postgres(?:ql)?://(?:([^@/?#]*)@)?([^@/?#\\s]*)(?:/([^/?#\\s]*))?(?:\\?([^#\\s]*))?");
+    private static final Pattern HOSTS = Pattern.compile("(?:(?:[^:,\\[]*+|\\[[^\\]]*+])(?::[0-9]++)?(?:,|$))++");
+    private static final Pattern PAIR = Pattern
+            .compile("\\s*+(\\w++)\\s*+=\\s*+(?:'((?:[^'\\\\]|\\\\.)*+)'|(?!')((?:[^\\s\\\\]|\\\\.)*+))\\s*+");
+    private static final Pattern PASSWORD_PARAMETER = Pattern.compile("((?:^|&)(?:ssl)?password)=[^&]*",
+            Pattern.CASE_INSENSITIVE);
+
+    /** Reads a URL or {@code key=value} pairs; nothing if a text is neither. */
+    public static Optional<DatabaseUrl> parse(String text) {
+        Matcher url = URL.matcher(text);
+        if (!url.matches()) {
+            return ofPairs(text);
+        }
+        String login = url.group(1) == null ? "" : url.group(1);
+        int colon = login.indexOf(':');
+        String parameters = url.group(4) == null ? "" : url.group(4);
+        if (!HOSTS.matcher(url.group(2)).matches()) {
+            return Optional.empty(); // such as a password whose @ is missing
+        }
+        try {
+            String user = decode(colon < 0 ? login : login.substring(0, colon));
+            Secret password = new Secret(colon < 0 ? "" : decode(login.substring(colon + 1)));
+            String database = url.group(3) == null ? "" : decode(url.group(3));
+            return Optional.of(new DatabaseUrl(user, password, url.group(2), database, parameters));
+        } catch (IllegalArgumentException e) {
+            return Optional.empty(); // a broken percent escape
+        }
+    }
+
+    private static Optional<DatabaseUrl> ofPairs(String text) {
+        Map<String, String> pairs = new LinkedHashMap<>();
+        Matcher pair = PAIR.matcher(text);
+        int at = 0;
+        do {
+            if (!pair.region(at, text.length()).lookingAt()) {
+                return Optional.empty();
+            }
+            pairs.put(pair.group(1),
+                    (pair.group(2) != null ? pair.group(2) : pair.group(3)).replaceAll("\\\\(.)", "$1"));
+            at = pair.end();
+        } while (at < text.length());
+        String parameters = pairs.entrySet().stream()
+                .filter(each -> !Set.of("user", "password", "dbname").contains(each.getKey()))
+                .map(each -> each.getKey() + "=" + encode(each.getValue())).collect(Collectors.joining("&"));
+        return Optional
+                .of(new DatabaseUrl(pairs.getOrDefault("user", ""), new Secret(pairs.getOrDefault("password", "")),
+                        "", pairs.getOrDefault("dbname", ""), parameters));
+    }
+
+    /** The URL as it was written, but for the password before the host, which is to be given apart. */
+    public String withoutPassword() {
+        return "postgres://" + (user.isEmpty() ? "" : encode(user) + "@") + hosts + "/" + encode(database)
+                + (parameters.isEmpty() ? "" : "?" + parameters);
+    }
+
+    /** The URL with stars for the password: fit for logs and for the status API. */
+    @Override
+    public String toString() {
+        String login = user.isEmpty() ? "" : user + (password.isPresent() ? ":***" : "") + "@";
+        String shown = PASSWORD_PARAMETER.matcher(parameters).replaceAll("$1=***");
+        return "postgres://" + login + hosts + "/" + database + (shown.isEmpty() ? "" : "?" + shown);
+    }
+
+    private static String encode(String text) {
+        return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
+    }
+
+    private static String decode(String text) {
+        // In a URL's authority and path a plus is a plus; only in forms does it mean a space.
+        return URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8);
+    }
+}

@@ -1,0 +1,122 @@
+package dev.highlander.resources.config;
+
+import dev.highlander.resources.document.Problem;
+import dev.highlander.resources.document.Problems;
+import dev.highlander.resources.document.Value;
+import dev.highlander.resources.document.Value.Look;
+import dev.highlander.resources.schema.Binder;
+import dev.highlander.resources.schema.Format;
+import dev.highlander.resources.schema.Spans;
+import java.util.Arrays;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * What a config file says: settings by name, and its lists of workloads still unread.
+ *
+ * @param settings only those written, and not written as nothing
+ * @param workloads the mapping under {@code workloads}, if there is one
+ */
+record FileContent(Map<Setting, Value.Scalar> settings, Optional<Value.Mapping> workloads) {
+    private static final String GRACE_PERIOD = "terminationGracePeriod";
+    private static final String SPANNER = "spanner";
+
+    static FileContent of(Optional<Value> document, Problems problems) {
+        Map<Setting, Value.Scalar> settings = new EnumMap<>(Setting.class);
+        if (document.isEmpty() || (document.get() instanceof Value.Scalar scalar && scalar.look() == Look.NOTHING)) {
+            return new FileContent(settings, Optional.empty());
+        }
+        if (!(document.get() instanceof Value.Mapping top)) {
+            problems.add(Problem.error(document.get().at(), "", document.get().describe(),
+                    "expected a mapping with keys such as `tenant` and `workloads`"));
+            return new FileContent(settings, Optional.empty());
+        }
+        Optional<Value.Mapping> workloads = Optional.empty();
+        for (Map.Entry<String, Value.Member> member : top.members().entrySet()) {
+            if (member.getKey().equals("workloads")) {
+                workloads = mapping("workloads", member.getValue().value(), problems);
+            } else if (member.getKey().equals(GRACE_PERIOD)) {
+                gracePeriod(member.getValue().value(), problems);
+            } else if (member.getKey().equals(SPANNER)) {
+                // Unused unless storageType chooses it, which is an error of its own.
+                Optional<Value.Mapping> ignored = mapping(SPANNER, member.getValue().value(), problems);
+            } else if (!member.getKey().startsWith("x-")) {
+                setting("", member.getKey(), member.getValue(), settings, problems);
+            }
+        }
+        return new FileContent(settings, workloads);
+    }
+
+    /** In the Go controller this times the controller's own shutdown, which here stops no pod and so waits for none. */
+    private static void gracePeriod(Value value, Problems problems) {
+        if (value.isNull()) {
+            return;
+        }
+        problems.add(Spans.parse(value.describe()).isPresent()
+                ? Problem.warning(value.at(), GRACE_PERIOD,
+                        "has no effect at the top level; pods take theirs from the workload's own field")
+                : Problem.error(value.at(), GRACE_PERIOD, value.describe(), Format.DURATION.expected()));
+    }
+
+    private static void setting(String group, String name, Value.Member member, Map<Setting, Value.Scalar> settings,
+            Problems problems) {
+        String path = group + name;
+        Optional<Setting> known = Setting.ofKey(path);
+        if (known.isPresent()) {
+            scalar(known.get(), member.value(), settings, problems);
+        } else if (group.isEmpty() && names(name + ".").findAny().isPresent()) {
+            mapping(name, member.value(), problems).ifPresent(mapping -> mapping.members()
+                    .forEach((inner, value) -> setting(name + ".", inner, value, settings, problems)));
+        } else {
+            List<String> all = Stream.concat(names(group), group.isEmpty() ? Stream.of("workloads") : Stream.empty())
+                    .toList();
+            Problem unknown = Binder.unknownName(member.nameAt(), path, name, all);
+            boolean mayHoldAnchors = group.isEmpty() && unknown.hint().isEmpty()
+                    && !(member.value() instanceof Value.Scalar);
+            problems.add(mayHoldAnchors
+                    ? unknown.hinting(Optional.of("a key that only holds anchors must begin with `x-`"))
+                    : unknown);
+        }
+    }
+
+    /** Names that may stand in a group, without the group; those of the top level for an empty one. */
+    private static Stream<String> names(String group) {
+        return Arrays.stream(Setting.values()).map(Setting::key).filter(key -> !key.isEmpty() && key.startsWith(group))
+                .map(key -> key.substring(group.length()).replaceFirst("\\..*", "")).distinct();
+    }
+
+    private static void scalar(Setting setting, Value value, Map<Setting, Value.Scalar> settings, Problems problems) {
+        if (value instanceof Value.Scalar scalar) {
+            if (scalar.look() != Look.NOTHING) {
+                settings.put(setting, new Value.Scalar(scalar.at(), text(setting, scalar), scalar.look()));
+            }
+        } else {
+            problems.add(Problem.error(value.at(), setting.key(), value.describe(), "expected a single value"));
+        }
+    }
+
+    /** A number or a boolean as a flag would spell it; everything else, such as a password of digits, as it is written. */
+    private static String text(Setting setting, Value.Scalar scalar) {
+        Optional<?> typed = switch (setting) {
+            case PORT, REDIS_DB, REDIS_REPLICAS, RAFT_EXPECTED -> scalar.integer();
+            case CONSOLE_OPEN_METRICS, RAFT_INSECURE, ALL_NAMESPACES, REMAINS_FOLLOWER, PRUNE, GUARD_ACROSS_CLUSTERS ->
+                scalar.bool();
+            default -> Optional.empty();
+        };
+        return typed.map(Object::toString).orElse(scalar.text());
+    }
+
+    private static Optional<Value.Mapping> mapping(String path, Value value, Problems problems) {
+        if (value instanceof Value.Mapping mapping) {
+            return Optional.of(mapping);
+        }
+        boolean nothing = value instanceof Value.Scalar scalar && scalar.look() == Look.NOTHING;
+        if (!nothing) {
+            problems.add(Problem.error(value.at(), path, value.describe(), "expected a mapping"));
+        }
+        return Optional.empty();
+    }
+}

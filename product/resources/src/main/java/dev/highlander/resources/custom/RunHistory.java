@@ -1,0 +1,127 @@
+package dev.highlander.resources.custom;
+
+import static java.util.Objects.requireNonNullElse;
+
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import dev.highlander.resources.schema.Field;
+
+/** The content of a {@link WorkloadRecord}. Times are RFC 3339 in UTC, or empty. */
+@JsonInclude(JsonInclude.Include.NON_EMPTY)
+@JsonIgnoreProperties(ignoreUnknown = true)
+public record RunHistory(
+        @Field(doc = "Whether a process has completed.") Completion completion,
+        @Field(doc = "A cron job's position in its schedule.") Schedule schedule,
+        @Field(doc = "The last run of a cron job that ended.") LastRun lastRun,
+        @Field(doc = "The last exit of the main container whose log was saved.") Exit lastExit) {
+
+    /** Nothing is recorded. */
+    public static final RunHistory EMPTY = new RunHistory(Completion.EMPTY, Schedule.EMPTY, LastRun.EMPTY, Exit.EMPTY);
+
+    /** Stored objects omit empty fields. */
+    public RunHistory {
+        completion = requireNonNullElse(completion, Completion.EMPTY);
+        schedule = requireNonNullElse(schedule, Schedule.EMPTY);
+        lastRun = requireNonNullElse(lastRun, LastRun.EMPTY);
+        lastExit = requireNonNullElse(lastExit, Exit.EMPTY);
+    }
+
+    /** A copy with another {@code completion}. */
+    public RunHistory with(Completion other) {
+        return new RunHistory(other, schedule, lastRun, lastExit);
+    }
+
+    /** A copy with another {@code schedule}. */
+    public RunHistory with(Schedule other) {
+        return new RunHistory(completion, other, lastRun, lastExit);
+    }
+
+    /** A copy with another {@code lastRun}. */
+    public RunHistory with(LastRun other) {
+        return new RunHistory(completion, schedule, other, lastExit);
+    }
+
+    /** A copy with another {@code lastExit}. */
+    public RunHistory with(Exit other) {
+        return new RunHistory(completion, schedule, lastRun, other);
+    }
+
+    /** The completion of a process. */
+    @JsonInclude(JsonInclude.Include.NON_EMPTY)
+    @JsonIgnoreProperties(ignoreUnknown = true)
+    public record Completion(
+            @Field(doc = "The spec that completed; empty after a change of the spec.") String fingerprint,
+            @Field(doc = "When this was recorded.") String time) {
+
+        /** Nothing is recorded. */
+        public static final Completion EMPTY = new Completion("", "");
+
+        /** Stored objects omit empty fields. */
+        public Completion {
+            fingerprint = requireNonNullElse(fingerprint, "");
+            time = requireNonNullElse(time, "");
+        }
+    }
+
+    /** The position of a cron job in its schedule. */
+    @JsonInclude(JsonInclude.Include.NON_EMPTY)
+    @JsonIgnoreProperties(ignoreUnknown = true)
+    public record Schedule(
+            @Field(doc = "The schedule that is followed; empty while suspended.") String expression,
+            @Field(doc = "Its time zone, if it names one.") String timeZone,
+            @Field(doc = "No scheduled time up to this one is started any more.") String cursor,
+            @Field(doc = "The last scheduled time that was missed, until a run starts on time again.") String missed) {
+
+        /** Nothing is recorded. */
+        public static final Schedule EMPTY = new Schedule("", "", "", "");
+
+        /** Stored objects omit empty fields. */
+        public Schedule {
+            expression = requireNonNullElse(expression, "");
+            timeZone = requireNonNullElse(timeZone, "");
+            cursor = requireNonNullElse(cursor, "");
+            missed = requireNonNullElse(missed, "");
+        }
+    }
+
+    /** The result of a run. */
+    @JsonInclude(JsonInclude.Include.NON_EMPTY)
+    @JsonIgnoreProperties(ignoreUnknown = true)
+    public record LastRun(
+            @Field(doc = "Its Job.") String job,
+            @Field(doc = "When it ended.") String time,
+            @Field(doc = "Why it failed; empty if it succeeded.") String error) {
+
+        /** Nothing is recorded. */
+        public static final LastRun EMPTY = new LastRun("", "", "");
+
+        /** Stored objects omit empty fields. */
+        public LastRun {
+            job = requireNonNullElse(job, "");
+            time = requireNonNullElse(time, "");
+            error = requireNonNullElse(error, "");
+        }
+    }
+
+    /** An exit of the main container. */
+    @JsonInclude(JsonInclude.Include.NON_EMPTY)
+    @JsonIgnoreProperties(ignoreUnknown = true)
+    public record Exit(
+            @Field(doc = "The uid of the pod and the start time of the container.") String id,
+            @Field(doc = "The name of the pod.") String pod,
+            @Field(doc = "The exit code.") int exitCode,
+            @Field(doc = "When it exited.") String time,
+            @Field(doc = "Its last log lines, with timestamps.") String log) {
+
+        /** Nothing is recorded. */
+        public static final Exit EMPTY = new Exit("", "", 0, "", "");
+
+        /** Stored objects omit empty fields. */
+        public Exit {
+            id = requireNonNullElse(id, "");
+            pod = requireNonNullElse(pod, "");
+            time = requireNonNullElse(time, "");
+            log = requireNonNullElse(log, "");
+        }
+    }
+}

@@ -1,0 +1,87 @@
+package dev.highlander.resources.custom;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.highlander.resources.RestartPolicy;
+import dev.highlander.resources.WorkloadKind;
+import dev.highlander.resources.WorkloadSpec;
+import dev.highlander.resources.custom.DefinitionWriter.Shown;
+import dev.highlander.resources.schema.JsonSchema;
+
+/** The custom resource definition of a kind of workload, from its record. */
+final class WorkloadDefinitions {
+    private WorkloadDefinitions() {}
+
+    /** The definition. */
+    static DefinitionWriter of(WorkloadKind kind) {
+        ObjectNode spec = JsonSchema.of(WorkloadSpec.type(kind));
+        narrow(kind, spec);
+        // What is made for a workload carries its name, and may not carry every name that a custom resource may.
+        ObjectNode schema = DefinitionWriter.schema(description(kind),
+                DefinitionWriter.metadata(kind.longestName(), kind.nameFormat().pattern().orElseThrow()), spec,
+                JsonSchema.of(WorkloadStatus.class));
+        DefinitionWriter definition = new DefinitionWriter(CustomResources.GROUP, kind.resourceKind(), kind.plural(),
+                kind.shortName(), new String[]{"all", "highlander"}, schema);
+        if (kind == WorkloadKind.SERVICE || kind == WorkloadKind.PERSISTENT) {
+            definition.scaled(".spec.replicas", ".status.replicas", ".status.selector");
+        }
+        columns(kind, definition);
+        return definition;
+    }
+
+    /** The definition of {@link WorkloadRecord}. It is in no category, so that {@code kubectl delete all} leaves records alone. */
+    static DefinitionWriter records() {
+        ObjectNode object = JsonNodeFactory.instance.objectNode().put("type", "object");
+        ObjectNode schema = object.deepCopy().put("description",
+                "The controller's record of a workload's runs and exits, which outlives its pods.");
+        ObjectNode properties = schema.putObject("properties");
+        properties.putObject("apiVersion").put("type", "string");
+        properties.putObject("kind").put("type", "string");
+        properties.set("metadata", object);
+        properties.set("spec", JsonSchema.of(RunHistory.class));
+        return new DefinitionWriter(CustomResources.GROUP, "WorkloadRecord", "workloadrecords", "wlrec", new String[0],
+                schema);
+    }
+
+    /** A job can't have every policy that other pods can. */
+    private static void narrow(WorkloadKind kind, ObjectNode spec) {
+        if (kind == WorkloadKind.CRON_JOB) {
+            spec.withObject("/properties/restartPolicy").putArray("enum").add(RestartPolicy.OnFailure.name())
+                    .add(RestartPolicy.Never.name());
+        }
+    }
+
+    private static String description(WorkloadKind kind) {
+        return switch (kind) {
+            case PROCESS -> "One process that runs once in the cluster.";
+            case CRON_JOB -> "A job that runs on a cron schedule.";
+            case SERVICE -> "A service with a stable address and one or more replicas.";
+            case PERSISTENT -> "A service whose replicas have stable names and their own volumes.";
+        };
+    }
+
+    private static void columns(WorkloadKind kind, DefinitionWriter to) {
+        to.column("Active", "boolean", ".status.active", Shown.EVERYWHERE, "Whether it runs.")
+                .column("Healthy", "boolean", ".status.healthy", Shown.EVERYWHERE,
+                        "Whether it is in its desired state and ready.")
+                .column("Age", "date", ".metadata.creationTimestamp", Shown.EVERYWHERE,
+                        "When it was created.")
+                .column("Phase", "string", ".status.phase", Shown.WIDE, "The workload's phase.");
+        switch (kind) {
+            case PROCESS -> to.column("Pod", "string", ".status.podName", Shown.WIDE, "Its pod.")
+                    .column("Restarts", "integer", ".status.restarts", Shown.WIDE,
+                            "The number of restarts.");
+            case CRON_JOB -> to.column("Schedule", "string", ".spec.schedule", Shown.WIDE, "When it runs.")
+                    .column("Last", "date", ".status.lastScheduleTime", Shown.WIDE, "When the last run started.");
+            case SERVICE, PERSISTENT ->
+                to.column("Replicas", "integer", ".spec.replicas", Shown.WIDE, "The desired number of pods.")
+                        .column("Ready", "integer", ".status.readyReplicas", Shown.WIDE, "How many are ready.");
+        }
+        to.column("Image", "string", ".spec.image", Shown.WIDE, "What it runs.")
+                .column("Error", "string", ".status.lastError", Shown.WIDE, "The last error.")
+                .column("Reason", "string", ".status.conditions[?(@.type==\"Healthy\")].reason", Shown.WIDE,
+                        "Why it is healthy or not.")
+                .column("Holder", "string", ".status.guard.holder", Shown.WIDE,
+                        "The pod that holds the lease of its guard.");
+    }
+}

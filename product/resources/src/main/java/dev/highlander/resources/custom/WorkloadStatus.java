@@ -1,0 +1,85 @@
+package dev.highlander.resources.custom;
+
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import dev.highlander.resources.schema.Field;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * What the controller says of a workload.
+ *
+ * @param active whether it runs
+ * @param healthy whether it runs as it is wanted and is ready
+ * @param phase where it stands, in one word
+ * @param observedGeneration the generation of the resource that this status speaks of
+ * @param conditions the same with reasons, for programs
+ * @param lastError what last went wrong, for people; empty if nothing did
+ * @param lastTransitionTime when {@code active} or {@code healthy} last changed, as RFC 3339 in UTC; empty before the first time
+ * @param podName the pod of a process; empty for other kinds
+ * @param restarts how many times it was started again, in place or as a new pod
+ * @param failuresInRow how many pods failed one after the other up to now
+ * @param replicas pods of a service or persistent set
+ * @param readyReplicas those of them that are ready
+ * @param selector selects those pods, in the form that the scale subresource hands out
+ * @param activeJobs runs of a cron job that have not ended
+ * @param lastScheduleTime when a cron job last began to run, as RFC 3339; empty if it never did
+ */
+@JsonInclude(JsonInclude.Include.NON_EMPTY)
+@JsonIgnoreProperties(ignoreUnknown = true)
+public record WorkloadStatus(
+        @Field(doc = "Whether it runs.") boolean active,
+        @Field(doc = "Whether it is in its desired state and ready.") boolean healthy,
+        @Field(doc = "The workload's phase.") Phase phase,
+        @Field(doc = "The generation that this status refers to.", min = 0, max = Long.MAX_VALUE) long observedGeneration,
+        @Field(doc = "The workload's conditions.", listKey = "type") List<Condition> conditions,
+        @Field(doc = "The last error.") String lastError,
+        @Field(doc = "When active or healthy last changed.") String lastTransitionTime,
+        @Field(doc = "The pod of a process.") String podName,
+        @Field(doc = "The number of restarts.", min = 0) int restarts,
+        @Field(doc = "The number of consecutive pod failures.", min = 0) int failuresInRow,
+        @Field(doc = "Pods of a service or persistent set.", min = 0) int replicas,
+        @Field(doc = "The number of ready pods.", min = 0) int readyReplicas,
+        @Field(doc = "The label selector of those pods.") String selector,
+        @Field(doc = "Runs of a cron job that have not ended.", min = 0) int activeJobs,
+        @Field(doc = "When a cron job's last run started.") String lastScheduleTime,
+        @Field(doc = "For a guarded workload: the state of its lease.") GuardStatus guard) {
+
+    /** What is said of a workload of which nothing is known. */
+    public static final WorkloadStatus UNKNOWN = new WorkloadStatus(false, false, Phase.Pending, 0, List.of(), "", "",
+            "", 0, 0, 0, 0, "", 0, "");
+
+    // What an API server hands back may lack anything.
+    public WorkloadStatus {
+        phase = Objects.requireNonNullElse(phase, Phase.Pending);
+        conditions = List.copyOf(Objects.requireNonNullElse(conditions, List.of()));
+        lastError = Objects.requireNonNullElse(lastError, "");
+        lastTransitionTime = Objects.requireNonNullElse(lastTransitionTime, "");
+        podName = Objects.requireNonNullElse(podName, "");
+        selector = Objects.requireNonNullElse(selector, "");
+        lastScheduleTime = Objects.requireNonNullElse(lastScheduleTime, "");
+        guard = Objects.requireNonNullElse(guard, GuardStatus.NONE);
+    }
+
+    /** Of a workload without a guard. */
+    public WorkloadStatus(boolean active, boolean healthy, Phase phase, long observedGeneration,
+            List<Condition> conditions, String lastError, String lastTransitionTime, String podName, int restarts,
+            int failuresInRow, int replicas, int readyReplicas, String selector, int activeJobs,
+            String lastScheduleTime) {
+        this(active, healthy, phase, observedGeneration, conditions, lastError, lastTransitionTime, podName, restarts,
+                failuresInRow, replicas, readyReplicas, selector, activeJobs, lastScheduleTime, GuardStatus.NONE);
+    }
+
+    /** The same with what its guard says. */
+    public WorkloadStatus with(GuardStatus other) {
+        return new WorkloadStatus(active, healthy, phase, observedGeneration, conditions, lastError, lastTransitionTime,
+                podName, restarts, failuresInRow, replicas, readyReplicas, selector, activeJobs, lastScheduleTime,
+                other);
+    }
+
+    /** The condition of a type, if there is one. */
+    public Optional<Condition> condition(String type) {
+        return conditions.stream().filter(condition -> condition.type().equals(type)).findFirst();
+    }
+}

@@ -1,0 +1,84 @@
+package dev.highlander.resources.shard;
+
+import dev.highlander.resources.document.Location;
+import dev.highlander.resources.document.Problem;
+import dev.highlander.resources.document.Problems;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Rules that bind several fields of a ShardConfig together. The first ones an API server checks, too, by {@link #RULES}. */
+public final class ShardConfigRules {
+    /** Below this, what a busy processor or a slow API server does would look like the death of a worker. */
+    static final Duration SHORTEST_HEALTH_CHECK = Duration.ofSeconds(1);
+    /** A little less than what is asked for: the difference of two decimal fractions is rarely exact. */
+    private static final double CLOSEST_THRESHOLDS = 0.0999;
+    /** A workload keeps its place when its custom resource is gone and its pods are not, or when it is made anew. */
+    private static final String WORKLOAD_KEY = "namespace/name";
+
+    /**
+     * A rule for an API server.
+     *
+     * @param rule a CEL expression over {@code self}, the spec
+     * @param message what to say if it does not hold
+     */
+    public record Rule(String rule, String message) {}
+
+    /** The rules for the spec that an API server checks. */
+    public static final List<Rule> RULES = List.of(
+            new Rule("self.minShards <= self.maxShards", "minShards must not be greater than maxShards"),
+            new Rule("self.scaleUpThreshold - self.scaleDownThreshold >= " + CLOSEST_THRESHOLDS,
+                    "scaleDownThreshold must be at least 0.1 below scaleUpThreshold"),
+            new Rule(
+                    "!has(self.processor) || (has(self.processor.exec) ? 1 : 0) + (has(self.processor.http) ? 1 : 0) + (has(self.processor.java) ? 1 : 0) + (has(self.processor.workloads) ? 1 : 0) <= 1",
+                    "processor must have one of exec, http, java and workloads"),
+            new Rule(
+                    "!has(self.processor) || !has(self.processor.workloads) || (self.keyBy == '" + WORKLOAD_KEY
+                            + "' && (!has(self.sharded) || size(self.sharded) == 0))",
+                    "the processor workloads needs keyBy namespace/name and no sharded: it selects its objects itself"),
+            new Rule("duration(self.healthCheckInterval) >= duration('1s')",
+                    "healthCheckInterval must be at least 1s"));
+
+    /** A rule for an API server over {@code self} and {@code oldSelf}: two workers with two ideas of a key's place could both own it. */
+    public static final Rule KEY_BY_STAYS = new Rule("self == oldSelf",
+            "cannot be changed, or keys would have two places for a while; make another ShardConfig");
+
+    private ShardConfigRules() {}
+
+    /** Whether a spec is consistent; every fault is reported. */
+    static boolean check(ShardConfigSpec spec, Location at, Problems problems) {
+        List<Optional<Problem>> faults = List.of(
+                fault(spec.minShards() > spec.maxShards(), at, "minShards", spec.minShards(),
+                        "expected at most maxShards, which is " + spec.maxShards()),
+                fault(spec.scaleUpThreshold() - spec.scaleDownThreshold() < CLOSEST_THRESHOLDS, at,
+                        "scaleDownThreshold", spec.scaleDownThreshold(),
+                        "expected at least 0.1 less than scaleUpThreshold, which is " + spec.scaleUpThreshold()),
+                fault(spec.healthCheckInterval().compareTo(SHORTEST_HEALTH_CHECK) < 0, at, "healthCheckInterval",
+                        spec.healthCheckInterval(), "expected at least 1s"),
+                fault(spec.processor().filter(ShardConfigRules::isAmbiguous).isPresent(), at, "processor", "several",
+                        "expected one of exec, http, java and workloads"),
+                fault(hasWorkloads(spec) && !spec.keyBy().equals(WORKLOAD_KEY), at, "keyBy", spec.keyBy(),
+                        "expected " + WORKLOAD_KEY + " for the processor workloads"),
+                fault(hasWorkloads(spec) && !spec.sharded().isEmpty(), at, "sharded", spec.sharded().size(),
+                        "expected none: the processor workloads selects its objects itself"));
+        faults.forEach(fault -> fault.ifPresent(problems::add));
+        return faults.stream().allMatch(Optional::isEmpty);
+    }
+
+    private static boolean hasWorkloads(ShardConfigSpec spec) {
+        return spec.processor().flatMap(ShardConfigSpec.Processing::workloads).isPresent();
+    }
+
+    private static boolean isAmbiguous(ShardConfigSpec.Processing processing) {
+        return Stream.of(processing.exec(), processing.http(), processing.java(), processing.workloads())
+                .filter(Optional::isPresent)
+                .count() > 1;
+    }
+
+    private static Optional<Problem> fault(boolean broken, Location at, String field, Object value, String expected) {
+        return broken
+                ? Optional.of(Problem.error(at, "spec." + field, value.toString(), expected))
+                : Optional.empty();
+    }
+}

@@ -1,0 +1,96 @@
+package dev.highlander.resources.shard;
+
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import dev.highlander.resources.schema.Field;
+import dev.highlander.resources.schema.Format;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a shard owns. Written by the manager alone, but for the first version, which is a worker's and owns nothing.
+ *
+ * @param shardId the shard's name, which is its object's
+ * @param config the ShardConfig to which it belongs
+ * @param epoch raised with every change of this; higher than any epoch under which anybody else owned any of its positions
+ * @param holder token of the process that may act for the shard; empty if none may
+ * @param hashRange the first of its ranges; null if it owns nothing
+ * @param hashRanges its positions, in order and without gaps that could be closed
+ * @param leaving what its worker must let go of
+ * @param arriving what its worker may expect
+ */
+@JsonInclude(JsonInclude.Include.NON_EMPTY)
+@JsonIgnoreProperties(ignoreUnknown = true)
+public record ShardInstanceSpec(
+        @Field(doc = "The shard's name.", presence = Field.Presence.REQUIRED, format = Format.SUBDOMAIN) String shardId,
+        @Field(doc = "The ShardConfig to which it belongs.", format = Format.SUBDOMAIN) String config,
+        @Field(doc = "Grows with every change of what the shard owns.", min = 0, max = Long.MAX_VALUE) long epoch,
+        @Field(doc = "The process that may act for the shard.") String holder,
+        @Field(doc = "The first of its ranges.") @Nullable HashRange hashRange,
+        @Field(doc = "The positions of the ring whose keys it owns.", max = ShardInstanceSpec.MOST_RANGES) List<HashRange> hashRanges,
+        @Field(doc = "Ranges that its worker must release.", max = ShardConfigSpec.MOST_SHARDS) List<Leaving> leaving,
+        @Field(doc = "Ranges that are moving to this shard.", max = ShardConfigSpec.MOST_SHARDS) List<Arriving> arriving) {
+
+    /** Even if every other slot of the ring were a shard's, it would have no more. */
+    public static final int MOST_RANGES = 8192;
+
+    // What an API server hands back may lack anything.
+    public ShardInstanceSpec {
+        shardId = Objects.requireNonNullElse(shardId, "");
+        config = Objects.requireNonNullElse(config, "");
+        holder = Objects.requireNonNullElse(holder, "");
+        hashRanges = List.copyOf(Objects.requireNonNullElse(hashRanges, List.of()));
+        leaving = List.copyOf(Objects.requireNonNullElse(leaving, List.of()));
+        arriving = List.copyOf(Objects.requireNonNullElse(arriving, List.of()));
+    }
+
+    /** A shard that has just joined. */
+    public static ShardInstanceSpec joining(String shardId, String config) {
+        return new ShardInstanceSpec(shardId, config, 0, "", null, List.of(), List.of(), List.of());
+    }
+
+    /** The same with another epoch. */
+    public ShardInstanceSpec withEpoch(long other) {
+        return new ShardInstanceSpec(shardId, config, other, holder, hashRange, hashRanges, leaving, arriving);
+    }
+
+    /**
+     * Positions on their way out.
+     *
+     * @param to the shard that will own them
+     * @param epoch the shard's epoch since which they are no longer its own
+     * @param since when that was, as RFC 3339 in UTC; for people and for no decision
+     * @param hashRanges which
+     */
+    @JsonIgnoreProperties(ignoreUnknown = true)
+    public record Leaving(
+            @Field(doc = "The shard that will own them.", presence = Field.Presence.REQUIRED, format = Format.SUBDOMAIN) String to,
+            @Field(doc = "Since which epoch they are no longer the shard's own.", presence = Field.Presence.REQUIRED, min = 0, max = Long.MAX_VALUE) long epoch,
+            @Field(doc = "When the move began.") String since,
+            @Field(doc = "The positions.", presence = Field.Presence.REQUIRED, max = ShardInstanceSpec.MOST_RANGES) List<HashRange> hashRanges) {
+
+        public Leaving {
+            since = Objects.requireNonNullElse(since, "");
+            hashRanges = List.copyOf(Objects.requireNonNullElse(hashRanges, List.of()));
+        }
+    }
+
+    /**
+     * Positions on their way in.
+     *
+     * @param from the shard that owns them still
+     * @param epoch the expecting shard's epoch since which it has been told
+     * @param hashRanges which
+     */
+    @JsonIgnoreProperties(ignoreUnknown = true)
+    public record Arriving(
+            @Field(doc = "The shard that still owns them.", presence = Field.Presence.REQUIRED, format = Format.SUBDOMAIN) String from,
+            @Field(doc = "Since which epoch they are expected.", presence = Field.Presence.REQUIRED, min = 0, max = Long.MAX_VALUE) long epoch,
+            @Field(doc = "The positions.", presence = Field.Presence.REQUIRED, max = ShardInstanceSpec.MOST_RANGES) List<HashRange> hashRanges) {
+
+        public Arriving {
+            hashRanges = List.copyOf(Objects.requireNonNullElse(hashRanges, List.of()));
+        }
+    }
+}

@@ -1,0 +1,130 @@
+package dev.highlander.resources.shard;
+
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import dev.highlander.resources.custom.Condition;
+import dev.highlander.resources.schema.Field;
+import dev.highlander.resources.schema.Format;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a worker says of its shard.
+ *
+ * @param phase where it stands
+ * @param epoch the worker acts on nothing that the spec of this epoch, or of an earlier one, took away
+ * @param holder the process that says all this; null if it has ended
+ * @param candidate another process that would act for the shard; null if there is none
+ * @param heartbeat counts the worker's reports; a report that stays away for {@code leaseMillis} means that it acts no more
+ * @param leaseMillis how long after a report the worker may act, in milliseconds
+ * @param lastHeartbeat when it reported, by its own clock, as RFC 3339 in UTC; for people and for no decision
+ * @param load part of its capacity that is in use, 0 to 1
+ * @param capacity keys it can have in work at once
+ * @param queueDepth keys that wait
+ * @param keys keys of the shard
+ * @param assignedResources some of them, as {@code kind/namespace/name}
+ * @param processed keys done since the process began
+ * @param failed tries that failed since then
+ * @param deadLetters keys that were given up until they change; the latest
+ * @param conditions what else can be said
+ */
+@JsonInclude(JsonInclude.Include.NON_EMPTY)
+@JsonIgnoreProperties(ignoreUnknown = true)
+public record ShardInstanceStatus(
+        @Field(doc = "The shard's phase.") ShardPhase phase,
+        @Field(doc = "The epoch up to which the worker has released the ranges taken from it.", min = 0, max = Long.MAX_VALUE) long epoch,
+        @Field(doc = "The process that acts for the shard.") @Nullable WorkerProcess holder,
+        @Field(doc = "Another process that waits to take over.") @Nullable WorkerProcess candidate,
+        @Field(doc = "A counter of the worker's heartbeats.", min = 0, max = Long.MAX_VALUE) long heartbeat,
+        @Field(doc = "How long after a report the worker may act, in milliseconds.", min = 0, max = Long.MAX_VALUE) long leaseMillis,
+        @Field(doc = "When it last reported.") @Nullable String lastHeartbeat,
+        @Field(doc = "Part of its capacity that is in use, 0 to 1.", min = 0, max = 1) double load,
+        @Field(doc = "How many keys it can process concurrently.", min = 0) int capacity,
+        @Field(doc = "Keys in the shard's work queue.", min = 0) int queueDepth,
+        @Field(doc = "Keys that the shard owns.", min = 0) int keys,
+        @Field(doc = "A sample of its keys.", max = ShardInstanceStatus.SAMPLE) List<String> assignedResources,
+        @Field(doc = "Keys processed since the process started.", min = 0, max = Long.MAX_VALUE) long processed,
+        @Field(doc = "Failed attempts since the process started.", min = 0, max = Long.MAX_VALUE) long failed,
+        @Field(doc = "Keys that failed too often, and are not retried until they change.", max = ShardInstanceStatus.SAMPLE) List<DeadLetter> deadLetters,
+        @Field(doc = "The shard's conditions.", listKey = "type") List<Condition> conditions) {
+
+    /** How many keys are named at most. */
+    public static final int SAMPLE = 20;
+
+    /** What is said of a shard whose worker has not spoken. */
+    public static final ShardInstanceStatus SILENT = new ShardInstanceStatus(ShardPhase.Pending, 0, null, null, 0, 0,
+            null, 0, 0, 0, 0, List.of(), 0, 0, List.of(), List.of());
+
+    // What an API server hands back may lack anything.
+    public ShardInstanceStatus {
+        phase = Objects.requireNonNullElse(phase, ShardPhase.Pending);
+        assignedResources = List.copyOf(Objects.requireNonNullElse(assignedResources, List.of()));
+        deadLetters = List.copyOf(Objects.requireNonNullElse(deadLetters, List.of()));
+        conditions = List.copyOf(Objects.requireNonNullElse(conditions, List.of()));
+    }
+
+    /**
+     * A process that acts for a shard, or would.
+     *
+     * @param token its own, made at its start; no two processes have the same
+     * @param pod its pod's name; empty outside of pods
+     * @param podUid its pod's uid; empty outside of pods. Of one pod's container no two processes live at once
+     * @param zone the zone where it runs; empty if unknown
+     * @param state whether it stays
+     */
+    @JsonInclude(JsonInclude.Include.NON_EMPTY)
+    @JsonIgnoreProperties(ignoreUnknown = true)
+    public record WorkerProcess(
+            @Field(doc = "A unique token, generated when the process starts.", presence = Field.Presence.REQUIRED, format = Format.FILLED) String token,
+            @Field(doc = "Its pod.") String pod,
+            @Field(doc = "Its pod's uid.") String podUid,
+            @Field(doc = "The zone where it runs.") String zone,
+            @Field(doc = "Whether the worker is staying or leaving.") State state) {
+
+        public WorkerProcess {
+            token = Objects.requireNonNullElse(token, "");
+            pod = Objects.requireNonNullElse(pod, "");
+            podUid = Objects.requireNonNullElse(podUid, "");
+            zone = Objects.requireNonNullElse(zone, "");
+            state = Objects.requireNonNullElse(state, State.Acting);
+        }
+
+        /** Whether the other is of the same pod, so that not both live: of one pod's container no two processes do at once. */
+        public boolean isOfSamePod(WorkerProcess other) {
+            return !podUid.isEmpty() && podUid.equals(other.podUid);
+        }
+
+        /** Whether a process stays. */
+        public enum State {
+            /** It does. */
+            Acting,
+            /** It ends as soon as it owns nothing. */
+            Stopping,
+            /** It has ended: its last word. */
+            Ended
+        }
+    }
+
+    /**
+     * A key that was given up until it changes.
+     *
+     * @param key as {@code kind/namespace/name}
+     * @param attempts how often it was tried
+     * @param reason what happened last
+     * @param since when it was given up, as RFC 3339 in UTC
+     */
+    @JsonIgnoreProperties(ignoreUnknown = true)
+    public record DeadLetter(
+            @Field(doc = "Which key.", presence = Field.Presence.REQUIRED) String key,
+            @Field(doc = "The number of attempts.", min = 0) int attempts,
+            @Field(doc = "The last error.") String reason,
+            @Field(doc = "When the retries ended.") String since) {
+
+        public DeadLetter {
+            key = Objects.requireNonNullElse(key, "");
+            reason = Objects.requireNonNullElse(reason, "");
+            since = Objects.requireNonNullElse(since, "");
+        }
+    }
+}

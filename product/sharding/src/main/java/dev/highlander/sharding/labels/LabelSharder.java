@@ -1,0 +1,256 @@
+package dev.highlander.sharding.labels;
+
+import dev.highlander.ownership.time.TimeSource;
+import dev.highlander.reconcile.Controller;
+import dev.highlander.reconcile.Outcome;
+import dev.highlander.reconcile.informer.Informer;
+import dev.highlander.reconcile.informer.Informers;
+import dev.highlander.resources.shard.ShardConfigSpec;
+import dev.highlander.resources.shard.ShardConfigSpec.Migration;
+import dev.highlander.resources.shard.ShardNames;
+import dev.highlander.sharding.ring.KeyRule;
+import dev.highlander.sharding.ring.Member;
+import dev.highlander.sharding.ring.Ring;
+import dev.highlander.sharding.ring.SlotSet;
+import dev.highlander.sharding.ring.Strategy;
+import dev.highlander.sharding.worker.Key;
+import dev.highlander.sharding.worker.KeySource;
+import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Labels the objects that a config selects with the replica that is to look after them, and moves them when replicas come, go or die.
+ *
+ * <ol>
+ * <li>A replica is there as long as it keeps a Lease of its name, with the label {@code shard.io/config}, that it has created itself.
+ * <li>An object of a living replica is moved by asking: the label {@code drain}, and the replica removes both labels when it has let go.
+ * <li>A Lease that was not renewed is first taken from its replica, by a compare-and-swap on the version that was not renewed. Then nobody is asked.
+ * <li>It is removed when no object names it any more. Only then can a replica of that name join again; so what was decided about it before is void.
+ * </ol>
+ *
+ * <p>Every write names the version of the object that it was decided on. Start one at a time, as an elected part does; a second one that does not know
+ * that it was replaced can do nothing that the first did not see.
+ */
+public final class LabelSharder implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(LabelSharder.class);
+    private static final int CONFLICT = 409;
+    private static final int GONE = 404;
+    private static final int AT_ONCE = 16;
+    private static final int LONGEST_LABEL = 63;
+    private static final Duration LOOK_AGAIN = Duration.ofSeconds(1);
+    private static final String ALL = "replicas";
+
+    private final LabelWrites writes;
+    private final LabelNames names;
+    private final Strategy strategy;
+    private final KeyRule rule;
+    private final Duration patience;
+    private final TimeSource time;
+    private final Informers informers = new Informers();
+    private final Informer<Lease> leases;
+    private final KeySource objects;
+    private final Controller<Key> labelling;
+    private final Controller<String> reviewing;
+    private final Thread starter;
+    private volatile Ring ring = Ring.EMPTY;
+    private volatile Map<String, Labelling.Standing> standings = Map.of();
+    /** Since when replicas are asked to let go of objects, of those that have not. */
+    private final Map<Key, Long> asked = new ConcurrentHashMap<>();
+
+    // Of the reviewing controller's one worker alone.
+    private final Presence presence = new Presence();
+    /** Uids of Leases that were removed: the informer may show them a moment longer. */
+    private final Set<String> removed = new HashSet<>();
+    private Set<String> members = Set.of();
+
+    private LabelSharder(KubernetesClient client, String namespace, String config, ShardConfigSpec spec,
+            TimeSource time) {
+        this.names = new LabelNames(config);
+        this.writes = new LabelWrites(client, namespace, names, spec);
+        this.strategy = Strategy.of(spec);
+        this.rule = KeyRule.parse(spec.keyBy());
+        this.patience = spec.migration().orElse(Migration.DEFAULT).timeout();
+        this.time = time;
+        this.labelling = Controller.named("labels").<Key>reconciler(this::label).workers(AT_ONCE).time(time).build();
+        this.reviewing = Controller.named(ALL).<String>reconciler(ignored -> review()).workers(1).time(time).build();
+        this.objects = KeySource.informed(client, spec, namespace, labelling::enqueue, time);
+        this.leases = informers.watch(client, Lease.class).inNamespace(namespace).withLabel(ShardNames.CONFIG, config)
+                .feed(ignored -> ALL, reviewing::enqueue).start();
+        this.starter = Thread.ofVirtual().name("labels-start").unstarted(this::begin);
+    }
+
+    /**
+     * Starts to label. Returns at once.
+     *
+     * @param client reaches the API server; stays the caller's
+     * @param namespace of the config, where the replicas' Leases are
+     * @param config its name
+     * @param spec what it says; read once
+     * @throws IllegalArgumentException it selects nothing, or a kind that is not there
+     */
+    public static LabelSharder start(KubernetesClient client, String namespace, String config, ShardConfigSpec spec,
+            TimeSource time) {
+        if (spec.sharded().isEmpty()) {
+            throw new IllegalArgumentException("spec.sharded is empty; expected the kinds whose objects are labelled");
+        }
+        LabelSharder sharder = new LabelSharder(client, namespace, config, spec, time);
+        sharder.starter.start();
+        return sharder;
+    }
+
+    private void begin() {
+        try {
+            while (!informers.awaitSync(Duration.ofSeconds(10))) {
+                log.warn("waits for the first list of leases; may it list them?");
+            }
+            reviewing.enqueue(ALL);
+            reviewing.start();
+            labelling.start();
+        } catch (InterruptedException | IllegalStateException ignored) {
+            Thread.currentThread().interrupt(); // closed before it began
+        }
+    }
+
+    /** Which replica an object belongs to that is about to be created; nothing if that is not known. */
+    public Optional<String> ownerOf(HasMetadata object) {
+        boolean placed = !(rule instanceof KeyRule.Uid) || object.getMetadata().getUid() != null;
+        return placed ? ring.shardAt(rule.position(object)) : Optional.empty();
+    }
+
+    /** What the labels are called. */
+    public LabelNames names() {
+        return names;
+    }
+
+    /** Looks at the replicas: who is there, and who is no more. */
+    private Outcome review() {
+        List<Lease> shown = leases.list();
+        removed.retainAll(shown.stream().map(lease -> lease.getMetadata().getUid()).toList());
+        List<Lease> present = shown.stream().filter(lease -> !removed.contains(lease.getMetadata().getUid())).toList();
+        Map<String, Labelling.Standing> next = new HashMap<>();
+        Set<String> staying = new TreeSet<>();
+        for (Lease lease : present) {
+            String replica = lease.getMetadata().getName();
+            if (replica.length() > LONGEST_LABEL) {
+                log.warn("replica={} takes no part: its name is longer than a label, {} letters", replica,
+                        LONGEST_LABEL);
+                continue;
+            }
+            Presence.State state = presence.of(lease, time.nanos());
+            if (state == Presence.State.LAPSED) {
+                log.warn("replica={} has not renewed its lease: others get its objects", replica);
+                writes.end(lease);
+            }
+            // One that has lapsed counts when the write is back from the server.
+            next.put(replica, state == Presence.State.ENDED ? Labelling.Standing.ENDED : Labelling.Standing.ACTING);
+            if (state == Presence.State.HELD && !Presence.isDrained(lease)) {
+                staying.add(replica);
+            }
+        }
+        presence.keep(present);
+        if (!next.equals(standings) || !staying.equals(members)) {
+            standings = Map.copyOf(next);
+            members = staying;
+            ring = strategy.assign(ring, members.stream().map(Member::of).toList());
+            log.info("config={} replicas={}", names.config(), members);
+            lookAtAll();
+        }
+        present.stream().filter(lease -> next.get(lease.getMetadata().getName()) == Labelling.Standing.ENDED)
+                .forEach(this::remove);
+        return Outcome.again(LOOK_AGAIN);
+    }
+
+    private void lookAtAll() {
+        // Still expected, so that a source that reads only what it is to follow keeps them.
+        objects.follow(SlotSet.NONE, SlotSet.ALL);
+        objects.follow(SlotSet.ALL, SlotSet.NONE);
+    }
+
+    private void remove(Lease lease) {
+        if (!writes.isNamed(lease.getMetadata().getName()) && writes.remove(lease)) {
+            removed.add(lease.getMetadata().getUid());
+            log.info("replica={} is gone, and no object has its label", lease.getMetadata().getName());
+        }
+    }
+
+    private Labelling.Standing standing(String replica) {
+        return standings.getOrDefault(replica, Labelling.Standing.UNKNOWN);
+    }
+
+    private Outcome label(Key key) {
+        GenericKubernetesResource object = objects.get(key);
+        if (object == null) {
+            asked.remove(key);
+            return Outcome.done();
+        }
+        Optional<String> wanted = ring.shardOf(objects.slotOf(object));
+        try {
+            return switch (Labelling.next(object.getMetadata(), names, wanted, this::standing)) {
+                case Labelling.Fine(boolean waiting) when waiting -> await(key, object);
+                case Labelling.Fine ignored -> {
+                    asked.remove(key);
+                    yield Outcome.done();
+                }
+                case Labelling.Drain ignored -> {
+                    writes.drain(object);
+                    yield Outcome.again(patience);
+                }
+                case Labelling.Give give -> {
+                    writes.give(object, give);
+                    asked.remove(key);
+                    yield Outcome.done();
+                }
+            };
+        } catch (KubernetesClientException e) {
+            if (e.getCode() == CONFLICT || e.getCode() == GONE) {
+                return Outcome.done(); // It has changed, and comes again as soon as that is heard.
+            }
+            throw e;
+        }
+    }
+
+    /** An owner that nobody has heard of is given a Lease that has ended: so it can't come back while its objects are moved. */
+    private Outcome await(Key key, GenericKubernetesResource object) {
+        long since = asked.computeIfAbsent(key, ignored -> time.nanos());
+        String owner = owner(object).orElse("");
+        if (time.since(since).compareTo(patience) < 0) {
+            return Outcome.again(LOOK_AGAIN);
+        }
+        asked.put(key, time.nanos());
+        if (standing(owner) == Labelling.Standing.UNKNOWN) {
+            writes.createEnded(owner);
+        } else {
+            log.warn("replica={} has not released {}", owner, key.name());
+        }
+        return Outcome.again(LOOK_AGAIN);
+    }
+
+    private Optional<String> owner(GenericKubernetesResource object) {
+        Map<String, String> labels = object.getMetadata().getLabels();
+        return labels == null ? Optional.empty() : Optional.ofNullable(labels.get(names.shard()));
+    }
+
+    /** Labels no more. The labels stay, and the replicas go on with what they have. */
+    @Override
+    public void close() {
+        starter.interrupt();
+        reviewing.close();
+        labelling.close();
+        objects.close();
+        informers.close();
+    }
+}

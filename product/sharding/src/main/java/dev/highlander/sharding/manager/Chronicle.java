@@ -1,0 +1,119 @@
+package dev.highlander.sharding.manager;
+
+import dev.highlander.resources.shard.ShardConfigSpec;
+import dev.highlander.resources.shard.ShardConfigSpec.Migration;
+import dev.highlander.resources.shard.ShardInstance;
+import dev.highlander.resources.shard.ShardInstanceSpec;
+import dev.highlander.sharding.health.Health;
+import dev.highlander.sharding.health.Heartbeats;
+import dev.highlander.sharding.manager.ManagerListener.Step;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * What one manager has seen of one config since its term began, by its own monotonic clock: all that the objects themselves cannot say. It starts
+ * empty with each term, and every doubt costs waiting, never safety. Not for several threads.
+ */
+final class Chronicle {
+    private final ManagerListener listener;
+    private final Heartbeats heartbeats = new Heartbeats();
+    /** Since when something has been under way, by the shard's name and its epoch. */
+    private final Map<Departure, Long> departures = new HashMap<>();
+    /** Since when slots that stand in no spec may be somebody's still, and for how long. */
+    private long doubtSince;
+    private Duration doubt;
+    private long firstReady;
+    private boolean anyReady;
+
+    private record Departure(String shard, long epoch, ManagerListener.Step step) {}
+
+    /**
+     * The beginning of a term.
+     *
+     * @param listener told how long hand-overs took
+     * @param first whether no manager came before: then nobody can own what stands nowhere
+     */
+    Chronicle(boolean first, Duration lease, ManagerListener listener, long now) {
+        this.listener = listener;
+        this.doubtSince = now;
+        this.doubt = first ? Duration.ZERO : lease;
+    }
+
+    /** Shards were removed by somebody else. Their workers may act until their leases end. */
+    void gone(List<ShardInstance> shards, Duration lease, long now) {
+        for (ShardInstance shard : shards) {
+            if (!shard.getSpec().holder().isEmpty()) {
+                doubtSince = now;
+                doubt = lease.compareTo(Duration.ofMillis(shard.statusOrSilent().leaseMillis())) > 0
+                        ? lease
+                        : Duration.ofMillis(shard.statusOrSilent().leaseMillis());
+            }
+        }
+    }
+
+    /** The shards as they are to be judged now. */
+    List<Shard> judge(List<ShardInstance> shards, ShardConfigSpec config, Predicate<String> surplus, long now) {
+        Duration timeout = config.migration().orElse(Migration.DEFAULT).timeout();
+        Set<String> names = new HashSet<>();
+        Set<Departure> present = new HashSet<>();
+        List<Shard> judged = shards.stream().map(shard -> {
+            String name = shard.getMetadata().getName();
+            ShardInstanceSpec spec = shard.getSpec();
+            names.add(name);
+            Health health = heartbeats.judge(name, spec, shard.statusOrSilent(), config.healthCheckInterval(), now);
+            Set<Long> overdue = new HashSet<>();
+            spec.leaving().forEach(one -> note(new Departure(name, one.epoch(), Step.TRANSFER), timeout,
+                    now, present, overdue));
+            spec.arriving().forEach(
+                    one -> note(new Departure(name, one.epoch(), Step.PREPARATION), timeout, now, present, overdue));
+            boolean unwanted = shard.isDrainAsked() || surplus.test(name)
+                    || shard.getMetadata().getDeletionTimestamp() != null;
+            return new Shard(spec, shard.statusOrSilent(), health, unwanted, overdue);
+        }).toList();
+        heartbeats.keep(names);
+        departures.entrySet().removeIf(departure -> {
+            boolean over = !present.contains(departure.getKey());
+            if (over) {
+                listener.moved(departure.getKey().step(), Duration.ofNanos(now - departure.getValue()));
+            }
+            return over;
+        });
+        return judged;
+    }
+
+    private void note(Departure departure, Duration timeout, long now, Set<Departure> present, Set<Long> overdue) {
+        present.add(departure);
+        long since = departures.computeIfAbsent(departure, ignored -> now);
+        if (now - since >= timeout.toNanos()) {
+            overdue.add(departure.epoch());
+        }
+    }
+
+    /**
+     * Whether slots that stand in no spec can be given away.
+     *
+     * @param expected how many workers there are to be: the first ones wait a while for the others, so that not all keys move twice
+     */
+    boolean unownedAreFree(List<Shard> shards, int expected, Duration gathering, long now) {
+        if (now - doubtSince < doubt.toNanos()) {
+            return false;
+        }
+        long ready = shards.stream().filter(Shard::isReady).count();
+        if (ready > 0 && !anyReady) {
+            anyReady = true;
+            firstReady = now;
+        }
+        boolean begun = shards.stream().anyMatch(shard -> !shard.spec().hashRanges().isEmpty());
+        return begun || ready >= expected || (anyReady && now - firstReady >= gathering.toNanos());
+    }
+
+    /** When to look again if nothing happens. */
+    Duration next(Duration longest, long now) {
+        return heartbeats.untilNextLapse(longest, now);
+    }
+}

@@ -1,0 +1,262 @@
+package dev.highlander.sharding.manager;
+
+import dev.highlander.ownership.time.TimeSource;
+import dev.highlander.reconcile.Events;
+import dev.highlander.reconcile.Outcome;
+import dev.highlander.resources.custom.Condition;
+import dev.highlander.resources.shard.ShardConfig;
+import dev.highlander.resources.shard.ShardConfigSpec;
+import dev.highlander.resources.shard.ShardConfigSpec.Workers;
+import dev.highlander.resources.shard.ShardConfigStatus;
+import dev.highlander.resources.shard.ShardInstance;
+import dev.highlander.resources.shard.ShardNames;
+import dev.highlander.sharding.KubernetesShardStore;
+import dev.highlander.sharding.scale.Demand;
+import dev.highlander.sharding.scale.ScalingDecision;
+import dev.highlander.sharding.scale.ScalingPolicy;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** What a manager does for one config besides its {@link Term}: workers, their number, the config's status and its end. Not for several threads. */
+final class ConfigWork {
+    private static final Logger log = LoggerFactory.getLogger(ConfigWork.class);
+    private static final Duration LOOK_AGAIN = Duration.ofSeconds(1);
+    /** While keys rest, nothing is done for so long but what they wait for: their worker answers in that time, unless it is busy with one of them. */
+    private static final Duration HANDING_OVER = Duration.ofMillis(50);
+    /** Enough to keep an API server busy, and few enough to leave it something for others. */
+    private static final int AT_ONCE = 32;
+    /** A load that changes by less is not worth a write. */
+    private static final double LOAD_STEP = 0.05;
+
+    /** What a manager works with. */
+    record Tools(KubernetesClient client, ManagerSettings settings, ManagerListener listener, Events events,
+            TimeSource time, InstantSource clock) {}
+
+    /**
+     * What the informers have of a config.
+     *
+     * @param shards its shards, at a revision not before {@code revision}
+     * @param workers its StatefulSet; null if there is none
+     */
+    record Seen(ShardConfig config, ShardConfigSpec spec, Collection<ShardInstance> shards, long revision,
+            @Nullable StatefulSet workers) {}
+
+    private final Tools tools;
+    private final String namespace;
+    private final String name;
+    private final String uid;
+    private final Term term;
+    private final ScalingPolicy scaling = new ScalingPolicy();
+    private final PrometheusMetric metric;
+    private int desired;
+    /** The generation of the config for which the workers have their rights. */
+    private long authorized = -1;
+    /** When something was last written to the shards. */
+    private long decided;
+    /** Whether it was said that the term is over. */
+    private boolean told;
+
+    private ConfigWork(Tools tools, ShardConfig config, ShardConfigSpec spec) {
+        this.tools = tools;
+        this.namespace = config.getMetadata().getNamespace();
+        this.name = config.getMetadata().getName();
+        this.uid = config.getMetadata().getUid();
+        this.metric = new PrometheusMetric(tools.time());
+        this.decided = tools.time().nanos();
+        this.desired = Math.clamp(config.statusOrUnknown().desiredShards(), spec.minShards(), spec.maxShards());
+        KubernetesShardStore store = new KubernetesShardStore(tools.client(), namespace, name);
+        this.term = new Term(store, AT_ONCE, config.statusOrUnknown().term(), spec.healthCheckInterval(),
+                tools.listener(), tools.time()::nanos, tools.clock());
+        this.term.begin(store.list().stream().filter(this::isOurs).toList());
+        log.info("config={}/{} term={} begins", namespace, name, term.number());
+    }
+
+    /**
+     * Takes a config over: raises its term first, and then reads what there is.
+     *
+     * @throws io.fabric8.kubernetes.client.KubernetesClientException 409 if somebody else has written to it meanwhile
+     */
+    static ConfigWork begin(Tools tools, ShardConfig seen, ShardConfigSpec spec) {
+        ShardConfig config = Objects.requireNonNullElse(tools.client().resource(seen).get(), seen);
+        if (config.getMetadata().getDeletionTimestamp() == null && config.addFinalizer(ShardNames.FINALIZER)) {
+            config = tools.client().resource(config).update();
+        }
+        ShardConfigStatus old = config.statusOrUnknown();
+        ShardConfig next = config.with(new ShardConfigStatus(old.term() + 1, old.observedGeneration(), old.shards(),
+                old.desiredShards(), old.load(), old.moving(), old.lastScaleTime(), old.conditions()));
+        return new ConfigWork(tools, tools.client().resource(next).updateStatus(), spec);
+    }
+
+    /** Whether this is about that config, and not about one that had its name. */
+    boolean isOf(ShardConfig config) {
+        return config.getMetadata().getUid().equals(uid);
+    }
+
+    private boolean isOurs(ShardInstance shard) {
+        return shard.getMetadata().getOwnerReferences().stream().anyMatch(owner -> uid.equals(owner.getUid()));
+    }
+
+    /** One turn. */
+    Outcome turn(Seen seen) throws InterruptedException {
+        ShardConfigSpec spec = seen.spec();
+        term.see(seen.shards().stream().filter(this::isOurs).toList(), seen.revision(), spec.healthCheckInterval());
+        if (seen.config().statusOrUnknown().term() > term.number()) {
+            term.end();
+        }
+        boolean ending = seen.config().getMetadata().getDeletionTimestamp() != null;
+        boolean managed = spec.workers().map(Workers::managed).orElse(true);
+        Term.Done done = term.turn(new Term.Wanted(spec,
+                shard -> ending || (managed && Workforce.ordinal(name, shard) >= desired), managed ? desired : 1,
+                tools.settings().gathering(), ending));
+        if (term.isOver()) {
+            if (!told) {
+                told = true;
+                log.warn("config={}/{} term={} is over: another manager has taken over", namespace, name,
+                        term.number());
+            }
+            return Outcome.done();
+        }
+        if (done.wrote()) {
+            decided = tools.time().nanos();
+            return Outcome.again(Duration.ZERO);
+        }
+        Duration sinceDecided = tools.time().since(decided);
+        if (sinceDecided.compareTo(HANDING_OVER) < 0 && done.shards().stream().anyMatch(Shard::isLeaving)) {
+            return Outcome.again(HANDING_OVER.minus(sinceDecided));
+        }
+        if (ending) {
+            return end(seen.config(), done.shards());
+        }
+        removeTheEmpty(done.shards(), managed);
+        scale(seen.config(), spec, done.shards(), managed);
+        if (managed) {
+            Optional<HasMetadata> clash = authorize(seen);
+            if (clash.isPresent()) {
+                reportClash(seen.config(), clash.get());
+                return Outcome.again(term.next(LOOK_AGAIN));
+            }
+            employ(seen, done.shards());
+        }
+        report(seen.config(), done.shards());
+        return Outcome.again(term.next(LOOK_AGAIN));
+    }
+
+    /** When nobody acts for a config that is being deleted, another of its name may come. */
+    private Outcome end(ShardConfig config, List<Shard> shards) {
+        KubernetesClient client = tools.client();
+        readWorkers().filter(set -> WorkerAccount.isOf(config, set)).ifPresent(set -> client.resource(set).delete());
+        if (!shards.stream().allMatch(Shard::isVacant)) {
+            return Outcome.again(LOOK_AGAIN);
+        }
+        ShardConfig last = client.resource(config).get();
+        WorkerAccount.removeClusterWide(client, config);
+        tools.listener().seen(namespace, name, List.of());
+        if (last != null && last.removeFinalizer(ShardNames.FINALIZER)) {
+            client.resource(last).update();
+            log.info("config={}/{} is gone: none of its workers acts any more", namespace, name);
+        }
+        return Outcome.done();
+    }
+
+    private void removeTheEmpty(List<Shard> shards, boolean managed) {
+        for (Shard shard : shards) {
+            boolean expected = managed && Workforce.ordinal(name, shard.name()) >= 0 && !shard.unwanted();
+            if (!expected && shard.isVacant() && shard.isEmpty() && shard.status().candidate() == null) {
+                term.remove(shard.name());
+            }
+        }
+    }
+
+    private void scale(ShardConfig config, ShardConfigSpec spec, List<Shard> shards, boolean managed) {
+        List<Shard> ready = shards.stream().filter(Shard::isReady).toList();
+        int count = managed ? desired : Math.max(1, ready.size());
+        boolean calm = ready.size() == count && shards.stream().noneMatch(Shard::isMoving);
+        Demand demand = new Demand(count, load(ready), ready.stream().mapToLong(s -> s.status().queueDepth()).sum(),
+                metric.read(spec.metric()));
+        ScalingDecision decision = scaling.decide(spec, demand, calm, tools.time().nanos());
+        if (decision instanceof ScalingDecision.ScaleTo(int next, String reason) && next != desired) {
+            log.info("config={}/{} workers={} wanted={} reason={}", namespace, name, desired, next, reason);
+            tools.listener().scaled(namespace, name, desired, next, reason);
+            tools.events().normal(config, "Scaled", "from " + desired + " to " + next + " workers, by " + reason);
+            desired = next;
+        }
+    }
+
+    private static double load(List<Shard> ready) {
+        return ready.stream().mapToDouble(shard -> shard.status().load()).average().orElse(0);
+    }
+
+    /** Gives the workers their rights, once for each version of the config. Returns the object whose name they would need, if it is somebody else's. */
+    private Optional<HasMetadata> authorize(Seen seen) {
+        long generation = Objects.requireNonNullElse(seen.config().getMetadata().getGeneration(), 0L);
+        Optional<HasMetadata> clash = Optional.<HasMetadata>ofNullable(seen.workers()).or(this::readWorkers)
+                .filter(set -> !WorkerAccount.isOf(seen.config(), set));
+        if (clash.isEmpty() && authorized != generation) {
+            clash = WorkerAccount.provide(tools.client(), seen.config(), seen.spec());
+            authorized = clash.isEmpty() ? generation : -1;
+        }
+        return clash;
+    }
+
+    /** The informer has only StatefulSets with our label. */
+    private Optional<StatefulSet> readWorkers() {
+        return Optional.ofNullable(tools.client().apps().statefulSets().inNamespace(namespace).withName(name).get());
+    }
+
+    private void reportClash(ShardConfig config, HasMetadata object) {
+        String why = object.getKind() + " " + name + " exists and does not belong to this ShardConfig; rename either"
+                + (object instanceof StatefulSet ? "" : ", or name an account in spec.workers.serviceAccountName");
+        ShardConfigStatus old = config.statusOrUnknown();
+        long generation = Objects.requireNonNullElse(config.getMetadata().getGeneration(), 0L);
+        ShardConfigStatus next = new ShardConfigStatus(term.number(), generation, old.shards(), desired, old.load(),
+                old.moving(), old.lastScaleTime(),
+                Conditions.clash(old.conditions(), why, tools.clock().instant().toString(), generation));
+        if (!next.equals(old)) {
+            tools.client().resource(config.with(next)).updateStatus();
+            tools.events().warning(config, "NameClash", why);
+        }
+    }
+
+    /** Sees to it that there are as many workers as are wanted, and those that have something left to give away. */
+    private void employ(Seen seen, List<Shard> shards) {
+        int last = shards.stream().filter(shard -> !shard.isEmpty())
+                .mapToInt(shard -> Workforce.ordinal(name, shard.name())).max().orElse(-1);
+        StatefulSet wanted = Workforce.of(seen.config(), seen.spec(), Math.max(desired, last + 1), tools.settings());
+        StatefulSet present = seen.workers();
+        if (present == null) {
+            tools.client().resource(wanted).create();
+        } else if (Workforce.differs(present, wanted)) {
+            wanted.getMetadata().setResourceVersion(present.getMetadata().getResourceVersion());
+            tools.client().resource(wanted).update();
+        }
+    }
+
+    private void report(ShardConfig config, List<Shard> shards) {
+        List<Shard> ready = shards.stream().filter(Shard::isReady).toList();
+        int moving = (int) shards.stream().filter(Shard::isMoving).count();
+        double load = load(ready);
+        tools.listener().seen(namespace, name, shards);
+        ShardConfigStatus old = config.statusOrUnknown();
+        String now = tools.clock().instant().toString();
+        long generation = Objects.requireNonNullElse(config.getMetadata().getGeneration(), 0L);
+        boolean scaled = old.desiredShards() != 0 && old.desiredShards() != desired;
+        boolean whole = ready.size() >= desired && moving == 0;
+        ShardConfigStatus next = new ShardConfigStatus(term.number(), generation, ready.size(), desired,
+                Math.abs(load - old.load()) < LOAD_STEP ? old.load() : Math.round(load * 100) / 100.0, moving,
+                scaled ? now : old.lastScaleTime(),
+                Conditions.with(old.conditions(), Condition.Status.of(whole), now, generation));
+        if (!next.equals(old)) {
+            tools.client().resource(config.with(next)).updateStatus();
+        }
+    }
+}

@@ -1,0 +1,158 @@
+package dev.highlander.sharding.manager;
+
+import dev.highlander.resources.shard.ShardInstance;
+import dev.highlander.resources.shard.ShardInstanceSpec;
+import dev.highlander.resources.shard.ShardInstanceStatus;
+import dev.highlander.resources.shard.ShardPhase;
+import dev.highlander.sharding.ShardStore;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Writes the specs of a config's shards, each by compare-and-swap, and keeps their {@link Picture}. */
+final class Instances {
+    private static final Logger log = LoggerFactory.getLogger(Instances.class);
+
+    private final ShardStore store;
+    private final Picture picture;
+    private final int atOnce;
+    private final ManagerListener listener;
+
+    /**
+     * The shards of a store.
+     *
+     * @param atOnce how many are written at the same time; with 1 the calling thread does it all
+     * @param listener told what was written
+     */
+    Instances(ShardStore store, Picture picture, int atOnce, ManagerListener listener) {
+        this.listener = listener;
+        this.store = store;
+        this.picture = picture;
+        this.atOnce = atOnce;
+    }
+
+    /**
+     * Carries out a turn. A write that meets another version is left out, for the next turn to decide anew.
+     *
+     * @throws KubernetesClientException a write failed, or it is not known whether it did; the others were tried, too
+     */
+    void write(Turn turn) throws InterruptedException {
+        if (atOnce == 1 || turn.writes().size() == 1) {
+            turn.writes().forEach(this::write);
+            return;
+        }
+        AtomicReference<@Nullable RuntimeException> failure = new AtomicReference<>();
+        Semaphore places = new Semaphore(atOnce);
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            for (Turn.Write write : turn.writes()) {
+                places.acquire();
+                threads.execute(() -> {
+                    try {
+                        write(write);
+                    } catch (RuntimeException e) {
+                        failure.set(e);
+                    } finally {
+                        places.release();
+                    }
+                });
+            }
+        }
+        RuntimeException first = failure.get();
+        if (first != null) {
+            throw first;
+        }
+    }
+
+    private void write(Turn.Write write) {
+        ShardInstance at = picture.get(write.shard()).orElseThrow();
+        if (put(at, write.spec())) {
+            log.info("shard={} epoch={} {}", write.shard(), write.spec().epoch(), write.why());
+            listener.decided(new ManagerListener.Decision(
+                    Objects.requireNonNullElse(at.getMetadata().getNamespace(), ""), write.spec().config(),
+                    write.shard(), write.spec().epoch(), write.why()));
+            if (write.failed()) {
+                fail(write.shard());
+            }
+        }
+    }
+
+    private boolean put(ShardInstance at, ShardInstanceSpec spec) {
+        String name = at.getMetadata().getName();
+        try {
+            picture.put(store.update(at.with(spec)));
+            return true;
+        } catch (KubernetesClientException e) {
+            if (e.getCode() == ShardStore.CONFLICT || e.getCode() == ShardStore.GONE) {
+                refresh(name);
+                return false;
+            }
+            if (ShardStore.isUncertain(e)) {
+                picture.unsettled(name);
+            }
+            throw e;
+        }
+    }
+
+    private void refresh(String name) {
+        ShardInstance present = store.get(name);
+        if (present != null) {
+            picture.put(present);
+        }
+        // One that is gone the informer will miss; whatever it owned rests until then.
+    }
+
+    /** Says of a shard whose worker was silent that it has none. Only for people and candidates: safety does not depend on it. */
+    private void fail(String name) {
+        ShardInstance at = picture.get(name).orElseThrow();
+        ShardInstanceStatus old = at.statusOrSilent();
+        ShardInstanceStatus next = new ShardInstanceStatus(ShardPhase.Failed, old.epoch(), null, null, old.heartbeat(),
+                0,
+                old.lastHeartbeat(), 0, old.capacity(), 0, 0, List.of(), old.processed(), old.failed(),
+                old.deadLetters(), old.conditions());
+        try {
+            picture.put(store.updateStatus(at.with(next)));
+        } catch (KubernetesClientException e) {
+            log.debug("shard={} is not shown as failed: {}", name, e.getMessage());
+        }
+    }
+
+    /**
+     * Makes sure that no write whose answer was lost can still take effect: another one to the same object is put before it.
+     *
+     * @param epochs of the manager's term
+     * @return whether there was anything to settle
+     */
+    boolean settle(Epochs epochs) {
+        List<String> names = picture.unsettled();
+        for (String name : names) {
+            refresh(name);
+            ShardInstance at = picture.get(name).orElseThrow();
+            ShardInstanceSpec old = at.getSpec();
+            if (Epochs.term(old.epoch()) > Epochs.term(epochs.last()) || put(at, old.withEpoch(epochs.next()))) {
+                picture.settled(name);
+            }
+        }
+        return !names.isEmpty();
+    }
+
+    /** Removes a shard that has nothing and nobody. */
+    void remove(ShardInstance shard) {
+        try {
+            store.delete(shard);
+            picture.remove(shard);
+            log.info("shard={} is removed: it has no keys and no worker", shard.getMetadata().getName());
+        } catch (KubernetesClientException e) {
+            if (e.getCode() != ShardStore.CONFLICT && e.getCode() != ShardStore.GONE) {
+                throw e;
+            }
+            refresh(shard.getMetadata().getName());
+        }
+    }
+}

@@ -1,0 +1,143 @@
+package dev.highlander.sharding.manager;
+
+import dev.highlander.ownership.time.TimeSource;
+import dev.highlander.reconcile.Controller;
+import dev.highlander.reconcile.Events;
+import dev.highlander.reconcile.NamespacedName;
+import dev.highlander.reconcile.Outcome;
+import dev.highlander.reconcile.informer.Informer;
+import dev.highlander.reconcile.informer.Informers;
+import dev.highlander.resources.document.Problem;
+import dev.highlander.resources.document.Problems;
+import dev.highlander.resources.shard.ShardConfig;
+import dev.highlander.resources.shard.ShardConfigSpec;
+import dev.highlander.resources.shard.ShardConfigStatus;
+import dev.highlander.resources.shard.ShardInstance;
+import dev.highlander.resources.shard.ShardNames;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Looks after all ShardConfigs of a cluster: employs their workers, gives them their keys and takes them away.
+ *
+ * <p>Start one at a time, as an elected part does: a second one is harmless, but each takes over from the other. It acts from its start until it
+ * is closed, or until it finds for a config that a newer one has taken over.
+ */
+public final class ShardManager implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(ShardManager.class);
+    private static final String CONFIG = "config";
+    private static final int AT_ONCE = 4;
+
+    private final Events events;
+    private final ConfigWork.Tools tools;
+    private final Informers informers = new Informers();
+    private final Informer<ShardConfig> configs;
+    private final Informer<ShardInstance> instances;
+    private final Informer<StatefulSet> workers;
+    private final Controller<NamespacedName> controller;
+    private final Map<NamespacedName, ConfigWork> works = new ConcurrentHashMap<>();
+    private final Thread starter;
+
+    private ShardManager(KubernetesClient client, ManagerSettings settings, ManagerListener listener, TimeSource time,
+            InstantSource clock) {
+        this.events = new Events(client, "shard-manager", null, clock, time);
+        this.tools = new ConfigWork.Tools(client, settings, listener, events, time, clock);
+        this.controller = Controller.named("shards").<NamespacedName>reconciler(this::reconcile).workers(AT_ONCE)
+                .time(time).build();
+        this.configs = informers.watch(client, ShardConfig.class).feed(NamespacedName::of, controller::enqueue).start();
+        this.instances = informers.watch(client, ShardInstance.class)
+                .index(CONFIG, shard -> List.of(config(shard).toString()))
+                .feed(ShardManager::config, controller::enqueue).start();
+        this.workers = informers.watch(client, StatefulSet.class).withLabel(ShardNames.CONFIG)
+                .feed(NamespacedName::of, controller::enqueue).start();
+        this.starter = Thread.ofVirtual().name("shards-start").unstarted(this::begin);
+    }
+
+    /**
+     * Starts a manager. Returns at once; it acts when it knows what there is.
+     *
+     * @param client reaches the API server; stays the caller's
+     */
+    public static ShardManager start(KubernetesClient client, ManagerSettings settings, ManagerListener listener,
+            TimeSource time, InstantSource clock) {
+        ShardManager manager = new ShardManager(client, settings, listener, time, clock);
+        manager.starter.start();
+        return manager;
+    }
+
+    private static NamespacedName config(ShardInstance shard) {
+        String config = shard.getSpec().config();
+        return NamespacedName.of(shard.getMetadata().getNamespace(), config.isEmpty() ? "-" : config);
+    }
+
+    private void begin() {
+        AuthorPolicy.install(tools.client());
+        try {
+            while (!informers.awaitSync(Duration.ofSeconds(10))) {
+                log.warn(
+                        "waiting for the first lists of shards; are the CRDs installed, and may this account list them?");
+            }
+            controller.start();
+        } catch (InterruptedException | IllegalStateException ignored) {
+            Thread.currentThread().interrupt(); // closed before it began
+        }
+    }
+
+    private Outcome reconcile(NamespacedName key) throws InterruptedException {
+        ShardConfig config = configs.get(key.toString());
+        if (config == null) {
+            works.remove(key);
+            return Outcome.done();
+        }
+        Problems problems = new Problems();
+        Optional<ShardConfigSpec> spec = config.read(problems);
+        if (spec.isEmpty()) {
+            refuse(config, problems);
+            return Outcome.done();
+        }
+        ConfigWork work = works.get(key);
+        if (work == null || !work.isOf(config)) {
+            work = ConfigWork.begin(tools, config, spec.get());
+            works.put(key, work);
+            // The informer has not seen the new term yet.
+            return Outcome.again(Duration.ofMillis(1));
+        }
+        // First the revision, then the objects: what is missing in them then is missing for certain.
+        String seen = instances.revision();
+        List<ShardInstance> shards = instances.byIndex(CONFIG, key.toString());
+        return work.turn(new ConfigWork.Seen(config, spec.get(), shards, seen == null ? 0 : Long.parseLong(seen),
+                workers.get(key.toString())));
+    }
+
+    /** What cannot be understood is said, and what runs is left as it is. */
+    private void refuse(ShardConfig config, Problems problems) {
+        String why = problems.list().stream().map(Problem::toString).collect(Collectors.joining("; "));
+        ShardConfigStatus old = config.statusOrUnknown();
+        long generation = Objects.requireNonNullElse(config.getMetadata().getGeneration(), 0L);
+        ShardConfigStatus next = new ShardConfigStatus(old.term(), generation, old.shards(), old.desiredShards(),
+                old.load(), old.moving(), old.lastScaleTime(),
+                Conditions.refused(old.conditions(), why, tools.clock().instant().toString(), generation));
+        if (!next.equals(old)) {
+            tools.client().resource(config.with(next)).updateStatus();
+        }
+    }
+
+    /** Stops acting. The workers go on with what they own. */
+    @Override
+    public void close() {
+        starter.interrupt();
+        controller.close();
+        informers.close();
+        events.close();
+    }
+}

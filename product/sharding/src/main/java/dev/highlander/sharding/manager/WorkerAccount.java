@@ -1,0 +1,63 @@
+package dev.highlander.sharding.manager;
+
+import dev.highlander.resources.shard.ShardConfig;
+import dev.highlander.resources.shard.ShardConfigSpec;
+import dev.highlander.resources.shard.ShardConfigSpec.Workers;
+import dev.highlander.sharding.ApiKinds;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.ServiceAccount;
+import io.fabric8.kubernetes.api.model.rbac.ClusterRole;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Writes and removes the {@link WorkerRights} of a config, and never touches an object of the same name that is somebody else's. */
+final class WorkerAccount {
+    private WorkerAccount() {}
+
+    /**
+     * Makes the rights what the config needs now.
+     *
+     * @return the object that is in the way, if there is one; then nothing was granted
+     */
+    static Optional<HasMetadata> provide(KubernetesClient client, ShardConfig config, ShardConfigSpec spec) {
+        Optional<String> named = spec.workers().flatMap(Workers::serviceAccountName);
+        List<HasMetadata> rights = named.isPresent()
+                ? List.of()
+                : WorkerRights.of(config, spec, selection -> ApiKinds.plural(client, selection));
+        // Rights of an earlier spec must be gone before the workers of this one start: its author may not have them.
+        if (rights.stream().noneMatch(ClusterRole.class::isInstance)
+                && !named.equals(Optional.of(config.getMetadata().getName()))) {
+            removeClusterWide(client, config);
+        }
+        List<Runnable> writes = new ArrayList<>();
+        for (HasMetadata wanted : rights) {
+            HasMetadata present = client.resource(wanted).get();
+            if (present == null) {
+                writes.add(() -> client.resource(wanted).create());
+            } else if (wanted.getMetadata().getNamespace() != null && !isOf(config, present)) {
+                return Optional.of(present);
+            } else if (!(wanted instanceof ServiceAccount) || !present.hasOwnerReferenceFor(config)) {
+                wanted.getMetadata().setResourceVersion(present.getMetadata().getResourceVersion());
+                writes.add(() -> client.resource(wanted).update());
+            }
+        }
+        writes.forEach(Runnable::run);
+        return Optional.empty();
+    }
+
+    /** Removes the rights that no owner reference can. Their name has the prefix of our API group, so they are nobody else's. */
+    static void removeClusterWide(KubernetesClient client, ShardConfig config) {
+        String name = WorkerRights.clusterWide(config.getMetadata().getNamespace(), config.getMetadata().getName());
+        client.rbac().clusterRoleBindings().withName(name).delete();
+        client.rbac().clusterRoles().withName(name).delete();
+    }
+
+    /** Whether an object was made for this config, or for an earlier one of its name. */
+    static boolean isOf(ShardConfig config, HasMetadata object) {
+        return object.getMetadata().getOwnerReferences().stream()
+                .anyMatch(owner -> config.getKind().equals(owner.getKind())
+                        && config.getMetadata().getName().equals(owner.getName()));
+    }
+}

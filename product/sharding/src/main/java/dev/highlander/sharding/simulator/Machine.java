@@ -1,0 +1,175 @@
+package dev.highlander.sharding.simulator;
+
+import dev.highlander.ownership.time.TimeSource;
+import dev.highlander.resources.shard.ShardInstance;
+import dev.highlander.sharding.ShardStore;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Random;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Where a process runs: its clock, which is fast or slow by up to 0.4 %; its pauses; and its way to the API server, which may be cut, forget answers, or bring
+ * a write late, when its sender has long given it up.
+ */
+final class Machine implements TimeSource, ShardStore {
+    private static final Duration SLOWEST_EVENT = Duration.ofMillis(40);
+    private static final Duration LATEST_WRITE = Duration.ofSeconds(20);
+
+    private final Events events;
+    private final Server server;
+    private final Random chance;
+    private final double speed;
+    private final long origin;
+    private final Consumer<Server.Change> watcher;
+    private long pausedUntil;
+    private boolean cut;
+    private boolean dead;
+    private long told;
+    /** One write in so many goes astray; 0 for none. */
+    private int strayOdds;
+
+    /**
+     * A machine with a clock and a watch of its own.
+     *
+     * @param heard told of changes, late but in order; not while the way is cut
+     */
+    Machine(Events events, Server server, Random chance, Consumer<Server.Change> heard) {
+        this.events = events;
+        this.server = server;
+        this.chance = chance;
+        this.speed = 1 + (chance.nextDouble() - 0.5) * 0.008;
+        this.origin = chance.nextLong();
+        this.watcher = change -> {
+            if (!cut) {
+                told = Math.max(told, events.now()) + chance.nextLong(SLOWEST_EVENT.toNanos());
+                long at = told;
+                events.at(at, () -> run(() -> heard.accept(change)));
+            }
+        };
+        server.watch(watcher);
+    }
+
+    /** Runs something when the machine next can: now, or when its pause is over; never if it has died. */
+    void run(Runnable action) {
+        if (dead) {
+            return;
+        }
+        if (isPaused()) {
+            events.at(pausedUntil, () -> run(action));
+        } else {
+            action.run();
+        }
+    }
+
+    boolean isPaused() {
+        return events.now() < pausedUntil;
+    }
+
+    boolean isDead() {
+        return dead;
+    }
+
+    boolean isCut() {
+        return cut;
+    }
+
+    void pause(Duration length) {
+        pausedUntil = Math.max(pausedUntil, events.now() + length.toNanos());
+    }
+
+    void cut(boolean now) {
+        cut = now;
+    }
+
+    void stray(int odds) {
+        strayOdds = odds;
+    }
+
+    void die() {
+        dead = true;
+        server.unwatch(watcher);
+    }
+
+    @Override
+    public long nanos() {
+        return origin + (long) (events.now() * speed);
+    }
+
+    @Override
+    public Cancellable after(Duration delay, Runnable action) {
+        boolean[] cancelled = new boolean[1];
+        events.after(Duration.ofNanos((long) (delay.toNanos() / speed)), () -> run(() -> {
+            if (!cancelled[0]) {
+                action.run();
+            }
+        }));
+        return () -> cancelled[0] = true;
+    }
+
+    @Override
+    public long term() {
+        return read(server::term);
+    }
+
+    @Override
+    public List<ShardInstance> list() {
+        return read(server::list);
+    }
+
+    @Override
+    public @Nullable ShardInstance get(String name) {
+        reach();
+        return server.get(name);
+    }
+
+    @Override
+    public ShardInstance create(ShardInstance shard) {
+        return write(() -> server.create(shard));
+    }
+
+    @Override
+    public ShardInstance update(ShardInstance shard) {
+        return write(() -> server.update(shard, false));
+    }
+
+    @Override
+    public ShardInstance updateStatus(ShardInstance shard) {
+        return write(() -> server.update(shard, true));
+    }
+
+    @Override
+    public void delete(ShardInstance shard) {
+        reach();
+        server.delete(shard);
+    }
+
+    private void reach() {
+        if (cut) {
+            throw new KubernetesClientException("the API server does not answer");
+        }
+    }
+
+    private <T> T read(Supplier<T> request) {
+        reach();
+        return request.get();
+    }
+
+    private ShardInstance write(Supplier<ShardInstance> request) {
+        reach();
+        if (strayOdds > 0 && chance.nextInt(strayOdds) == 0) {
+            events.after(Duration.ofNanos(chance.nextLong(LATEST_WRITE.toNanos())), () -> {
+                try {
+                    ShardInstance ignored = request.get();
+                } catch (KubernetesClientException ignored) {
+                    // Nobody hears of it.
+                }
+            });
+            throw new KubernetesClientException("no answer within the time that it was given");
+        }
+        return request.get();
+    }
+}

@@ -1,0 +1,106 @@
+package dev.highlander.sharding.simulator;
+
+import dev.highlander.resources.shard.ShardConfigSpec;
+import dev.highlander.resources.shard.ShardInstance;
+import dev.highlander.sharding.manager.ManagerListener;
+import dev.highlander.sharding.manager.Shard;
+import dev.highlander.sharding.manager.Term;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Random;
+import java.util.TreeMap;
+
+/** A manager that was told that it leads, and believes it until it is told otherwise, which may be late. */
+final class SimulatedManager {
+    private static final Duration AGAIN = Duration.ofMillis(200);
+    private static final Duration LOOK_AGAIN = Duration.ofSeconds(1);
+
+    private final Events events;
+    private final Server server;
+    private final ShardConfigSpec config;
+    final Machine machine;
+    private final InstantSource clock = () -> Instant.EPOCH;
+    private final TreeMap<String, ShardInstance> copy = new TreeMap<>();
+    private long revision;
+    private Term term;
+    private boolean retired;
+    private List<Shard> shards = List.of();
+
+    SimulatedManager(Events events, Server server, Random chance, ShardConfigSpec config) {
+        this.events = events;
+        this.server = server;
+        this.config = config;
+        this.machine = new Machine(events, server, chance, this::hear);
+        server.list().forEach(shard -> copy.put(shard.getMetadata().getName(), shard));
+        this.revision = server.revision();
+        this.term = new Term(machine, 1, server.nextTerm(), config.healthCheckInterval(), ManagerListener.NONE,
+                machine::nanos, clock);
+        term.begin(server.list());
+        events.after(Duration.ZERO, () -> machine.run(this::turn));
+    }
+
+    private void hear(Server.Change change) {
+        if (change.gone()) {
+            copy.remove(change.shard().getMetadata().getName());
+        } else {
+            copy.put(change.shard().getMetadata().getName(), change.shard());
+        }
+        revision = change.revision();
+    }
+
+    /** What was missed while the way was cut. */
+    void catchUp() {
+        copy.clear();
+        server.list().forEach(shard -> copy.put(shard.getMetadata().getName(), shard));
+        revision = server.revision();
+    }
+
+    /** Leads no more. */
+    void retire() {
+        retired = true;
+    }
+
+    /** As it last saw them. */
+    List<Shard> shards() {
+        return shards;
+    }
+
+    private void turn() {
+        if (retired) {
+            machine.die();
+            return;
+        }
+        Duration next = AGAIN;
+        try {
+            if (term.isOver()) {
+                machine.die();
+                return;
+            }
+            term.see(List.copyOf(copy.values()), revision, config.healthCheckInterval());
+            Term.Done done = term.turn(new Term.Wanted(config, ignored -> false, 1, Duration.ofSeconds(1), false));
+            shards = done.shards();
+            if (done.wrote()) {
+                next = Duration.ofMillis(1);
+            } else {
+                next = term.next(LOOK_AGAIN).compareTo(AGAIN) < 0 ? term.next(LOOK_AGAIN) : AGAIN;
+                removeTheEmpty(done.shards());
+            }
+        } catch (KubernetesClientException ignored) {
+            // Tried again.
+        } catch (InterruptedException e) {
+            throw new IllegalStateException("nobody interrupts a simulation", e);
+        }
+        events.after(next, () -> machine.run(this::turn));
+    }
+
+    private void removeTheEmpty(List<Shard> all) {
+        for (Shard shard : all) {
+            if (shard.isVacant() && shard.isEmpty() && shard.status().candidate() == null) {
+                term.remove(shard.name());
+            }
+        }
+    }
+}

@@ -1,0 +1,172 @@
+package dev.highlander.sharding.simulator;
+
+import dev.highlander.resources.shard.ShardInstance;
+import dev.highlander.resources.shard.ShardInstanceSpec;
+import dev.highlander.sharding.ring.SlotSet;
+import dev.highlander.sharding.worker.Identity;
+import dev.highlander.sharding.worker.Membership;
+import dev.highlander.sharding.worker.Permit;
+import dev.highlander.sharding.worker.Tenure;
+import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.stream.IntStream;
+
+/** A worker that works on keys by chance, and whose effects may come late. */
+final class SimulatedWorker {
+    private static final Duration AGAIN = Duration.ofMillis(100);
+    private static final int BUSY_SLOTS = 64;
+    private static final Duration LONGEST_WORK = Duration.ofMillis(900);
+    private static final Duration LONGEST_PREPARATION = Duration.ofSeconds(10);
+    private static final Duration LATEST_EFFECT = Duration.ofSeconds(30);
+
+    private final Events events;
+    private final Random chance;
+    private final Witness witness;
+    final String name;
+    final String pod;
+    final Machine machine;
+    final Tenure tenure;
+    private final Membership membership;
+    /** What is in work, and under which name it began. */
+    final Map<Permit, String> working = new HashMap<>();
+    private long turnAt = Long.MAX_VALUE;
+    private boolean ending;
+
+    SimulatedWorker(Events events, Server server, Random chance, Witness witness, String name, String pod,
+            Duration lease) {
+        this.events = events;
+        this.chance = chance;
+        this.witness = witness;
+        this.name = name;
+        this.pod = pod;
+        this.machine = new Machine(events, server, chance, this::hear);
+        this.tenure = new Tenure("", machine::nanos, () -> turnSoon(Duration.ZERO));
+        ShardInstance joining = new ShardInstance();
+        joining.setMetadata(new ObjectMetaBuilder().withName(name).build());
+        joining.setSpec(ShardInstanceSpec.joining(name, "config"));
+        this.membership = new Membership(machine, joining, new Identity("default", "config", name, pod, ""),
+                () -> name + "/" + chance.nextInt(1_000_000_000), lease, tenure, new Keys(), machine,
+                () -> Instant.EPOCH);
+        turnSoon(Duration.ZERO);
+        work();
+    }
+
+    /** Is told to end in good order. */
+    void end() {
+        ending = true;
+        membership.stop();
+    }
+
+    boolean isEnding() {
+        return ending;
+    }
+
+    private void hear(Server.Change change) {
+        if (change.shard().getMetadata().getName().equals(name)) {
+            if (change.gone()) {
+                membership.gone(change.shard());
+            } else {
+                membership.take(change.shard());
+            }
+            turnSoon(Duration.ZERO);
+        }
+    }
+
+    private void turnSoon(Duration delay) {
+        long at = events.now() + delay.toNanos();
+        if (at < turnAt) {
+            turnAt = at;
+            events.at(at, () -> machine.run(() -> turn(at)));
+        }
+    }
+
+    private void turn(long due) {
+        if (due != turnAt || membership.isFinished()) {
+            return; // An earlier turn has taken its place.
+        }
+        turnAt = Long.MAX_VALUE;
+        try {
+            turnSoon(membership.turn());
+        } catch (KubernetesClientException ignored) {
+            turnSoon(AGAIN);
+        }
+        if (membership.isFinished()) {
+            machine.die();
+        }
+    }
+
+    /** Now and then a key comes along, of one of a few slots all over the ring: so the same ones are met again by others. */
+    private void work() {
+        if (machine.isDead()) {
+            return;
+        }
+        begin(chance.nextInt(BUSY_SLOTS));
+        events.after(some(Duration.ofMillis(300)), () -> machine.run(this::work));
+    }
+
+    private static int slot(int busy) {
+        return busy * (SlotSet.SLOTS / BUSY_SLOTS);
+    }
+
+    private void begin(int busy) {
+        tenure.enter(slot(busy)).ifPresent(permit -> {
+            String token = tenure.token();
+            working.put(permit, token);
+            witness.begins(this, permit);
+            events.after(some(LONGEST_WORK), () -> machine.run(() -> finish(permit, token)));
+        });
+    }
+
+    private void finish(Permit permit, String token) {
+        working.remove(permit);
+        // One in ten is on the wire for long, whatever becomes of its sender.
+        Duration way = chance.nextInt(10) == 0 ? some(LATEST_EFFECT) : Duration.ZERO;
+        events.after(way, () -> witness.effect(permit.slot(), permit.epoch().value(), token));
+        permit.close();
+    }
+
+    private Duration some(Duration most) {
+        return Duration.ofNanos(chance.nextLong(most.toNanos()));
+    }
+
+    /** What comes is worked on at once, as it is by real workers: so whoever let go of it too early is found out. */
+    private final class Keys implements Membership.Following {
+        private SlotSet told = SlotSet.NONE;
+        private SlotSet expected = SlotSet.NONE;
+        private long preparedAt;
+
+        /** Reading what arrives takes a while, now and then a long one. */
+        @Override
+        public boolean isPrepared(SlotSet arriving) {
+            if (!arriving.equals(expected)) {
+                expected = arriving;
+                preparedAt = events.now()
+                        + some(chance.nextInt(10) == 0 ? LONGEST_PREPARATION : LONGEST_WORK).toNanos();
+            }
+            return events.now() >= preparedAt;
+        }
+
+        @Override
+        public void owns(SlotSet owned, SlotSet arriving) {
+            SlotSet gained = owned.minus(told);
+            told = owned;
+            if (!gained.isEmpty()) {
+                witness.gains(gained);
+                IntStream.range(0, BUSY_SLOTS).filter(busy -> gained.contains(slot(busy)))
+                        .forEach(SimulatedWorker.this::begin);
+            }
+        }
+
+        /** The whole ring is as much as one worker can do. */
+        @Override
+        public Membership.Figures figures() {
+            return new Membership.Figures((double) told.size() / SlotSet.SLOTS, 16, 0, 0, List.of(), 0, 0, List.of());
+        }
+    }
+}

@@ -1,0 +1,380 @@
+package dev.highlander.sharding.worker;
+
+import dev.highlander.ownership.time.TimeSource;
+import dev.highlander.resources.shard.ShardInstance;
+import dev.highlander.resources.shard.ShardInstanceSpec;
+import dev.highlander.resources.shard.ShardInstanceStatus;
+import dev.highlander.resources.shard.ShardInstanceStatus.DeadLetter;
+import dev.highlander.resources.shard.ShardInstanceStatus.WorkerProcess;
+import dev.highlander.resources.shard.ShardInstanceStatus.WorkerProcess.State;
+import dev.highlander.sharding.ShardStore;
+import dev.highlander.sharding.ring.SlotSet;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A worker's place in its config: reads what its shard may do, tells its {@link Tenure}, and reports. It is the worker's side of the protocol of
+ * {@code docs/shards.md}, and knows neither threads nor the network: who drives it calls {@link #turn} when it says so, or sooner.
+ *
+ * <p>Versions of the shard may be shown from any thread; everything else is for one thread.
+ */
+public final class Membership {
+    private static final Logger log = LoggerFactory.getLogger(Membership.class);
+    private static final int REPORTS_PER_LEASE = 3;
+    private static final Duration WORK_ENDING = Duration.ofMillis(50);
+    private static final Duration PREPARING = Duration.ofMillis(10);
+
+    private final ShardStore store;
+    private final ShardInstance joining;
+    private final Supplier<String> tokens;
+    private final Duration lease;
+    private final Tenure tenure;
+    private final Following following;
+    private final TimeSource time;
+    private final InstantSource clock;
+    private final String podUid;
+    private final String zone;
+
+    /** Guarded by this. */
+    private @Nullable ShardInstance newest;
+    private volatile boolean stopping;
+
+    // Of the driving thread alone.
+    private String uid = "";
+    private long waitingSince;
+    private long reported;
+    /** Up to which epoch the state of what left has been given up. */
+    private long bequeathed;
+    private boolean finished;
+    private TimeSource.Cancellable expiry = () -> {};
+    private Figures counted = Figures.NONE;
+    private long countedAt;
+
+    /** What a worker has to say of its work. */
+    public record Figures(double load, int capacity, int queued, int keys, List<String> sample, long processed,
+            long failed,
+            List<DeadLetter> deadLetters) {
+        static final Figures NONE = new Figures(0, 0, 0, 0, List.of(), 0, 0, List.of());
+    }
+
+    /** Whose place it is: told what it owns, and asked how it does. */
+    public interface Following {
+        /** These slots may be worked on, as far as the tenure says so; those may come. Told again and again. */
+        void owns(SlotSet owned, SlotSet arriving);
+
+        /**
+         * Whether work on these slots, which may come, could begin at once. They are not taken from who has them before; asked again and again until it is so.
+         */
+        default boolean isPrepared(SlotSet arriving) {
+            return true;
+        }
+
+        /** These slots are this worker's from now on: called before any key of theirs can be worked on; again if it fails. */
+        default void inherits(SlotSet gained) {}
+
+        /** Nothing of these slots is in work or will be: called before anybody else can get them; again if it fails. */
+        default void leaves(SlotSet slots, long epoch) {}
+
+        /** How the work stands. */
+        Figures figures();
+    }
+
+    /**
+     * A place that is not taken yet.
+     *
+     * @param joining the shard as it is to be made if there is none
+     * @param tokens gives a new name to each life of this process as a holder
+     * @param lease for how long the worker promises to act at most after a report
+     */
+    public Membership(ShardStore store, ShardInstance joining, Identity identity, Supplier<String> tokens,
+            Duration lease,
+            Tenure tenure, Following following, TimeSource time, InstantSource clock) {
+        this.store = store;
+        this.joining = joining;
+        this.podUid = identity.podUid();
+        this.zone = identity.zone();
+        this.tokens = tokens;
+        this.lease = lease;
+        this.tenure = tenure;
+        this.following = following;
+        this.time = time;
+        this.clock = clock;
+        this.waitingSince = time.nanos();
+        this.countedAt = time.nanos() - interval().toNanos();
+    }
+
+    private Duration interval() {
+        return lease.dividedBy(REPORTS_PER_LEASE);
+    }
+
+    /** Shows a version of the shard; returns whether it is newer than what was known. */
+    public synchronized boolean take(ShardInstance object) {
+        if (newest != null && ShardStore.version(object) <= ShardStore.version(newest)) {
+            return false;
+        }
+        newest = object;
+        return true;
+    }
+
+    /** Tells that the shard was removed, and what it was last. */
+    public synchronized void gone(ShardInstance last) {
+        // Of one that was made anew nobody wants to know that the old one is gone.
+        if (newest != null && newest.getMetadata().getUid().equals(last.getMetadata().getUid())) {
+            newest = null;
+        }
+    }
+
+    private synchronized Optional<ShardInstance> newest() {
+        return Optional.ofNullable(newest);
+    }
+
+    /** From now on it wants to end: it works on until others have what it owns. */
+    public void stop() {
+        stopping = true;
+    }
+
+    /** Whether it was to end, and owns nothing any more. */
+    public boolean isFinished() {
+        return finished;
+    }
+
+    /**
+     * Looks at the shard as it is now, and says what there is to say.
+     *
+     * @return after how long to look again if nothing changes
+     * @throws KubernetesClientException the API server cannot be reached or refuses; the tenure stands as long as its lease
+     */
+    public Duration turn() {
+        Optional<ShardInstance> known = newest();
+        if (known.isEmpty()) {
+            ShardInstance present = store.get(joining.getMetadata().getName());
+            take(present == null ? store.create(joining) : present);
+            return Duration.ZERO;
+        }
+        ShardInstance now = known.get();
+        if (!now.getMetadata().getUid().equals(uid)) {
+            // Never seen, or made anew: what an earlier object granted is void.
+            if (!uid.isEmpty()) {
+                tenure.lose();
+            }
+            if (tenure.inWork() > 0) {
+                return WORK_ENDING;
+            }
+            uid = now.getMetadata().getUid();
+            restart();
+        }
+        if (mustBeatFirst(now)) {
+            // It stands by its last word, and says no more yet.
+            boolean ignored = send(now, now.statusOrSilent().epoch());
+            return Duration.ZERO;
+        }
+        inherit(now.getSpec());
+        tenure.see(now.getSpec());
+        boolean released;
+        try {
+            released = isAwaited(now) && say(now);
+        } finally {
+            // Whatever came of that: a slot that leaves and comes back must not look as if it had always been here.
+            following.owns(tenure.owned(), slots(now.getSpec().arriving()));
+        }
+        if (released) {
+            return Duration.ZERO;
+        }
+        if (tenure.isOver()) {
+            return comeBack(now.getSpec());
+        }
+        return now.getSpec().holder().equals(tenure.token()) ? report(now) : apply(now);
+    }
+
+    private void inherit(ShardInstanceSpec spec) {
+        if (spec.holder().equals(tenure.token())) {
+            SlotSet gained = SlotSet.of(spec.hashRanges()).minus(tenure.owned());
+            if (!gained.isEmpty()) {
+                following.inherits(gained);
+                log.info("shard={} epoch={} owns {} slots more", spec.shardId(), spec.epoch(), gained.size());
+            }
+        }
+    }
+
+    private void bequeath(ShardInstanceSpec spec, long conformsTo) {
+        for (ShardInstanceSpec.Leaving leaving : spec.leaving()) {
+            if (leaving.epoch() > bequeathed && leaving.epoch() <= conformsTo) {
+                following.leaves(SlotSet.of(leaving.hashRanges()), leaving.epoch());
+                log.info("shard={} epoch={} has released {} slots for {}", spec.shardId(), leaving.epoch(),
+                        SlotSet.of(leaving.hashRanges()).size(), leaving.to());
+            }
+        }
+        bequeathed = Math.max(bequeathed, conformsTo);
+    }
+
+    private static SlotSet slots(List<ShardInstanceSpec.Arriving> arriving) {
+        return arriving.stream().map(one -> SlotSet.of(one.hashRanges())).reduce(SlotSet.NONE, SlotSet::plus);
+    }
+
+    private void restart() {
+        tenure.restart(tokens.get());
+        bequeathed = 0;
+        waitingSince = time.nanos();
+    }
+
+    /** The shard was taken away. When what is in work has ended, this process joins again under another name. */
+    private Duration comeBack(ShardInstanceSpec spec) {
+        tenure.lose();
+        if (tenure.inWork() > 0) {
+            return WORK_ENDING;
+        }
+        log.info("shard={} was taken from this worker with epoch {}; it joins again", spec.shardId(), spec.epoch());
+        restart();
+        return Duration.ZERO;
+    }
+
+    /** Asks to be the holder. Another process that asks already is displaced only if it got no answer for a whole lease. */
+    private Duration apply(ShardInstance now) {
+        if (stopping) {
+            finished = true;
+            return Duration.ZERO;
+        }
+        boolean displace = time.nanos() - waitingSince >= lease.toNanos();
+        Optional<ShardInstanceStatus> status = Account.candidate(now.statusOrSilent(), self(State.Acting), displace);
+        if (status.isPresent()) {
+            waitingSince = time.nanos();
+            write(now, status.get());
+        }
+        return interval();
+    }
+
+    private WorkerProcess self() {
+        return self(stopping ? State.Stopping : State.Acting);
+    }
+
+    private WorkerProcess self(State state) {
+        return new WorkerProcess(tenure.token(), podUid.isEmpty() ? "" : joining.getMetadata().getName(), podUid, zone,
+                state);
+    }
+
+    /**
+     * Whether slots rest that this worker has let go of, because nobody knows it yet. Then that is said first: all else may take the longer the more keys there are.
+     */
+    private boolean isAwaited(ShardInstance now) {
+        long conformsTo = tenure.conformsTo();
+        long known = now.statusOrSilent().epoch();
+        return now.getSpec().holder().equals(tenure.token()) && now.getSpec().leaving().stream()
+                .anyMatch(leaving -> leaving.epoch() > known && leaving.epoch() <= conformsTo);
+    }
+
+    /**
+     * The epoch to be reported: one with which something is to arrive only when all is prepared for it, unless others wait to hear that something has left.
+     */
+    private long conformsTo(ShardInstance now) {
+        long known = now.statusOrSilent().epoch();
+        long most = tenure.conformsTo();
+        List<ShardInstanceSpec.Arriving> coming = isAwaited(now)
+                ? List.of()
+                : now.getSpec().arriving().stream().filter(one -> one.epoch() > known).toList();
+        return coming.isEmpty() || following.isPrepared(slots(coming))
+                ? most
+                : coming.stream().mapToLong(one -> one.epoch() - 1).reduce(most, Math::min);
+    }
+
+    private Duration report(ShardInstance now) {
+        ShardInstanceStatus before = now.statusOrSilent();
+        boolean told = self().equals(before.holder()) && before.epoch() == conformsTo(now);
+        if (untilCount().isPositive()) {
+            if (told) {
+                return before.epoch() == tenure.conformsTo() ? untilCount() : PREPARING;
+            }
+        } else {
+            countedAt = time.nanos();
+            counted = following.figures();
+        }
+        return say(now) && !finished ? untilCount() : Duration.ZERO;
+    }
+
+    /** Reports of what nothing is in work any more; returns whether it was heard. */
+    private boolean say(ShardInstance now) {
+        long conformsTo = conformsTo(now);
+        bequeath(now.getSpec(), conformsTo);
+        boolean heard = send(now, conformsTo);
+        finished = heard && stopping && tenure.owned().isEmpty() && tenure.inWork() == 0;
+        return heard;
+    }
+
+    /**
+     * Whether a report is due before anything else: what is known of keys can take a while to be handed over or taken, and the lease must not end meanwhile.
+     */
+    private boolean mustBeatFirst(ShardInstance now) {
+        ShardInstanceSpec spec = now.getSpec();
+        boolean moving = !tenure.owned().containsAll(SlotSet.of(spec.hashRanges()))
+                || spec.leaving().stream().anyMatch(leaving -> leaving.epoch() > bequeathed);
+        return moving && spec.holder().equals(tenure.token()) && self().equals(now.statusOrSilent().holder())
+                && time.since(reported).compareTo(interval()) >= 0;
+    }
+
+    /** Reports; returns whether it was heard. */
+    private boolean send(ShardInstance now, long conformsTo) {
+        ShardInstanceStatus status = Account.holder(now.getSpec(), now.statusOrSilent(),
+                new Account.Report(self(), conformsTo, lease, counted, clock.instant().toString()));
+        long sent = tenure.promise(lease);
+        if (!write(now, status)) {
+            return false;
+        }
+        tenure.promised(sent, lease);
+        reported = sent;
+        expiry.cancel();
+        expiry = time.after(tenure.remaining(), tenure::expire);
+        return true;
+    }
+
+    /** How long until all is to be counted anew and reported. A report that can't wait for that says what was counted last. */
+    private Duration untilCount() {
+        return interval().minus(time.since(countedAt));
+    }
+
+    /** Returns whether the shard was still in that version; if not, what is there now has been read. */
+    private boolean write(ShardInstance at, ShardInstanceStatus status) {
+        try {
+            take(store.updateStatus(at.with(status)));
+            return true;
+        } catch (KubernetesClientException e) {
+            if (e.getCode() != ShardStore.CONFLICT && e.getCode() != ShardStore.GONE) {
+                throw e;
+            }
+            ShardInstance present = store.get(joining.getMetadata().getName());
+            if (present == null) {
+                gone(at);
+            } else {
+                take(present);
+            }
+            return false;
+        }
+    }
+
+    /**
+     * Says that the process has ended, so that nobody waits for its lease to. To be called when nothing is in work and nothing can begin any more.
+     *
+     * @return whether it could be said, or need not be
+     */
+    public boolean sayGoodbye() {
+        expiry.cancel();
+        for (int tries = 0; tries < 5; tries++) {
+            Optional<ShardInstance> now = newest();
+            if (now.isEmpty() || !now.get().getSpec().holder().equals(tenure.token())) {
+                return true;
+            }
+            ShardInstanceSpec spec = now.get().getSpec();
+            ShardInstanceStatus last = Account.holder(spec, now.get().statusOrSilent(), new Account.Report(
+                    self(State.Ended), spec.epoch(), lease, following.figures(), clock.instant().toString()));
+            if (write(now.get(), last)) {
+                return true;
+            }
+        }
+        return false;
+    }
+}

@@ -1,0 +1,107 @@
+# The manager acts with its own rights, so whoever writes a ShardConfig must have what it will give the workers.
+# One expression may ask the authorizer twice at most, hence the repetition.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: authors.shard.io
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    resourceRules:
+      - apiGroups: ["shard.io"]
+        apiVersions: ["*"]
+        operations: ["CREATE", "UPDATE"]
+        resources: ["shardconfigs"]
+  matchConditions:
+    - name: changes-what-runs
+      expression: >-
+        has(object.spec) && (oldObject == null || !has(oldObject.spec) || ['sharded', 'processor', 'workers', 'metric'].exists(field,
+        (field in object.spec) != (field in oldObject.spec) || (field in object.spec && object.spec[field] != oldObject.spec[field])))
+    - name: not-an-administrator
+      expression: "!authorizer.group('*').resource('*').check('*').allowed()"
+  variables:
+    - name: managed
+      expression: "!has(object.spec.workers) || !has(object.spec.workers.managed) || object.spec.workers.managed"
+    - name: ownAccount
+      expression: has(object.spec.workers) && has(object.spec.workers.serviceAccountName)
+    - name: granted
+      expression: variables.managed && !variables.ownAccount
+    # A policy cannot look a kind's resource up. Where this guess is wrong, it asks for a right that only a wildcard gives.
+    - name: read
+      expression: >-
+        !variables.granted || !has(object.spec.sharded) ? [] : object.spec.sharded.map(one, {
+        'group': one.apiVersion.contains('/') ? string(one.apiVersion.split('/')[0]) : '',
+        'scope': has(one.namespaceSelector) ? '' : string(request.namespace),
+        'resource': string(one.kind.lowerAscii()) + (one.kind == 'Endpoints' ? '' : one.kind.matches('(s|x|ch|sh)$') ? 'es' : 's')
+        }).map(one, {'group': one.group, 'scope': one.scope, 'resource': one.resource.matches('[^aeiou]ys$')
+        ? one.resource.substring(0, size(one.resource) - 2) + 'ies' : one.resource})
+    - name: wide
+      expression: variables.read.exists(one, one.scope == '')
+  validations:
+    - expression: >-
+        size(variables.read) <= 0 || authorizer.group(variables.read[0].group).resource(variables.read[0].resource)
+        .namespace(variables.read[0].scope).check('list').allowed()
+      messageExpression: >-
+        'spec.sharded[0]: the workers would read ' + variables.read[0].resource + ' in '
+        + (variables.read[0].scope == '' ? 'all namespaces' : 'this namespace') + ', which you may not list; ask an administrator to apply it'
+      reason: Forbidden
+    - expression: >-
+        size(variables.read) <= 1 || authorizer.group(variables.read[1].group).resource(variables.read[1].resource)
+        .namespace(variables.read[1].scope).check('list').allowed()
+      messageExpression: >-
+        'spec.sharded[1]: the workers would read ' + variables.read[1].resource + ' in '
+        + (variables.read[1].scope == '' ? 'all namespaces' : 'this namespace') + ', which you may not list; ask an administrator to apply it'
+      reason: Forbidden
+    - expression: >-
+        size(variables.read) <= 2 || authorizer.group(variables.read[2].group).resource(variables.read[2].resource)
+        .namespace(variables.read[2].scope).check('list').allowed()
+      messageExpression: >-
+        'spec.sharded[2]: the workers would read ' + variables.read[2].resource + ' in '
+        + (variables.read[2].scope == '' ? 'all namespaces' : 'this namespace') + ', which you may not list; ask an administrator to apply it'
+      reason: Forbidden
+    - expression: >-
+        size(variables.read) <= 3 || authorizer.group(variables.read[3].group).resource(variables.read[3].resource)
+        .namespace(variables.read[3].scope).check('list').allowed()
+      messageExpression: >-
+        'spec.sharded[3]: the workers would read ' + variables.read[3].resource + ' in '
+        + (variables.read[3].scope == '' ? 'all namespaces' : 'this namespace') + ', which you may not list; ask an administrator to apply it'
+      reason: Forbidden
+    - expression: >-
+        size(variables.read) <= 4
+        || authorizer.group('*').resource('*').namespace(variables.wide ? '' : string(request.namespace)).check('list').allowed()
+      message: "spec.sharded: more than 4 entries need the right to list every resource; split the config, or ask an administrator to apply it"
+      reason: Forbidden
+    - expression: "!variables.wide || authorizer.group('').resource('namespaces').check('list').allowed()"
+      message: "spec.sharded[].namespaceSelector: the workers would list namespaces, which you may not; remove it, or ask an administrator to apply it"
+      reason: Forbidden
+    - expression: >-
+        size(variables.read) == 0 || ['list', 'create'].all(verb,
+        authorizer.group('').resource('configmaps').namespace(request.namespace).check(verb).allowed())
+      message: "spec.sharded: the workers would list and create ConfigMaps in this namespace, which you may not; ask for that right"
+      reason: Forbidden
+    - expression: >-
+        size(variables.read) == 0 || ['update', 'delete'].all(verb,
+        authorizer.group('').resource('configmaps').namespace(request.namespace).check(verb).allowed())
+      message: "spec.sharded: the workers would update and delete ConfigMaps in this namespace, which you may not; ask for that right"
+      reason: Forbidden
+    # Those workers create pods and accounts in every namespace, which is worth as much as all rights.
+    - expression: "!variables.granted || !has(object.spec.processor) || !has(object.spec.processor.workloads)"
+      message: "spec.processor.workloads: the workers would create pods in all namespaces; name an account in spec.workers.serviceAccountName, or ask an administrator to apply it"
+      reason: Forbidden
+    - expression: >-
+        !variables.managed || !variables.ownAccount
+        || authorizer.group('').resource('pods').namespace(request.namespace).check('create').allowed()
+      message: "spec.workers.serviceAccountName: running pods under an account needs the right to create pods in this namespace; remove it, or ask for that right"
+      reason: Forbidden
+    - expression: >-
+        !has(object.spec.metric) || authorizer.group('shard.io').resource('metricsources').name(object.spec.metric.url).check('use').allowed()
+      message: "spec.metric.url: the manager would fetch it; you need a ClusterRole with the verb use on metricsources.shard.io, with this URL as resource name"
+      reason: Forbidden
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: authors.shard.io
+spec:
+  policyName: authors.shard.io
+  validationActions: ["Deny"]

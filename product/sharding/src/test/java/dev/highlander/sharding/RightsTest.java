@@ -1,0 +1,87 @@
+package dev.highlander.sharding;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.highlander.ownership.time.SystemTime;
+import dev.highlander.resources.custom.CustomResources;
+import dev.highlander.resources.document.Problems;
+import dev.highlander.resources.shard.ShardConfig;
+import dev.highlander.resources.shard.ShardNames;
+import dev.highlander.sharding.manager.ManagerListener;
+import dev.highlander.sharding.manager.ManagerSettings;
+import dev.highlander.sharding.manager.ShardManager;
+import dev.highlander.sharding.worker.Identity;
+import dev.highlander.sharding.worker.Processor;
+import dev.highlander.sharding.worker.ShardWorker;
+import dev.highlander.testkit.TestCluster;
+import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
+import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** With the rights of {@code deploy/shards}, and no others, a manager employs workers, and they work with those that it gives them. */
+@Timeout(120)
+class RightsTest {
+    private static final Path MANIFEST = Path.of("..", "..", "deploy", "shards", "manager.yaml");
+
+    @Test
+    void managerAndWorkersNeedNoMoreThanTheyHave() throws Exception {
+        try (TestCluster cluster = TestCluster.start(); SystemTime time = new SystemTime("test-time")) {
+            KubernetesClient person = cluster.client();
+            CustomResources.definitions().stream()
+                    .filter(definition -> definition.getMetadata().getName().endsWith(ShardNames.GROUP))
+                    .forEach(definition -> person.resource(definition).create());
+            try (InputStream manifest = Files.newInputStream(MANIFEST)) {
+                person.load(manifest).items().forEach(object -> person.resource(object).create());
+            }
+            person.resource(new ConfigMapBuilder().withNewMetadata().withName("one").withNamespace("default")
+                    .endMetadata().build()).create();
+            ShardConfig config = person.resource(config()).create();
+
+            KubernetesClient manager = cluster.client("system:serviceaccount:shard-manager:shard-manager",
+                    "system:serviceaccounts");
+            ManagerSettings settings = new ManagerSettings("none", List.of("worker"), Duration.ofMillis(100));
+            Set<String> seen = ConcurrentHashMap.newKeySet();
+            try (ShardManager _ = ShardManager.start(manager, settings, ManagerListener.NONE, time,
+                    InstantSource.system())) {
+                await().atMost(Duration.ofSeconds(30)).until(
+                        () -> person.apps().statefulSets().inNamespace("default").withName("keys").get() != null);
+                KubernetesClient own = cluster.client("system:serviceaccount:default:keys", "system:serviceaccounts");
+                Processor noting = task -> seen.add(task.name());
+                try (ShardWorker _ = ShardWorker.start(own,
+                        new ShardWorker.Place(new Identity("default", "keys", "keys-0", "", ""), config,
+                                config.read(new Problems()).orElseThrow(), Duration.ofSeconds(1)),
+                        noting, time, InstantSource.system())) {
+                    await().atMost(Duration.ofSeconds(30)).until(() -> seen.contains("ConfigMap/default/one"));
+                }
+                assertThatThrownBy(() -> own.secrets().inNamespace("default").list())
+                        .isInstanceOfSatisfying(KubernetesClientException.class,
+                                refusal -> assertThat(refusal.getCode()).isEqualTo(403));
+            }
+        }
+    }
+
+    private static ShardConfig config() throws IOException {
+        ShardConfig config = new ShardConfig();
+        config.setMetadata(new ObjectMetaBuilder().withName("keys").withNamespace("default").build());
+        config.setSpec((ObjectNode) new ObjectMapper().readTree("""
+                {"healthCheckInterval": "5s", "sharded": [{"apiVersion": "v1", "kind": "ConfigMap"}]}
+                """));
+        return config;
+    }
+}

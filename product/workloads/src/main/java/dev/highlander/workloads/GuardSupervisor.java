@@ -1,0 +1,228 @@
+package dev.highlander.workloads;
+
+import dev.highlander.guard.lease.LeaseObject;
+import dev.highlander.guard.lease.LeaseObserver;
+import dev.highlander.guard.lease.LeaseRecord;
+import dev.highlander.guard.lease.LeaseRecord.Field;
+import dev.highlander.ownership.time.TimeSource;
+import dev.highlander.resources.WorkloadKey;
+import dev.highlander.resources.WorkloadKind;
+import dev.highlander.resources.custom.GuardStatus;
+import dev.highlander.workloads.guard.ClientApi;
+import dev.highlander.workloads.guard.GuardedPod;
+import dev.highlander.workloads.guard.Switchover;
+import dev.highlander.workloads.report.PodFacts;
+import dev.highlander.workloads.report.Timestamps;
+import io.fabric8.kubernetes.api.model.Pod;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Follows the Leases of a guarded workload, and removes its lost pods so that they are replaced. Safety does not depend on it: every pod waits at its gate.
+ *
+ * <ol>
+ * <li>A lease that was not renewed for its duration is freed, so that a new pod need not wait it out again.
+ * <li>The pod that held it is removed at once, whatever its node says.
+ * <li>Standbys on that node are removed when a pod on another node holds the lease. Until then one of them may be taking over.
+ * <li>A holder whose node is not heard of, but whose agent still renews, is asked to hand over, and then removed.
+ * </ol>
+ *
+ * <p>One for each term; thread-safe for different workloads.
+ */
+final class GuardSupervisor {
+    private static final Logger log = LoggerFactory.getLogger(GuardSupervisor.class);
+    private static final int POLLS_PER_LEASE = 15;
+    private static final Duration SHORTEST_POLL = Duration.ofMillis(20);
+    private static final Duration LONGEST_POLL = Duration.ofSeconds(2);
+    /** For how long new pods avoid a node that lost a lease; by then Kubernetes has tainted it if it is still away. */
+    private static final Duration AVOIDANCE = Duration.ofMinutes(2);
+
+    private final WorkloadView view;
+    private final Applier applier;
+    private final Reporter reporter;
+    private final GuardStates states;
+    private final WorkloadListener listener;
+    private final TimeSource time;
+    private final InstantSource clock;
+    private final Map<WorkloadKey, Map<String, Followed>> followed = new ConcurrentHashMap<>();
+
+    /** What is remembered of one Lease. */
+    private final class Followed {
+        private final LeaseObserver observer = new LeaseObserver(time);
+        private long toldEpoch = -1;
+    }
+
+    GuardSupervisor(WorkloadView view, Applier applier, Reporter reporter, GuardStates states,
+            WorkloadListener listener, TimeSource time, InstantSource clock) {
+        this.view = view;
+        this.applier = applier;
+        this.reporter = reporter;
+        this.states = states;
+        this.listener = listener;
+        this.time = time;
+        this.clock = clock;
+    }
+
+    /** Does what is due. Returns when to look again; empty for a workload without guarded pods. */
+    Optional<Duration> supervise(Snapshot snapshot) {
+        WorkloadKey key = snapshot.key();
+        Map<String, List<Pod>> pods = new TreeMap<>();
+        view.podsOf(key).stream().filter(pod -> view.saysOurs(pod) && !new PodFacts(pod).ended())
+                .forEach(pod -> GuardedPod.lease(pod)
+                        .ifPresent(lease -> pods.computeIfAbsent(lease, _ -> new ArrayList<>()).add(pod)));
+        if (pods.isEmpty()) {
+            states.withoutPods(key);
+            return Optional.empty();
+        }
+        Map<String, Followed> leases = followed.computeIfAbsent(key, _ -> new HashMap<>());
+        List<LeaseRecord> records = new ArrayList<>();
+        Duration again = LONGEST_POLL;
+        for (Map.Entry<String, List<Pod>> entry : pods.entrySet()) {
+            Duration duration = GuardedPod.leaseDuration(entry.getValue().getFirst()).orElse(LONGEST_POLL);
+            try {
+                Duration next = follow(snapshot, applier.lease(key.namespace(), entry.getKey()),
+                        leases.computeIfAbsent(entry.getKey(), _ -> new Followed()), duration, entry.getValue(),
+                        records);
+                again = next.compareTo(again) < 0 ? next : again;
+            } catch (IOException e) {
+                throw ClientApi.unchecked(key.namespace() + "/" + entry.getKey(), e);
+            }
+        }
+        states.put(key, state(key, records, pods.values().stream().flatMap(List::stream).toList()));
+        return Optional.of(again.compareTo(SHORTEST_POLL) < 0 ? SHORTEST_POLL : again);
+    }
+
+    void forget(WorkloadKey key) {
+        followed.remove(key);
+        states.forget(key);
+    }
+
+    private Duration follow(Snapshot snapshot, LeaseObject lease, Followed known, Duration duration, List<Pod> pods,
+            List<LeaseRecord> records) throws IOException {
+        Duration poll = duration.dividedBy(POLLS_PER_LEASE);
+        Optional<LeaseRecord> read = lease.read();
+        if (read.isEmpty()) {
+            read = lease.write(known.observer.placeholder(duration, clock.instant()));
+        }
+        Duration left = read.map(record -> known.observer.observe(record, duration)).orElse(poll);
+        if (read.isPresent() && left.isZero() && !read.get().isFree()) {
+            read = lease.write(read.get().expired(clock.instant()));
+        }
+        if (read.isEmpty()) {
+            return Duration.ZERO;
+        }
+        LeaseRecord record = read.get();
+        // A holder that has missed several renewals is not counted as running.
+        records.add(left.compareTo(record.duration().dividedBy(3)) > 0 ? record : record.with(Field.HOLDER, ""));
+        tell(snapshot, known, record);
+        if (!record.get(Field.COMPLETED).isEmpty()) {
+            states.completed(snapshot.key(), record.get(Field.COMPLETED), record.get(Field.PREVIOUS_HOLDER));
+        }
+        for (Pod pod : pods) {
+            removeIfLost(snapshot, lease, record, pod);
+        }
+        return left.isPositive() && left.compareTo(poll) < 0 ? left : poll;
+    }
+
+    private void removeIfLost(Snapshot snapshot, LeaseObject lease, LeaseRecord record, Pod pod) throws IOException {
+        String node = pod.getSpec().getNodeName();
+        // A deletion that is forced already waits for somebody's finalizer.
+        if (node == null || Long.valueOf(0).equals(pod.getMetadata().getDeletionGracePeriodSeconds())) {
+            return;
+        }
+        boolean holds = pod.getMetadata().getUid().equals(record.get(Field.POD_UID));
+        boolean expired = isRecent(record) && isLostByExpiry(pod, record);
+        if (!expired && (new PodFacts(pod).ready() || !applier.isLost(node))) {
+            return;
+        }
+        if (holds) {
+            if (record.get(Field.SWITCHOVER).isEmpty()) {
+                Optional<LeaseRecord> _ = lease.write(record.with(Field.SWITCHOVER, LeaseRecord.ANYBODY));
+            }
+            return;
+        }
+        applier.abandonGuarded(pod);
+        String message = "removed pod " + pod.getMetadata().getName() + " of node " + node + ": "
+                + (expired ? "a lease has expired there" : "the node does not answer");
+        log.warn("guarded pod lost workload=\"{}\" message=\"{}\"", snapshot.key(), message);
+        reporter.warn(snapshot, "PodLost", message);
+    }
+
+    /** Whether a scheduled pod has lost the lease, or was a standby beside the one that did while the lease has gone to another node. */
+    static boolean isLostByExpiry(Pod pod, LeaseRecord record) {
+        String uid = pod.getMetadata().getUid();
+        String node = pod.getSpec().getNodeName();
+        if (uid.equals(record.get(Field.LOST_POD_UID))) {
+            return !uid.equals(record.get(Field.POD_UID));
+        }
+        boolean heldElsewhere = !record.get(Field.NODE).isEmpty() && !node.equals(record.get(Field.NODE));
+        return heldElsewhere && node.equals(record.get(Field.LOST_NODE))
+                && Timestamps.orEpoch(pod.getMetadata().getCreationTimestamp())
+                        .isBefore(record.time(Field.LOST_AT).minusSeconds(1));
+    }
+
+    private void tell(Snapshot snapshot, Followed known, LeaseRecord record) {
+        if (record.get(Field.HOLDER).isEmpty() || record.epoch() == known.toldEpoch) {
+            known.toldEpoch = Math.max(known.toldEpoch, 0);
+            return;
+        }
+        boolean witnessed = known.toldEpoch >= 0;
+        known.toldEpoch = record.epoch();
+        String cause = record.get(Field.CAUSE);
+        if (witnessed && isFailover(snapshot.key(), record)) {
+            Duration gap = Duration.ofMillis(record.number(Field.GAP_MILLIS));
+            String message = "pod " + record.get(Field.HOLDER) + " holds the lease with epoch " + record.epoch()
+                    + (record.get(Field.PREVIOUS_HOLDER).isEmpty()
+                            ? ""
+                            : ", after " + record.get(Field.PREVIOUS_HOLDER))
+                    + "; cause " + cause + ", gap " + gap.toMillis() + " ms";
+            log.info("lease changed hands workload=\"{}\" message=\"{}\"", snapshot.key(), message);
+            listener.failedOver(snapshot.key(), cause, gap);
+            if (cause.equals("expired") || cause.equals("vanished")) {
+                reporter.warn(snapshot, "Failover", message);
+            } else {
+                snapshot.plan().main().ifPresent(main -> reporter.tell(snapshot, main, "HandedOver", message));
+            }
+        }
+    }
+
+    private GuardStates.State state(WorkloadKey key, List<LeaseRecord> records, List<Pod> pods) {
+        List<String> holders = records.stream().map(record -> record.get(Field.HOLDER))
+                .filter(holder -> !holder.isEmpty()).toList();
+        int standbys = (int) pods.stream()
+                .filter(pod -> Switchover.isAtGate(pod) && !holders.contains(pod.getMetadata().getName())).count();
+        Optional<LeaseRecord> failover = records.stream()
+                .filter(record -> !record.get(Field.CLAIM).isEmpty() && isFailover(key, record))
+                .max(Comparator.comparing(record -> record.time(Field.ACQUIRED)));
+        GuardStatus status = new GuardStatus(String.join(",", holders),
+                records.stream().mapToLong(LeaseRecord::epoch).max().orElse(0), standbys,
+                failover.map(record -> record.get(Field.ACQUIRED)).orElse(""),
+                failover.map(record -> record.get(Field.CAUSE)).orElse(""),
+                failover.map(record -> record.number(Field.GAP_MILLIS)).orElse(0L));
+        return new GuardStates.State(status, holders.size() < records.size() || records.isEmpty(),
+                records.stream().filter(this::isRecent).map(record -> record.get(Field.LOST_NODE))
+                        .filter(node -> !node.isEmpty()).collect(Collectors.toSet()));
+    }
+
+    /** Neither a lease's first grant nor the next run of a cron job is one. */
+    private static boolean isFailover(WorkloadKey key, LeaseRecord record) {
+        String cause = record.get(Field.CAUSE);
+        return !cause.isEmpty() && !(key.kind() == WorkloadKind.CRON_JOB && cause.equals("released"));
+    }
+
+    private boolean isRecent(LeaseRecord record) {
+        return clock.instant().isBefore(record.time(Field.LOST_AT).plus(AVOIDANCE));
+    }
+}

@@ -1,0 +1,18 @@
+package dev.highlander.workloads;
+
+import dev.highlander.resources.WorkloadSpec;
+import dev.highlander.resources.custom.RunHistory;
+import dev.highlander.workloads.cron.CronState;
+import dev.highlander.workloads.history.HolderHistory;
+import io.fabric8.kubernetes.api.model.Pod;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Everything that a controller's caches hold of one workload.
+ *
+ * @param spec absent if it is invalid
+ * @param cron of a cron job whose CronJob exists
+ */
+public record WorkloadInspection(WorkloadReport report, Optional<WorkloadSpec> spec, List<Pod> pods,
+        Optional<CronState> cron, RunHistory.Exit lastExit, HolderHistory.Known holders) {}

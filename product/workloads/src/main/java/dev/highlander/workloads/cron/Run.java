@@ -1,0 +1,160 @@
+package dev.highlander.workloads.cron;
+
+import static java.util.Objects.requireNonNullElse;
+import static java.util.Objects.requireNonNullElseGet;
+
+import dev.highlander.workloads.render.MarkedObject;
+import dev.highlander.workloads.render.Marks;
+import dev.highlander.workloads.report.Timestamps;
+import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
+import io.fabric8.kubernetes.api.model.batch.v1.JobBuilder;
+import io.fabric8.kubernetes.api.model.batch.v1.JobCondition;
+import io.fabric8.kubernetes.api.model.batch.v1.JobStatus;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** A Job of a cron job. */
+public record Run(Job job) {
+    /** Annotation: the uid of the Job that this one repeats. */
+    public static final String RETRY_OF = "highlander.plexobject.io/retry-of";
+    /** Annotation: when the main container had completed and the Job was suspended to stop its sidecars. */
+    public static final String COMPLETED = "highlander.plexobject.io/completed";
+    private static final String ATTEMPT = "highlander.plexobject.io/attempt";
+    private static final String SCHEDULED = "batch.kubernetes.io/cronjob-scheduled-timestamp";
+    private static final int DEFAULT_BACKOFF_LIMIT = 6;
+
+    /** The Job of a scheduled time. A whole minute gets the name that Kubernetes gives it, so that the two cannot both run it. */
+    static Job scheduled(CronJob cron, Instant time) {
+        long seconds = time.getEpochSecond();
+        return create(cron, Long.toString(seconds % 60 == 0 ? seconds / 60 : seconds),
+                Map.of(SCHEDULED, time.toString()));
+    }
+
+    /** The Job of {@code highlander run}; the API server names it. */
+    public static Job manual(CronJob cron) {
+        Job job = create(cron, "", Map.of("cronjob.kubernetes.io/instantiate", "manual"));
+        job.getMetadata().setGenerateName(job.getMetadata().getName());
+        job.getMetadata().setName(null);
+        return job;
+    }
+
+    /** The Job that repeats this one with the present template. Its name follows from this one's uid, so there is only one. */
+    Job retry(CronJob cron, int attempt) {
+        Map<String, String> annotations = new TreeMap<>(Map.of(RETRY_OF, uid(), ATTEMPT, Integer.toString(attempt)));
+        scheduledTime().ifPresent(time -> annotations.put(SCHEDULED, time.toString()));
+        return create(cron, "r" + Integer.toHexString(uid().hashCode()), annotations);
+    }
+
+    /** The CronJob owns the Job without being its controller, or Kubernetes would warn of a Job that it did not create, and prune it. */
+    private static Job create(CronJob cron, String suffix, Map<String, String> annotations) {
+        var template = cron.getSpec().getJobTemplate();
+        return new JobBuilder().withMetadata(template.getMetadata()).editOrNewMetadata()
+                .withName(cron.getMetadata().getName() + "-" + suffix)
+                .withNamespace(cron.getMetadata().getNamespace()).addToAnnotations(annotations)
+                .addNewOwnerReference().withApiVersion("batch/v1").withKind("CronJob")
+                .withName(cron.getMetadata().getName())
+                .withUid(cron.getMetadata().getUid()).withBlockOwnerDeletion(true).endOwnerReference().endMetadata()
+                .withSpec(template.getSpec()).build();
+    }
+
+    /** The name of the Job. */
+    public String name() {
+        return job.getMetadata().getName();
+    }
+
+    /**
+     * How a run went, for people.
+     *
+     * @param result {@code Waiting}, {@code Running}, {@code Succeeded} or {@code Failed}
+     */
+    public record Summary(String job, Optional<Instant> scheduledAt, Optional<Instant> startedAt,
+            Optional<Instant> finishedAt, String result, String failure) {}
+
+    /** How it went. */
+    public Summary summary() {
+        return new Summary(name(), scheduledTime(), held() ? Optional.empty() : Optional.of(startedAt()),
+                recordedEnd(), finished() ? (succeeded() ? "Succeeded" : "Failed") : (held() ? "Waiting" : "Running"),
+                failure());
+    }
+
+    String uid() {
+        return job.getMetadata().getUid();
+    }
+
+    String annotation(String name) {
+        return new MarkedObject(job).annotation(name);
+    }
+
+    boolean deleting() {
+        return new MarkedObject(job).ending();
+    }
+
+    /** Whether it waits for admission. */
+    boolean held() {
+        // One that somebody has made from the template's spec alone lacks the annotation.
+        boolean unmarked = annotation(Marks.ADMITTED).isEmpty() && job.getSpec().getTemplate().getMetadata() != null
+                && job.getSpec().getTemplate().getMetadata().getAnnotations().containsKey(Marks.PROGRAM);
+        return (unmarked || annotation(Marks.ADMITTED).equals(Marks.PENDING))
+                && Boolean.TRUE.equals(job.getSpec().getSuspend());
+    }
+
+    /** Whether it has succeeded or failed for good. */
+    public boolean finished() {
+        return succeeded() || condition("Failed").isPresent();
+    }
+
+    boolean succeeded() {
+        return !annotation(COMPLETED).isEmpty() || condition("Complete").isPresent();
+    }
+
+    /** Whether a pod of it has succeeded, which the Job reports before it is complete. */
+    boolean hasSucceededPod() {
+        JobStatus status = requireNonNullElseGet(job.getStatus(), JobStatus::new);
+        return requireNonNullElse(status.getSucceeded(), 0) > 0 || (status.getUncountedTerminatedPods() != null
+                && !status.getUncountedTerminatedPods().getSucceeded().isEmpty());
+    }
+
+    /** Why it failed; empty if it has not. */
+    String failure() {
+        return condition("Failed").filter(_ -> !succeeded())
+                .map(failed -> requireNonNullElse(failed.getReason(), "Failed")).orElse("");
+    }
+
+    int attempt() {
+        return annotation(ATTEMPT).matches("[0-9]{1,9}") ? Integer.parseInt(annotation(ATTEMPT)) : 0;
+    }
+
+    boolean mayRetry() {
+        return attempt() < requireNonNullElse(job.getSpec().getBackoffLimit(), DEFAULT_BACKOFF_LIMIT);
+    }
+
+    Optional<Instant> scheduledTime() {
+        return Timestamps.parse(annotation(SCHEDULED));
+    }
+
+    /** When it was admitted; before that, when it was created. */
+    Instant startedAt() {
+        return Timestamps.parse(annotation(Marks.ADMITTED))
+                .orElseGet(() -> Timestamps.orEpoch(job.getMetadata().getCreationTimestamp()));
+    }
+
+    Instant finishedAt() {
+        return recordedEnd().orElseGet(this::startedAt);
+    }
+
+    private Optional<Instant> recordedEnd() {
+        return Timestamps.parse(annotation(COMPLETED))
+                .or(() -> condition("Complete").or(() -> condition("Failed"))
+                        .flatMap(end -> Timestamps.parse(end.getLastTransitionTime())));
+    }
+
+    private Optional<JobCondition> condition(String type) {
+        return Stream.ofNullable(job.getStatus()).flatMap(status -> status.getConditions().stream())
+                .filter(condition -> type.equals(condition.getType()) && "True".equals(condition.getStatus()))
+                .findFirst();
+    }
+}

@@ -1,0 +1,25 @@
+package dev.highlander.workloads.guard;
+
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * How a pod is guarded.
+ *
+ * @param name of the Lease, and of the objects that give the agent its rights
+ * @param perOrdinal whether each pod of a StatefulSet has a Lease of its own, named by its ordinal
+ * @param readyStandbys whether pods count as ready while they wait, so that they stall no roll-out or disruption budget; a Service must then select the holder by its label
+ * @param work names what is done once, so that no standby starts it after its completion; empty for a program that always runs
+ * @param image Highlander's, which supplies agent and gate
+ * @param store where a second lease excludes copies in other clusters
+ */
+public record GuardSettings(String name, Duration leaseDuration, boolean perOrdinal, boolean readyStandbys, String work,
+        String image, Optional<SharedStore> store) {
+    /** The name that {@code highlander image} gives the image unless it is told another. */
+    public static final String DEFAULT_IMAGE = "k8-highlander:0.1.0-SNAPSHOT";
+
+    /** The {@link #name} for a workload or an object of some kind. */
+    public static String name(String kind, String workload) {
+        return "guard." + kind + "." + workload;
+    }
+}

@@ -1,0 +1,204 @@
+package dev.highlander.workloads.guard;
+
+import static java.util.Objects.requireNonNullElse;
+
+import dev.highlander.guard.agent.PodLayout;
+import dev.highlander.guard.agent.PodLayout.Variable;
+import io.fabric8.kubernetes.api.model.AffinityBuilder;
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.ContainerBuilder;
+import io.fabric8.kubernetes.api.model.EnvVar;
+import io.fabric8.kubernetes.api.model.EnvVarBuilder;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.Quantity;
+import io.fabric8.kubernetes.api.model.SecurityContext;
+import io.fabric8.kubernetes.api.model.Volume;
+import io.fabric8.kubernetes.api.model.VolumeBuilder;
+import io.fabric8.kubernetes.api.model.VolumeMount;
+import io.fabric8.kubernetes.api.model.VolumeMountBuilder;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Adds agent and gate to a pod, and reads from a pod how it is guarded. */
+public final class GuardedPod {
+    /** The name of the agent's container. */
+    public static final String AGENT = "highlander-guard";
+    private static final String INSTALLER = "highlander-gate";
+    private static final String PROGRAM = "highlander-guard";
+    private static final String TOOLS = "highlander-tools";
+    private static final String GRANT = "highlander-grant";
+    private static final String STATUS = "highlander-status";
+    private static final String CREDENTIALS = "highlander-credentials";
+    private static final String STORE = "highlander-store";
+    private static final long DEFAULT_GRACE_SECONDS = 30;
+    /** The gate kills the program this long before the kubelet would kill the gate, so that the lease can still be released. */
+    private static final Duration BEFORE_KUBELET = Duration.ofMillis(500);
+
+    private GuardedPod() {}
+
+    /**
+     * Changes a pod in place.
+     *
+     * @param main its container that is to be guarded; has a command
+     * @param peers the labels of the pods that share its lease, which should run on other nodes; empty if it has no standbys
+     */
+    public static void applyTo(PodSpec pod, Container main, GuardSettings settings, Map<String, String> peers) {
+        Duration grace = Duration
+                .ofSeconds(
+                        Math.max(1, requireNonNullElse(pod.getTerminationGracePeriodSeconds(), DEFAULT_GRACE_SECONDS)))
+                .minus(BEFORE_KUBELET);
+        main.setCommand(Stream.of(PodLayout.TOOLS.gate(), PodLayout.FILES.arguments(settings.leaseDuration(), grace),
+                main.getCommand()).flatMap(List::stream).toList());
+        main.setVolumeMounts(concat(main.getVolumeMounts(), List.of(tools(true), grant(true), status(false))));
+        main.setEnv(concat(main.getEnv(), List.of(field("HIGHLANDER_POD_IP", "status.podIP"))));
+        GatedProbes.applyTo(main, settings.readyStandbys());
+        pod.setInitContainers(
+                concat(List.of(container(INSTALLER, "install", main, settings).withVolumeMounts(tools(false)).build(),
+                        agent(main, settings)), pod.getInitContainers()));
+        pod.setVolumes(concat(pod.getVolumes(),
+                List.of(new VolumeBuilder().withName(TOOLS).withNewEmptyDir().endEmptyDir().build(), memory(GRANT),
+                        memory(STATUS),
+                        // With the keys named, the pod waits until Kubernetes has issued the token.
+                        new VolumeBuilder().withName(CREDENTIALS).withNewSecret().withSecretName(settings.name())
+                                .addNewItem("token", null, "token")
+                                .addNewItem("ca.crt", null, "ca.crt").endSecret().build())));
+        if (settings.store().isPresent()) {
+            pod.setVolumes(concat(pod.getVolumes(), List.of(new VolumeBuilder().withName(STORE).withNewSecret()
+                    .withSecretName(PodLayout.STORE_SECRET).withOptional(true).endSecret().build())));
+        }
+        if (!peers.isEmpty()) {
+            pod.setAffinity(new AffinityBuilder(pod.getAffinity()).editOrNewPodAntiAffinity()
+                    .addNewPreferredDuringSchedulingIgnoredDuringExecution().withWeight(100)
+                    .withNewPodAffinityTerm().withTopologyKey("kubernetes.io/hostname").withNewLabelSelector()
+                    .withMatchLabels(peers).endLabelSelector().endPodAffinityTerm()
+                    .endPreferredDuringSchedulingIgnoredDuringExecution().endPodAntiAffinity().build());
+        }
+    }
+
+    /** Whether a pod has an agent. */
+    public static boolean isGuarded(PodSpec pod) {
+        return agentOf(pod).isPresent();
+    }
+
+    /** The image of a pod's agent. */
+    public static Optional<String> image(PodSpec pod) {
+        return agentOf(pod).map(Container::getImage);
+    }
+
+    /** Gives a guarded pod's agent and installer another image. */
+    public static void setImage(PodSpec pod, String image) {
+        pod.getInitContainers().stream().filter(container -> List.of(AGENT, INSTALLER).contains(container.getName()))
+                .forEach(container -> container.setImage(image));
+    }
+
+    /** The name of the Lease for which a pod's agent asks. */
+    public static Optional<String> lease(Pod pod) {
+        return variable(pod.getSpec(), Variable.GUARD_LEASE)
+                .map(lease -> PodLayout.leaseName(lease, pod.getMetadata().getName()));
+    }
+
+    /** The duration of that lease. */
+    public static Optional<Duration> leaseDuration(Pod pod) {
+        return variable(pod.getSpec(), Variable.GUARD_LEASE_MILLIS).filter(text -> text.matches("[0-9]{1,9}"))
+                .map(text -> Duration.ofMillis(Long.parseLong(text)));
+    }
+
+    /** Makes a pod that is not scheduled yet prefer other nodes than this one. */
+    public static void avoid(PodSpec pod, String node) {
+        pod.setAffinity(new AffinityBuilder(pod.getAffinity()).editOrNewNodeAffinity()
+                .addNewPreferredDuringSchedulingIgnoredDuringExecution().withWeight(100)
+                .withNewPreference().addNewMatchField().withKey("metadata.name").withOperator("NotIn").withValues(node)
+                .endMatchField().endPreference()
+                .endPreferredDuringSchedulingIgnoredDuringExecution().endNodeAffinity().build());
+    }
+
+    private static Container agent(Container main, GuardSettings settings) {
+        ContainerBuilder agent = container(AGENT, "agent", main, settings).withRestartPolicy("Always")
+                .withStartupProbe(GatedProbes.ofAgent())
+                .withVolumeMounts(grant(false), status(true), mount(CREDENTIALS, PodLayout.CREDENTIALS, true))
+                .withEnv(value(Variable.GUARD_LEASE, settings.name() + (settings.perOrdinal() ? "." : "")),
+                        value(Variable.GUARD_LEASE_MILLIS, Long.toString(settings.leaseDuration().toMillis())),
+                        field(Variable.POD_NAME.name(), "metadata.name"),
+                        field(Variable.POD_NAMESPACE.name(), "metadata.namespace"),
+                        field(Variable.POD_UID.name(), "metadata.uid"),
+                        field(Variable.NODE_NAME.name(), "spec.nodeName"));
+        if (settings.readyStandbys()) {
+            agent.addToEnv(value(Variable.GUARD_LABELS_HOLDER, "true"));
+        }
+        if (!settings.work().isEmpty()) {
+            agent.addToEnv(value(Variable.GUARD_WORK, settings.work()));
+        }
+        // The store's client needs more memory. The controller's own credentials are never copied to a workload's namespace.
+        settings.store().ifPresent(store -> agent
+                .addToEnv(value(Variable.GUARD_STORE, store.url()), value(Variable.GUARD_TENANT, store.tenant()),
+                        value(Variable.GUARD_CLUSTER, store.cluster()))
+                .addNewEnvFrom().withNewSecretRef(PodLayout.STORE_SECRET, true).endEnvFrom()
+                .addToVolumeMounts(mount(STORE, PodLayout.STORE_FILES, true))
+                .editResources().addToRequests("memory", new Quantity("128Mi"))
+                .addToLimits("memory", new Quantity("256Mi")).endResources());
+        return agent.build();
+    }
+
+    /** Runs as the main container's user, so it passes whatever policy that passes. No CPU limit: throttling would delay renewals. */
+    private static ContainerBuilder container(String name, String subcommand, Container main, GuardSettings settings) {
+        SecurityContext user = requireNonNullElse(main.getSecurityContext(), new SecurityContext());
+        return new ContainerBuilder().withName(name).withImage(settings.image()).withCommand(PROGRAM, subcommand)
+                .withNewResources().addToRequests("cpu", new Quantity("50m"))
+                .addToRequests("memory", new Quantity("64Mi"))
+                .addToLimits("memory", new Quantity("128Mi")).endResources()
+                .withNewSecurityContext().withRunAsNonRoot(user.getRunAsNonRoot()).withRunAsUser(user.getRunAsUser())
+                .withRunAsGroup(user.getRunAsGroup())
+                .withAllowPrivilegeEscalation(false).withReadOnlyRootFilesystem(true).withNewCapabilities()
+                .withDrop("ALL").endCapabilities()
+                .withNewSeccompProfile().withType("RuntimeDefault").endSeccompProfile().endSecurityContext();
+    }
+
+    private static Optional<Container> agentOf(PodSpec pod) {
+        return Stream.ofNullable(pod).flatMap(spec -> spec.getInitContainers().stream())
+                .filter(container -> AGENT.equals(container.getName())).findFirst();
+    }
+
+    private static Optional<String> variable(PodSpec pod, Variable variable) {
+        return agentOf(pod).flatMap(
+                agent -> agent.getEnv().stream().filter(env -> variable.name().equals(env.getName())).findFirst())
+                .map(EnvVar::getValue);
+    }
+
+    private static VolumeMount tools(boolean readOnly) {
+        return mount(TOOLS, PodLayout.TOOLS.folder(), readOnly);
+    }
+
+    private static VolumeMount grant(boolean readOnly) {
+        return mount(GRANT, PodLayout.GRANT_VOLUME, readOnly);
+    }
+
+    private static VolumeMount status(boolean readOnly) {
+        return mount(STATUS, PodLayout.STATUS_VOLUME, readOnly);
+    }
+
+    private static VolumeMount mount(String volume, Path path, boolean readOnly) {
+        return new VolumeMountBuilder().withName(volume).withMountPath(path.toString())
+                .withReadOnly(readOnly ? true : null).build();
+    }
+
+    private static Volume memory(String name) {
+        return new VolumeBuilder().withName(name).withNewEmptyDir().withMedium("Memory").endEmptyDir().build();
+    }
+
+    private static EnvVar value(Variable variable, String value) {
+        return new EnvVarBuilder().withName(variable.name()).withValue(value).build();
+    }
+
+    private static EnvVar field(String name, String path) {
+        return new EnvVarBuilder().withName(name).withNewValueFrom().withNewFieldRef("v1", path).endValueFrom().build();
+    }
+
+    private static <T> List<T> concat(List<T> first, List<T> second) {
+        return Stream.concat(first.stream(), second.stream()).toList();
+    }
+}

@@ -1,0 +1,177 @@
+package dev.highlander.workloads;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.highlander.controlplane.apiserver.http.Exchange.TrustedUser;
+import dev.highlander.controlplane.client.LocalClients;
+import dev.highlander.ownership.time.SystemTime;
+import dev.highlander.resources.Workload;
+import dev.highlander.resources.WorkloadKey;
+import dev.highlander.resources.WorkloadKind;
+import dev.highlander.resources.custom.Phase;
+import dev.highlander.workloads.render.RenderIdentity;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(120)
+class WorkloadOrdersTest {
+    private static final WorkloadKey KEY = new WorkloadKey(WorkloadKind.PROCESS, "default", "p");
+    private static final Workload ENTRY = Workloads.process("{name: p, image: busybox, command: [sleep, '1']}");
+    private static final String MAP = "configmaps/default/highlander-interventions-default";
+
+    private final TinyCluster cluster = new TinyCluster();
+    private final LocalClients clients = new LocalClients(cluster);
+    private final SystemTime time = new SystemTime("test-time");
+    private final List<AutoCloseable> closed = new ArrayList<>();
+    private final KubernetesClient person = clients.client(new TrustedUser("person", List.of()));
+
+    @AfterEach
+    void stop() throws Exception {
+        for (AutoCloseable each : closed.reversed()) {
+            each.close();
+        }
+        person.close();
+        time.close();
+    }
+
+    @Test
+    void aSuspendedEntryOfTheFileStaysStoppedUnderTheNextOwnerUntilAnyControllerIsToldToResumeIt() {
+        WorkloadController first = lead(1, ENTRY);
+        await().until(() -> cluster.processes().size() == 1);
+        assertThat(first.orders().suspend(KEY)).isEqualTo("process default/p is suspended: its pod ends");
+        await().until(() -> cluster.keys("pods").isEmpty() && phase(first) == Phase.Suspended);
+        assertThat(first.orders().suspend(KEY)).isEqualTo("process default/p was suspended already");
+        first.close();
+
+        WorkloadController next = lead(2, ENTRY);
+        await().until(() -> next.synced() && phase(next) == Phase.Suspended);
+        await().during(Duration.ofMillis(200)).until(() -> cluster.keys("pods").isEmpty());
+
+        WorkloadController standby = start(3, ENTRY);
+        await().until(standby::synced);
+        assertThat(standby.orders().resume(KEY)).isEqualTo("process default/p is resumed");
+        await().until(() -> cluster.processes().size() == 1);
+        assertThat(standby.orders().resume(KEY)).isEqualTo("process default/p was not suspended");
+        assertThat(Objects.requireNonNull(cluster.object(MAP)).path("data")).isEmpty();
+        assertThat(cluster.violations()).isEmpty();
+    }
+
+    @Test
+    void aProcessThatIsToldToBeginAnewNeverHasTwoPodsAndBeginsAnewOnce() {
+        WorkloadController controller = lead(1, ENTRY);
+        await().until(() -> cluster.processes().size() == 1);
+        String old = uid();
+        cluster.holdEnds(true);
+        controller.orders().restart(KEY);
+        await().until(() -> pod().at("/metadata/deletionTimestamp").isTextual());
+        assertThat(uid()).isEqualTo(old);
+        cluster.holdEnds(false);
+        await().until(() -> !uid().isEmpty() && !uid().equals(old) && cluster.processes().size() == 1);
+        String anew = uid();
+        controller.close();
+
+        WorkloadController next = lead(2, ENTRY);
+        await().until(() -> next.synced() && pod().at("/metadata/labels/controller-id").asText().equals("c-2"));
+        assertThat(uid()).as("the next owner does not do it again").isEqualTo(anew);
+        assertThat(cluster.violations()).isEmpty();
+    }
+
+    @Test
+    void aCustomResourceIsToldInItsOwnSpec() throws Exception {
+        ObjectNode resource = (ObjectNode) new ObjectMapper().readTree("""
+                {"apiVersion": "highlander.plexobject.io/v1", "kind": "WorkloadProcess", "metadata": {"name": "p"},
+                 "spec": {"image": "busybox", "script": {"commands": ["date"]}}}
+                """);
+        person.raw("/apis/highlander.plexobject.io/v1/namespaces/default/workloadprocesses", "POST", resource);
+        WorkloadController controller = lead(1);
+        await().until(() -> cluster.processes().size() == 1);
+        String old = uid();
+        controller.orders().restart(KEY);
+        await().until(() -> !uid().isEmpty() && !uid().equals(old) && cluster.processes().size() == 1);
+        controller.orders().suspend(KEY);
+        assertThat(custom().at("/spec/suspend").asBoolean()).isTrue();
+        await().until(() -> cluster.keys("pods").isEmpty() && phase(controller) == Phase.Suspended);
+        assertThatThrownBy(() -> controller.orders().restart(KEY)).isInstanceOf(OrderRefusedException.class)
+                .hasMessageContaining("is suspended; start it with `highlander resume p`");
+        controller.orders().resume(KEY);
+        await().until(() -> cluster.processes().size() == 1);
+        assertThat(custom().get("spec").has("suspend")).isFalse();
+        assertThat(cluster.object(MAP)).isNull();
+    }
+
+    @Test
+    void whatMakesNoSenseIsRefusedWithWhatWouldHelp() {
+        Workload stopped = Workloads.process("{name: p, image: busybox, suspend: true}");
+        Workload cron = Workloads.of(WorkloadKind.CRON_JOB, "{name: c, image: busybox, schedule: '@daily'}");
+        WorkloadController controller = start(1, stopped, cron);
+        await().until(controller::synced);
+        assertThatThrownBy(() -> controller.orders().resume(KEY)).isInstanceOf(OrderRefusedException.class)
+                .hasMessageContaining("suspended by test.yaml:1:1 itself").hasMessageContaining("take that out");
+        assertThatThrownBy(() -> controller.orders().restart(cron.key())).isInstanceOf(OrderRefusedException.class)
+                .hasMessageContaining("`highlander run c`");
+        assertThatThrownBy(() -> controller.orders().run(KEY)).isInstanceOf(OrderRefusedException.class)
+                .hasMessageContaining("is no cron job");
+        assertThatThrownBy(() -> controller.orders().suspend(new WorkloadKey(WorkloadKind.SERVICE, "default", "p")))
+                .isInstanceOf(OrderRefusedException.class).hasMessage("nobody wants service default/p");
+    }
+
+    @Test
+    void anEntryThatCannotBeReadStopsNothingAndStartsNothingAndIsTold() {
+        WorkloadController controller = lead(1, ENTRY);
+        await().until(() -> cluster.processes().size() == 1);
+        String old = uid();
+        controller.orders().suspend(KEY);
+        await().until(() -> cluster.keys("pods").isEmpty());
+        cluster.edit(MAP, map -> map.withObject("/data").put("process.default.p", "{suspended: perhaps"));
+        await().until(() -> phase(controller) == Phase.Refused);
+        assertThat(controller.reports().getFirst().status().lastError())
+                .contains("ConfigMap default/highlander-interventions-default has `{suspended: perhaps`");
+        assertThat(cluster.keys("pods")).isEmpty();
+        controller.orders().resume(KEY);
+        await().until(() -> cluster.processes().size() == 1 && !uid().equals(old));
+    }
+
+    private WorkloadController lead(long epoch, Workload... entries) {
+        WorkloadController controller = start(epoch, entries);
+        controller.lead(new Believer(epoch));
+        return controller;
+    }
+
+    private WorkloadController start(long number, Workload... entries) {
+        KubernetesClient client = clients.client(new TrustedUser("c-" + number, List.of()));
+        WorkloadController controller = WorkloadController.start(client,
+                WorkloadSettings.of(new RenderIdentity("c-" + number, "test", "default"), "default", true),
+                List.of(entries), InstantSource.system(), time, new WorkloadListener() {});
+        closed.add(client);
+        closed.add(controller);
+        return controller;
+    }
+
+    private static Phase phase(WorkloadController controller) {
+        return controller.reports().getFirst().status().phase();
+    }
+
+    private JsonNode pod() {
+        return Objects.requireNonNullElse(cluster.object("pods/default/p-pod"), new ObjectMapper().createObjectNode());
+    }
+
+    private String uid() {
+        return pod().at("/metadata/uid").asText();
+    }
+
+    private JsonNode custom() {
+        return Objects.requireNonNull(cluster.object("workloadprocesses/default/p"));
+    }
+}

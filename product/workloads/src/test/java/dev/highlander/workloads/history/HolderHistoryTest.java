@@ -1,0 +1,162 @@
+package dev.highlander.workloads.history;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.highlander.controlplane.apiserver.http.Exchange.TrustedUser;
+import dev.highlander.controlplane.client.LocalClients;
+import dev.highlander.guard.lease.LeaseRecord;
+import dev.highlander.guard.lease.LeaseRecord.Field;
+import dev.highlander.resources.WorkloadKey;
+import dev.highlander.resources.WorkloadKind;
+import dev.highlander.workloads.TinyCluster;
+import dev.highlander.workloads.render.Marks;
+import io.fabric8.kubernetes.api.model.ContainerState;
+import io.fabric8.kubernetes.api.model.ContainerStateBuilder;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodBuilder;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class HolderHistoryTest {
+    private static final Instant START = Instant.parse("2026-03-14T12:00:00Z");
+    private static final ContainerState NONE = new ContainerState();
+
+    private final Tenures tenures = new Tenures();
+
+    @Test
+    void eachRunOfAContainerIsOneTenureHoweverOftenItIsReported() {
+        tenures.pod(pod("p", "1", 0, running(1), NONE), "");
+        tenures.pod(pod("p", "1", 0, exited(1, 5), NONE), "");
+        tenures.pod(pod("p", "1", 0, NONE, exited(1, 5)), "");
+        tenures.pod(pod("p", "1", 1, running(8), exited(1, 5)), "");
+        tenures.pod(pod("p", "1", 1, running(8), exited(1, 5)), "");
+        assertThat(lines(9)).containsExactly("p-pod@7 1..5 ENDED UNRELATED Error", "p-pod@7 8..? ONGOING DIRECT");
+    }
+
+    @Test
+    void restartsThatWereNotReportedAreMarked() {
+        tenures.pod(pod("p", "1", 0, running(1), NONE), "");
+        tenures.pod(pod("p", "1", 3, running(30), exited(20, 25)), "");
+        assertThat(lines(31)).containsExactly("p-pod@7 1..? ENDED UNRELATED Restarted",
+                "p-pod@7 20..25 ENDED MISSED Error", "p-pod@7 30..? ONGOING DIRECT");
+    }
+
+    @Test
+    void anExitThatNoNodeReportedHasNoTime() {
+        Pod removed = pod("p", "1", 0, running(1), NONE);
+        tenures.pod(removed, "");
+        tenures.podRemoved(removed);
+        tenures.pod(pod("p", "2", 0, running(9), NONE), "");
+        tenures.pod(pod("p", "2", 0, new ContainerStateBuilder().withNewTerminated().withExitCode(137)
+                .withReason("ContainerStatusUnknown").endTerminated().build(), NONE), "");
+        assertThat(lines(10)).containsExactly("p-pod@7 1..? UNCONFIRMED UNRELATED Unconfirmed",
+                "p-pod@7 9..? UNCONFIRMED UNRELATED Unconfirmed");
+    }
+
+    @Test
+    void anExpiredLeaseEndsAtItsLastRenewalWhetherOrNotItWasSeenFree() {
+        LeaseRecord first = held("a", 1, 0, 10);
+        LeaseRecord second = after(held("b", 2, 26, 26), "a", "expired", 16);
+        for (List<LeaseRecord> seen : List.of(List.of(first, second), List.of(first, first.expired(at(25)), second))) {
+            Tenures each = new Tenures();
+            seen.forEach(record -> each.lease(record, "", at(26)));
+            assertThat(each.list(at(27)).stream().map(HolderHistoryTest::line))
+                    .containsExactly("a@1 0..10 ENDED UNRELATED expired", "b@2 26..? ONGOING DIRECT");
+        }
+    }
+
+    @Test
+    void aNewControllerLearnsThePreviousHolderButNeitherItsStartNorItsEpoch() {
+        tenures.lease(after(held("b", 9, 26, 40), "a", "switchover", 1), "", at(40));
+        assertThat(lines(41)).containsExactly("a@0 ?..25 ENDED UNRELATED switchover", "b@9 26..? ONGOING DIRECT");
+    }
+
+    @Test
+    void epochsThatWereNotSeenAreNoGap() {
+        tenures.lease(held("a", 1, 0, 10), "", at(10));
+        tenures.lease(after(held("c", 4, 60, 60), "b", "released", 2), "", at(60));
+        assertThat(lines(61)).containsExactly("a@1 0..? UNCONFIRMED UNRELATED Unconfirmed",
+                "b@0 ?..58 ENDED MISSED released", "c@4 60..? ONGOING DIRECT");
+    }
+
+    @Test
+    void aHolderThatNoLongerRenewsIsNotShownAsRunning() {
+        tenures.lease(held("a", 1, 0, 10), "", at(10));
+        assertThat(lines(26)).containsExactly("a@1 0..10 UNCONFIRMED UNRELATED NotRenewed");
+        tenures.lease(held("a", 1, 0, 27), "", at(27));
+        assertThat(lines(28)).containsExactly("a@1 0..? ONGOING UNRELATED");
+    }
+
+    @Test
+    void memoryIsBoundedAndWhatIsDroppedIsNoLongerClaimedAsKnown() {
+        try (KubernetesClient unused = new LocalClients(new TinyCluster())
+                .client(new TrustedUser("controller", List.of()));
+                HolderHistory history = new HolderHistory(unused, "t", InstantSource.fixed(START))) {
+            WorkloadKey key = new WorkloadKey(WorkloadKind.PROCESS, "default", "p");
+            assertThat(history.of(key).since()).isEmpty();
+            history.synced(key::equals);
+            assertThat(history.of(key).since()).contains(START);
+            for (int i = 1; i <= 60; i++) {
+                history.onAdd(pod("p", "u" + i, 0, exited(10 * i, 10 * i + 5), NONE));
+            }
+            assertThat(history.of(key).tenures()).hasSize(50);
+            assertThat(history.of(key).since()).contains(at(105));
+            for (int i = 0; i < 300; i++) {
+                history.onAdd(pod("removed-" + i, "r" + i, 0, exited(1, 2), NONE));
+            }
+            assertThat(history.of(new WorkloadKey(WorkloadKind.PROCESS, "default", "removed-0")).tenures()).isEmpty();
+            assertThat(history.of(key).tenures()).hasSize(50);
+        }
+    }
+
+    private List<String> lines(int now) {
+        return tenures.list(at(now)).stream().map(HolderHistoryTest::line).toList();
+    }
+
+    private static String line(Tenure tenure) {
+        return "%s@%d %s..%s %s %s %s".formatted(tenure.pod(), tenure.epoch(), second(tenure.from()),
+                second(tenure.to()), tenure.state(), tenure.predecessor(), tenure.reason()).strip();
+    }
+
+    private static String second(Optional<Instant> time) {
+        return time.map(at -> Long.toString(Duration.between(START, at).toSeconds())).orElse("?");
+    }
+
+    private static Instant at(int second) {
+        return START.plusSeconds(second);
+    }
+
+    private static LeaseRecord held(String pod, int epoch, int acquired, int renewed) {
+        return new LeaseRecord("1", Map.of(Field.HOLDER, pod, Field.EPOCH, Integer.toString(epoch), Field.ACQUIRED,
+                at(acquired).toString(), Field.RENEWED, at(renewed).toString(), Field.DURATION_MILLIS, "15000"));
+    }
+
+    private static LeaseRecord after(LeaseRecord record, String previous, String cause, int gapSeconds) {
+        return record.with(Field.PREVIOUS_HOLDER, previous).with(Field.CAUSE, cause).with(Field.GAP_MILLIS,
+                gapSeconds + "000");
+    }
+
+    private static ContainerState running(int from) {
+        return new ContainerStateBuilder().withNewRunning(at(from).toString()).build();
+    }
+
+    private static ContainerState exited(int from, int to) {
+        return new ContainerStateBuilder().withNewTerminated().withStartedAt(at(from).toString())
+                .withFinishedAt(at(to).toString()).withExitCode(1).withReason("Error").endTerminated().build();
+    }
+
+    private static Pod pod(String workload, String uid, int restarts, ContainerState state, ContainerState last) {
+        return new PodBuilder().withNewMetadata().withNamespace("default").withName(workload + "-pod").withUid(uid)
+                .withLabels(Map.of(Marks.APP, workload, Marks.MANAGED_BY, Marks.MANAGER, Marks.KIND, "process"))
+                .addToAnnotations(Marks.EPOCH, "7").endMetadata().withNewSpec().withNodeName("n").endSpec()
+                .withNewStatus().withPhase("Running").addNewContainerStatus().withName("main")
+                .withRestartCount(restarts).withState(state).withLastState(last).endContainerStatus().endStatus()
+                .build();
+    }
+}
