@@ -8,6 +8,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.lifecycle.BeforeTry;
@@ -30,7 +31,7 @@ class SetSimulationTest {
         unwanted.clear();
     }
 
-    @Property(tries = 60)
+    @Property(seed = "1", tries = 60)
     void orderClaimsAndAvailabilityOutliveEveryCrash(@ForAll long seed) {
         Random random = new Random(seed);
         int maxUnavailable = 1 + random.nextInt(3);
@@ -41,11 +42,12 @@ class SetSimulationTest {
         }
         for (int round = 0; round < ROUNDS; round++) {
             happen(random, maxUnavailable);
-            List<Step> steps = SetPlan.of(world.look());
+            SetView planned = world.look();
+            List<Step> steps = SetPlan.of(planned);
             checkOrder(steps);
             int survived = random.nextInt(3) == 0 ? random.nextInt(steps.size() + 1) : steps.size();
             for (Step step : steps.subList(0, survived)) {
-                note(step, maxUnavailable);
+                note(step, planned, maxUnavailable);
                 world.perform(step);
                 if (random.nextInt(4) == 0) {
                     happen(random, maxUnavailable); // the plan grows old while it is carried out
@@ -58,6 +60,11 @@ class SetSimulationTest {
         assertThat(world.lostClaims).as("claims that went although they should stay").allSatisfy(
                 claim -> assertThat(!keep && unwanted.contains(ordinal(claim))).isTrue());
         converge();
+    }
+
+    @Example
+    void aScaleUpThatOvertakesAPlannedScaleDownIsNoViolation() {
+        orderClaimsAndAvailabilityOutliveEveryCrash(1334);
     }
 
     private void happen(Random random, int maxUnavailable) {
@@ -107,9 +114,10 @@ class SetSimulationTest {
         }
     }
 
-    private void note(Step step, int maxUnavailable) {
+    /** A pod that was surplus when the plan was made is deleted by a scale-down, which maxUnavailable does not limit. */
+    private void note(Step step, SetView planned, int maxUnavailable) {
         SetView now = world.look();
-        if (step instanceof Step.DeletePod(int ordinal, Pod pod) && now.wants(ordinal)
+        if (step instanceof Step.DeletePod(int ordinal, Pod pod) && planned.wants(ordinal) && now.wants(ordinal)
                 && now.isUp(world.pods.get(ordinal)) && pod.equals(world.pods.get(ordinal))) {
             taken.add(ordinal);
             assertThat(taken).as("taken away at once").hasSizeLessThanOrEqualTo(maxUnavailable);
