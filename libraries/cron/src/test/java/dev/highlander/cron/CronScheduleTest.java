@@ -92,7 +92,7 @@ class CronScheduleTest {
     }
 
     /** Every minute around a change of the clocks is due when the clock shows a matching time, and only then. */
-    @Property(tries = 300)
+    @Property(seed = "1", tries = 300)
     void isDueWhenTheClockOnTheWallMatches(@ForAll long seed) {
         Random random = new Random(seed);
         String[] change = CHANGES.get(random.nextInt(CHANGES.size())).split(" ", 2);

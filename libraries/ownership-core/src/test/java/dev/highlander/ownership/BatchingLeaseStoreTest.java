@@ -268,7 +268,7 @@ class BatchingLeaseStoreTest {
         assertThat(woken).isEmpty();
     }
 
-    @Property(tries = 300)
+    @Property(seed = "1", tries = 300)
     void whateverTheOrderOfAnswersEachLeasesStepsAreCarriedOutInOrderAndEachOnce(
             @ForAll @Size(min = 1, max = 60) List<@IntRange(max = 4) Integer> leases,
             @ForAll @IntRange(min = 1, max = 4) int lanes,

@@ -25,7 +25,7 @@ class ElectorCoreTest {
     private static final LeaseName LEASE = LeaseName.of("test");
     private static final long SECOND = 1_000_000_000;
 
-    @Property(tries = 300)
+    @Property(seed = "1", tries = 300)
     void whateverComesGainsAndLossesAlternateAndTheDeadlineEndsEverything(@ForAll long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         ElectorConfig config = ElectorConfig.builder("test", "ann").ttl(Duration.ofSeconds(2)).build();

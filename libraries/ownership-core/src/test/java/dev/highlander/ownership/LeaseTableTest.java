@@ -12,7 +12,7 @@ class LeaseTableTest {
     private static final LeaseName LEASE = LeaseName.of("lease");
     private static final Duration TTL = Duration.ofSeconds(1);
 
-    @Property(tries = 200)
+    @Property(seed = "1", tries = 200)
     void aTableRestoredFromItsEntriesAnswersLikeTheFirst(@ForAll long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         LeaseTable first = new LeaseTable();
@@ -34,7 +34,7 @@ class LeaseTableTest {
         }
     }
 
-    @Property(tries = 200)
+    @Property(seed = "1", tries = 200)
     void whateverIsAskedEpochsNeverShrinkAndEachHasOneHolder(@ForAll long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         LeaseTable table = new LeaseTable();

@@ -36,7 +36,7 @@ class LocalFenceTest {
         assertThat(raise(BOB, 2)).isEqualTo(new Fence.Answer(false, new Epoch(3)));
     }
 
-    @Property
+    @Property(seed = "1")
     void noEffectIsAdmittedAfterAHigherOne(@ForAll @Size(max = 50) List<@IntRange(min = 1, max = 9) Integer> epochs) {
         LocalFence fresh = new LocalFence();
         int highest = 0;

@@ -15,7 +15,7 @@ import net.jqwik.api.constraints.Size;
 
 /** The queue against a naive model: which keys are due, and which wait for what time. */
 class KeyLinePropertiesTest {
-    @Property
+    @Property(seed = "1")
     void noWishIsServedEarlyTwiceOrNever(@ForAll @Size(max = 200) List<@IntRange(max = 999) Integer> steps) {
         KeyLine<Integer> line = new KeyLine<>(0);
         Set<Integer> wished = new HashSet<>();
@@ -61,7 +61,7 @@ class KeyLinePropertiesTest {
         }
     }
 
-    @Property
+    @Property(seed = "1")
     void everyAddedKeyIsGivenOutInTheEnd(@ForAll @Size(max = 100) List<@IntRange(max = 20) Integer> keys) {
         KeyLine<Integer> line = new KeyLine<>(0);
         for (int i = 0; i < keys.size(); i++) {

@@ -17,7 +17,7 @@ import net.jqwik.api.Property;
 
 /** Random lives of a cluster: pods come and go, bindings succeed, fail, and are shown late; nodes come and go. */
 class PlannerPropertiesTest {
-    @Property(tries = 300)
+    @Property(seed = "1", tries = 300)
     void noNodeIsEverOverfilledAndEveryPodThatFitsIsPlacedInTheEnd(@ForAll long seed) {
         Random random = new Random(seed);
         World world = new World();

@@ -29,7 +29,7 @@ class PreemptionPropertiesTest {
         }
     }
 
-    @Property(tries = 200)
+    @Property(seed = "1", tries = 200)
     void victimsAreFewLessImportantAndOnTheNodeWhereThatHarmsLeast(@ForAll long seed) {
         Random random = new Random(seed);
         World world = new World();

@@ -51,7 +51,7 @@ class CoarseTimeTest {
         assertThat(did).containsExactly("near");
     }
 
-    @Property(tries = 200)
+    @Property(seed = "1", tries = 200)
     void aTimerIsNeverEarlyAndAtMostOneGrainLate(@ForAll @LongRange(min = 0, max = 1_000_000_000) long delay,
             @ForAll @LongRange(min = 0, max = 20_000_000) long start) {
         ManualTime clock = new ManualTime();

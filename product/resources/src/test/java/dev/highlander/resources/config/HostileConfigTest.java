@@ -48,7 +48,7 @@ class HostileConfigTest {
             """;
     private static final String ALPHABET = "abz019:-[]{}&*!|>'\"#%@`,? \n\t.~<=\\/\u0000\u00e9\ud83d";
 
-    @Property(tries = 2000)
+    @Property(seed = "1", tries = 2000)
     void aDamagedFileIsReadOrRefusedInOrderlyLines(@ForAll @LongRange(min = 1, max = 2000) long seed) {
         String text = damage(new Random(seed));
         try {
@@ -65,7 +65,7 @@ class HostileConfigTest {
         }
     }
 
-    @Property(tries = 1000)
+    @Property(seed = "1", tries = 1000)
     void aCustomResourceOfAnyShapeIsReadOrRefused(@ForAll @LongRange(min = 1, max = 1000) long seed)
             throws IOException {
         JsonNode spec = new ObjectMapper().readTree(

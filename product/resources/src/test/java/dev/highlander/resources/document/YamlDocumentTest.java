@@ -90,7 +90,7 @@ class YamlDocumentTest {
         assertThat(problems.list()).isEmpty();
     }
 
-    @Property(tries = 500)
+    @Property(seed = "1", tries = 500)
     void anyTextIsReadOrRefusedButNeverAnError(
             @ForAll @StringLength(max = 60) @Chars({':', '-', ' ', '\n', '[', ']', '{', '}', '&', '*', '!', '|', '>',
                 '"', '\'', '#', '<',

@@ -107,7 +107,7 @@ class EveryFieldTest {
         }
     }
 
-    @Property(tries = 100)
+    @Property(seed = "1", tries = 100)
     void whatIsRenderedDependsOnTheWishAloneAndNeverSharesAName(@ForAll WorkloadKind kind,
             @ForAll("wishes") Set<String> chosen) {
         Set<String> own = fields(WorkloadSpec.type(kind));

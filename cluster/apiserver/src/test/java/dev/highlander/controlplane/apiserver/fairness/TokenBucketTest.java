@@ -45,7 +45,7 @@ class TokenBucketTest {
     }
 
     /** However requests come, no stretch of time sees more than the burst and what was filled meanwhile. */
-    @Property(tries = 300)
+    @Property(seed = "1", tries = 300)
     void noStretchOfTimeSeesMoreThanBurstAndRate(@ForAll @IntRange(min = 1, max = 20) int burst,
             @ForAll @IntRange(min = 1, max = 100) int rate,
             @ForAll @Size(max = 200) List<@LongRange(max = 100_000_000L) Long> pauses) {

@@ -20,7 +20,7 @@ class FieldSetTest {
         return path.list().ofMaxSize(8).map(FieldSet::ofFields);
     }
 
-    @Property
+    @Property(seed = "1")
     void unionAndIntersectionCommuteAndAbsorb(@ForAll("sets") FieldSet one, @ForAll("sets") FieldSet other) {
         assertThat(one.union(other)).isEqualTo(other.union(one));
         assertThat(one.intersection(other)).isEqualTo(other.intersection(one));
@@ -28,7 +28,7 @@ class FieldSetTest {
         assertThat(one.intersection(one.union(other))).isEqualTo(one);
     }
 
-    @Property
+    @Property(seed = "1")
     void whatIsTakenAwayAndWhatIsSharedMakeUpTheWhole(@ForAll("sets") FieldSet one, @ForAll("sets") FieldSet other) {
         FieldSet difference = one.difference(other);
         FieldSet shared = one.intersection(other);
@@ -37,7 +37,7 @@ class FieldSetTest {
         assertThat(one.difference(one).isEmpty()).isTrue();
     }
 
-    @Property
+    @Property(seed = "1")
     void unionAssociatesAndDistributes(@ForAll("sets") FieldSet a, @ForAll("sets") FieldSet b,
             @ForAll("sets") FieldSet c) {
         assertThat(a.union(b).union(c)).isEqualTo(a.union(b.union(c)));
@@ -45,13 +45,13 @@ class FieldSetTest {
         assertThat(a.difference(b.union(c))).isEqualTo(a.difference(b).difference(c));
     }
 
-    @Property
+    @Property(seed = "1")
     void jsonCarriesASetThereAndBack(@ForAll("sets") FieldSet set) {
         assertThat(FieldSet.parse(set.toJson())).isEqualTo(set);
         assertThat(FieldSet.parse(set.toJson()).hashCode()).isEqualTo(set.hashCode());
     }
 
-    @Property
+    @Property(seed = "1")
     void recursiveDifferenceLeavesNothingBelow(@ForAll("sets") FieldSet set) {
         FieldSet left = set.recursiveDifference(FieldSet.ofFields(List.of(List.of("a"))));
         assertThat(left.hasField("a")).isFalse();

@@ -79,20 +79,20 @@ class PlainPatchesTest {
                 .isEqualTo(object("{'a':{'c':1},'x':{'y':{}}}"));
     }
 
-    @Property(tries = 300)
+    @Property(seed = "1", tries = 300)
     void anEmptyMergePatchChangesNothing(@ForAll("trees") String tree) {
         ObjectNode document = (ObjectNode) parse(tree);
         assertThat(MergePatch.apply(document, Recordings.JSON.createObjectNode())).isEqualTo(document);
     }
 
-    @Property(tries = 300)
+    @Property(seed = "1", tries = 300)
     void applyingAMergePatchTwiceIsApplyingItOnce(@ForAll("trees") String tree, @ForAll("trees") String change) {
         ObjectNode patch = (ObjectNode) parse(change);
         ObjectNode once = MergePatch.apply((ObjectNode) parse(tree), patch);
         assertThat(MergePatch.apply(once, patch)).isEqualTo(once);
     }
 
-    @Property(tries = 300)
+    @Property(seed = "1", tries = 300)
     void theOriginalIsNeverTouched(@ForAll("trees") String tree, @ForAll("trees") String change) {
         ObjectNode original = (ObjectNode) parse(tree);
         JsonNode before = original.deepCopy();

@@ -86,14 +86,14 @@ class StrategicMergePatchTest {
                 .isEqualTo(object("{'spec':{'containers':[{'name':'x'}]}}"));
     }
 
-    @Property(tries = 300)
+    @Property(seed = "1", tries = 300)
     void applyingAPatchTwiceIsApplyingItOnce(@ForAll("containerLists") String original,
             @ForAll("containerLists") String patch) {
         ObjectNode once = patch(original, patch);
         assertThat(StrategicMergePatch.apply(once, object(patch), POD)).isEqualTo(once);
     }
 
-    @Property(tries = 300)
+    @Property(seed = "1", tries = 300)
     void everyNamedItemIsThereAndNoneIsLost(@ForAll("containerLists") String original,
             @ForAll("containerLists") String patch) {
         ObjectNode merged = patch(original, patch);

@@ -140,7 +140,7 @@ class ProtobufBodyTest {
         }
     }
 
-    @Property
+    @Property(seed = "1")
     void randomBytesAreRefusedOrReadButNeverACrash(@ForAll byte[] bytes) {
         readOrRefuse(bytes);
         for (String kind : List.of("v1/Pod", "v1/Secret", "v1/Event", "apps/v1/ControllerRevision",

@@ -176,7 +176,7 @@ class DecoderTest {
         assertThat(Recordings.JSON.writeValueAsBytes(map)).isNotEmpty();
     }
 
-    @Property(tries = 2000)
+    @Property(seed = "1", tries = 2000)
     void randomBytesDoNoWorseThanToBeRefused(@ForAll @Size(max = 200) byte[] body) {
         refusedAtWorst(body);
     }

@@ -18,7 +18,7 @@ class NameFormatsTest {
     private static final Pattern QUALIFIED = Pattern.compile("([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9]");
     private static final Pattern KEY = Pattern.compile("[-._a-zA-Z0-9]+");
 
-    @Property
+    @Property(seed = "1")
     void loopsAgreeWithKubernetesExpressions(
             @ForAll @StringLength(max = 8) @Chars({'a', 'Z', '0', '-', '.', '_', '/', ' '}) String text) {
         assertThat(NameFormats.dnsLabel(text).isEmpty()).isEqualTo(LABEL.matcher(text).matches());

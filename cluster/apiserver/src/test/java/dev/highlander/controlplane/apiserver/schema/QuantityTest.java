@@ -61,7 +61,7 @@ class QuantityTest {
      * A binary amount that is no multiple of 1,024 is written without a suffix and read back as a decimal one ({@code 1093.75Ki},
      * {@code 1120000}, {@code 1120k}); from then on it stays itself. So it is in Kubernetes.
      */
-    @Property
+    @Property(seed = "1")
     void theCanonicalFormMeansTheSameAndSettles(@ForAll("amounts") String text) {
         Quantity quantity = Quantity.parse(text);
         Quantity again = Quantity.parse(quantity.toString());

@@ -23,7 +23,7 @@ import net.jqwik.api.Property;
 
 /** A cron job in random hours: its jobs take their time, and its controller crashes between any two writes. */
 class CronSimulationTest {
-    @Property(tries = 25)
+    @Property(seed = "1", tries = 25)
     void everyMinuteHasOneJobAtTheMostAndPoliciesHold(@ForAll long seed) {
         Simulation simulation = new Simulation(new Random(seed));
         for (int i = 0; i < 60; i++) {

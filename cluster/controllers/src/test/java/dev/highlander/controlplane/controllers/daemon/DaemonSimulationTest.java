@@ -29,7 +29,7 @@ class DaemonSimulationTest {
         taken.clear();
     }
 
-    @Property(tries = 40)
+    @Property(seed = "1", tries = 40)
     void noNodeHasTwoPodsAndNoUpdateTakesMoreThanItMay(@ForAll long seed) {
         Random random = new Random(seed);
         int maxSurge = random.nextInt(3);

@@ -27,7 +27,7 @@ import net.jqwik.api.ShrinkingMode;
  * At no moment are there too many pods, nor does a controller delete one that is needed; and in the end everything is as wanted.
  */
 class RolloutSimulationTest {
-    @Property(tries = 200, shrinking = ShrinkingMode.OFF)
+    @Property(seed = "1", tries = 200, shrinking = ShrinkingMode.OFF)
     void aDeploymentKeepsItsLimitsAndArrives(@ForAll long seed) {
         Simulation simulation = new Simulation(new Random(seed));
         for (int i = 0; i < 150; i++) {

@@ -79,7 +79,7 @@ class SlicePlanTest {
         assertThat(plan.created()).hasSize(1);
     }
 
-    @Property(tries = 200)
+    @Property(seed = "1", tries = 200)
     void howeverPodsChangeTheSlicesHoldExactlyThem(
             @ForAll @Size(min = 1, max = 6) List<@IntRange(max = 320) Integer> sizes,
             @ForAll @IntRange(max = 100) int step, @ForAll boolean two) {

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 class GarbageSimulationTest {
     private static final ApiResource MAPS = new ApiResource("", "v1", "configmaps", "ConfigMap", true, Set.of());
 
-    @Property(tries = 400)
+    @Property(seed = "1", tries = 400)
     void whatLostAllItsOwnersGoesAndNothingElse(@ForAll long seed) {
         Simulation simulation = new Simulation(new Random(seed));
         for (int i = 0; i < 120; i++) {

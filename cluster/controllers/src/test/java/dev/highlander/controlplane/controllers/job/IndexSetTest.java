@@ -27,7 +27,7 @@ class IndexSetTest {
         assertThat(IndexSet.parse(null, 5)).isEqualTo(IndexSet.NONE);
     }
 
-    @Property(tries = 300)
+    @Property(seed = "1", tries = 300)
     void isASet(@ForAll @Size(max = 12) Set<@IntRange(max = 20) Integer> some,
             @ForAll @Size(max = 12) Set<@IntRange(max = 20) Integer> others, @ForAll @IntRange(max = 25) int count) {
         IndexSet set = IndexSet.of(some);

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * expectations let them, and it crashes between any two writes.
  */
 class JobSimulationTest {
-    @Property(tries = 300)
+    @Property(seed = "1", tries = 300)
     void everyPodIsCountedOnceAndEveryJobEnds(@ForAll long seed) {
         Simulation simulation = new Simulation(new Random(seed));
         for (int i = 0; i < 80; i++) {

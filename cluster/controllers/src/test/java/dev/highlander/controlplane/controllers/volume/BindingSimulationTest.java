@@ -45,7 +45,7 @@ class BindingSimulationTest {
         }
     }
 
-    @Property(tries = 200)
+    @Property(seed = "1", tries = 200)
     void noVolumeEverHasTwoClaimsAndAllThatCanBeBoundAre(@ForAll long seed) {
         Random random = new Random(seed);
         Store<PersistentVolume> volumes = new Store<>();

@@ -21,12 +21,12 @@ class ExpansionTest {
         assertThat(Expansion.expand(text, VARIABLES)).isEqualTo(expanded);
     }
 
-    @Property
+    @Property(seed = "1")
     void anyTextDoubledInItsDollarsExpandsToItself(@ForAll String text) {
         assertThat(Expansion.expand(text.replace("$", "$$"), VARIABLES)).isEqualTo(text);
     }
 
-    @Property
+    @Property(seed = "1")
     void textWithoutDollarsStaysAsItIs(@ForAll String text) {
         String without = text.replace("$", "");
         assertThat(Expansion.expand(without, VARIABLES)).isEqualTo(without);

@@ -20,7 +20,7 @@ class PodSimulationTest {
     /** One container as the simulated machine has it. */
     private record Run(Attempt attempt, int streak, boolean alive) {}
 
-    @Property(tries = 300)
+    @Property(seed = "1", tries = 300)
     void noContainerIsStartedBesideItselfAndADeletedPodAlwaysFinishes(@ForAll long seed) {
         Random random = new Random(seed);
         World world = new World(BEGIN).policy(POLICIES.get(random.nextInt(3))).main("main").main("other").init("init")

@@ -44,7 +44,7 @@ class ProbeStateTest {
     }
 
     /** The verdict is the side of the last run of equal answers that was long enough. */
-    @Property
+    @Property(seed = "1")
     void theVerdictIsThatOfTheLastLongRun(@ForAll List<Boolean> answers,
             @ForAll @IntRange(min = 1, max = 4) int success,
             @ForAll @IntRange(min = 1, max = 4) int failure) {

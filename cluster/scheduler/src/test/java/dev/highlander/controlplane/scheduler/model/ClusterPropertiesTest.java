@@ -17,7 +17,7 @@ import net.jqwik.api.Property;
 
 /** The sums that are kept by each change are those that counting everything anew gives. */
 class ClusterPropertiesTest {
-    @Property(tries = 200)
+    @Property(seed = "1", tries = 200)
     void keptSumsAreWhatCountingAnewGives(@ForAll long seed) {
         Random random = new Random(seed);
         Cluster cluster = new Cluster();

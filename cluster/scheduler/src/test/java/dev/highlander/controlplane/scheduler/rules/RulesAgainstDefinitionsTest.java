@@ -30,7 +30,7 @@ class RulesAgainstDefinitionsTest {
     private final List<PodFacts> standing = new ArrayList<>();
     private final Cluster cluster = new Cluster();
 
-    @Property(tries = 1000)
+    @Property(seed = "1", tries = 1000)
     void tallyingGivesWhatLookingAtEveryPodGives(@ForAll long seed) {
         Random random = new Random(seed);
         nodes.clear();
@@ -50,7 +50,7 @@ class RulesAgainstDefinitionsTest {
         }
     }
 
-    @Property(tries = 300)
+    @Property(seed = "1", tries = 300)
     void whoIsNotHeededChangesNothingElsewhereByGoing(@ForAll long seed) {
         Random random = new Random(seed);
         nodes.clear();

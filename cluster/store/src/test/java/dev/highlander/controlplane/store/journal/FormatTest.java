@@ -40,7 +40,7 @@ class FormatTest {
         return Combinators.combine(bytes, bytes, indexes()).as(Document::new).list().ofMinSize(1).ofMaxSize(8);
     }
 
-    @Property(tries = 200)
+    @Property(seed = "1", tries = 200)
     void batchesComeBackAsTheyWere(@ForAll("documents") List<Document> documents) {
         Root root = Root.EMPTY;
         List<Event> events = new ArrayList<>();

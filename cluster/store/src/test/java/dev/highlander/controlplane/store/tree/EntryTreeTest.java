@@ -45,7 +45,7 @@ class EntryTreeTest {
                 .list().ofMaxSize(1500);
     }
 
-    @Property(tries = 150)
+    @Property(seed = "1", tries = 150)
     void itAgreesWithASortedMapAndOldTreesStayAsTheyWere(@ForAll("steps") List<Step> steps) {
         EntryTree tree = EntryTree.EMPTY;
         TreeMap<Key, Entry> model = new TreeMap<>();
@@ -74,7 +74,7 @@ class EntryTreeTest {
         }
     }
 
-    @Property(tries = 150)
+    @Property(seed = "1", tries = 150)
     void aTreeBuiltAtOnceIsLikeOneThatHasGrown(@ForAll("steps") List<Step> steps) {
         TreeMap<Key, Entry> model = new TreeMap<>();
         steps.forEach(step -> model.put(step.key(), entry(step.key(), 1)));

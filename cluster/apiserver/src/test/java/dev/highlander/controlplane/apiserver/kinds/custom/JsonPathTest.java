@@ -45,7 +45,7 @@ class JsonPathTest {
         assertThat(JsonPath.parse("['a/b'].c").fields()).isEqualTo(List.of("a/b", "c"));
     }
 
-    @Property(tries = 500)
+    @Property(seed = "1", tries = 500)
     void noTextDoesWorseThanToBeRefused(@ForAll @StringLength(max = 30) @CharRange(from = ' ', to = '~') String text) {
         try {
             JsonPath.parse(text).find(DOCUMENT);
