@@ -37,6 +37,7 @@ public final class ApiRequests {
     public static final int CONFLICT = 409;
 
     private static final String JSON = "application/json";
+    private static final String MERGE_PATCH = "application/merge-patch+json";
     private static final JsonFactory PARSERS = new JsonFactoryBuilder()
             .recyclerPool(JsonRecyclerPools.newBoundedPool(4)).build();
 
@@ -70,16 +71,17 @@ public final class ApiRequests {
 
     /** Posts to a collection or a subresource, and returns the answer's body; every refusal is thrown. */
     public byte[] post(String path, Object body) {
-        HttpResponse<byte[]> answer = send("POST", path, JSON, body);
-        if (!answer.isSuccessful()) {
-            throw refusal(answer);
-        }
-        return answer.body();
+        return body(send("POST", path, JSON, body));
+    }
+
+    /** Sends a merge patch, and returns the response's body; every rejection is thrown. */
+    public byte[] patch(String path, Object change) {
+        return body(send("PATCH", path, MERGE_PATCH, change));
     }
 
     /** Merges into an object or a part of it; returns as {@link #create} does. */
     public int merge(String path, Map<String, ?> change) {
-        return code(send("PATCH", path, "application/merge-patch+json", change));
+        return code(send("PATCH", path, MERGE_PATCH, change));
     }
 
     /** Deletes an object at once, if it still is the one with that uid; returns as {@link #create} does. */
@@ -100,6 +102,13 @@ public final class ApiRequests {
             Thread.currentThread().interrupt();
             throw new KubernetesClientException(method + " " + path + ": interrupted", e);
         }
+    }
+
+    private byte[] body(HttpResponse<byte[]> response) {
+        if (!response.isSuccessful()) {
+            throw refusal(response);
+        }
+        return response.body();
     }
 
     private int code(HttpResponse<byte[]> answer) {

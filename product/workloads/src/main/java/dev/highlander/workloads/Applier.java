@@ -7,6 +7,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.guard.lease.LeaseObject;
 import dev.highlander.guard.lease.RemoteLeaseObject;
 import dev.highlander.ownership.Ownership;
+import dev.highlander.reconcile.ApiRequests;
+import dev.highlander.reconcile.informer.Responses;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.custom.WorkloadRecord;
 import dev.highlander.resources.custom.WorkloadResource;
@@ -56,6 +58,7 @@ final class Applier {
     /** By this manager the fence's policy knows an owner's writes from those of others that leave the epoch as it is. */
     private static final PatchContext MERGE = new PatchContext.Builder().withPatchType(PatchType.JSON_MERGE)
             .withFieldManager(Marks.MANAGER).build();
+    private static final String AS_MANAGER = "?fieldManager=" + Marks.MANAGER;
 
     private static final PatchContext APPLY = new PatchContext.Builder().withPatchType(PatchType.SERVER_SIDE_APPLY)
             .withFieldManager(Marks.MANAGER).withForce(true).build();
@@ -65,11 +68,14 @@ final class Applier {
     private static final Duration LEASE_TIMEOUT = Duration.ofSeconds(5);
 
     private final KubernetesClient client;
+    /** For the writes that every pod gets; the client's typed operations cost several times as much. */
+    private final ApiRequests requests;
     private final Authority authority;
     private final WorkloadSettings settings;
 
     Applier(KubernetesClient client, Authority authority, WorkloadSettings settings) {
         this.client = client;
+        this.requests = new ApiRequests(client);
         this.authority = authority;
         this.settings = settings;
     }
@@ -93,7 +99,7 @@ final class Applier {
         HasMetadata object = wanted.object();
         object.setMetadata(written(object.getMetadata(), wanted.fingerprint(), owner).addToAnnotations(annotations)
                 .build());
-        return write(() -> client.resource(object).create());
+        return Responses.read(write(() -> requests.post(collection(object), object)), object.getClass());
     }
 
     /** Creates an object that carries no fingerprint, such as a Job. Fails with code 409 if there is one of its name. */
@@ -109,7 +115,7 @@ final class Applier {
                 .addToAnnotations(Marks.EPOCH, Long.toString(authority.epoch())).build());
         // The fence judges an update that leaves the epoch as it is only under our field manager.
         return client.getKubernetesSerialization().unmarshal(
-                write(() -> Optional.ofNullable(client.raw(path(next) + "?fieldManager=" + Marks.MANAGER, "PUT", next))
+                write(() -> Optional.ofNullable(client.raw(path(next) + AS_MANAGER, "PUT", next))
                         .orElseThrow(() -> new KubernetesClientException("the record was deleted", 404, null))),
                 WorkloadRecord.class);
     }
@@ -159,9 +165,11 @@ final class Applier {
     }
 
     /** Sends a merge patch to what a Kubernetes controller has derived from our objects, at the version at hand. */
+    @SuppressWarnings("unchecked") // an instance of the same class
     <T extends HasMetadata> T patchWithoutEpoch(T object, ObjectNode patch) {
         patch.withObject("/metadata").setAll(versioned(object));
-        return write(() -> client.resource(name(object)).patch(MERGE, patch.toString()));
+        return (T) Responses.read(write(() -> requests.patch(path(object) + AS_MANAGER, patch.toString())),
+                object.getClass());
     }
 
     /** Sends a merge patch under another field manager, so that our next apply leaves its fields alone. */
@@ -333,10 +341,13 @@ final class Applier {
     }
 
     private static String path(HasMetadata object) {
+        return collection(object) + "/" + object.getMetadata().getName();
+    }
+
+    private static String collection(HasMetadata object) {
         String version = object.getApiVersion();
         return (version.contains("/") ? "/apis/" : "/api/") + version + "/namespaces/"
-                + object.getMetadata().getNamespace() + "/" + HasMetadata.getPlural(object.getClass()) + "/"
-                + object.getMetadata().getName();
+                + object.getMetadata().getNamespace() + "/" + HasMetadata.getPlural(object.getClass());
     }
 
     private HasMetadata patchMetadata(HasMetadata object, ObjectNode metadata) {

@@ -5,9 +5,12 @@ import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.custom.GuardStatus;
 import dev.highlander.resources.custom.Phase;
 import dev.highlander.resources.custom.WorkloadStatus;
+import dev.highlander.workloads.guard.GuardedPod;
 import dev.highlander.workloads.report.Figures;
 import dev.highlander.workloads.report.Finding;
+import io.fabric8.kubernetes.api.model.PodSpec;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -17,6 +20,11 @@ import java.util.concurrent.ConcurrentHashMap;
 final class GuardStates {
     private final Map<WorkloadKey, State> states = new ConcurrentHashMap<>();
     private final Map<WorkloadKey, Completed> completed = new ConcurrentHashMap<>();
+    private final SuspectNodes suspects;
+
+    GuardStates(SuspectNodes suspects) {
+        this.suspects = suspects;
+    }
 
     /**
      * One workload's.
@@ -52,8 +60,22 @@ final class GuardStates {
                 .map(Completed::pod).filter(pod -> !pod.isEmpty());
     }
 
-    Set<String> lostNodes(WorkloadKey key) {
-        return Optional.ofNullable(states.get(key)).map(State::lostNodes).orElse(Set.of());
+    SuspectNodes suspects() {
+        return suspects;
+    }
+
+    /** Makes a new guarded pod avoid every suspect node, and its workload's own lost nodes most: after an outage of the API server, all are suspect. */
+    void avoidLostNodes(WorkloadKey key, PodSpec pod) {
+        if (!GuardedPod.isGuarded(pod)) {
+            return;
+        }
+        Set<String> own = Optional.ofNullable(states.get(key)).map(State::lostNodes).orElse(Set.of());
+        GuardedPod.avoid(pod, own);
+        Set<String> all = new HashSet<>(suspects.names());
+        all.addAll(own);
+        if (!all.equals(own)) {
+            GuardedPod.avoid(pod, all);
+        }
     }
 
     String holder(WorkloadKey key) {

@@ -10,6 +10,7 @@ import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.custom.GuardStatus;
 import dev.highlander.workloads.guard.ClientApi;
 import dev.highlander.workloads.guard.GuardedPod;
+import dev.highlander.workloads.guard.LeaseWatch;
 import dev.highlander.workloads.guard.Switchover;
 import dev.highlander.workloads.report.PodFacts;
 import dev.highlander.workloads.report.Timestamps;
@@ -25,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,9 +41,10 @@ import org.slf4j.LoggerFactory;
  * <li>A holder whose node is not heard of, but whose agent still renews, is asked to hand over, and then removed.
  * </ol>
  *
- * <p>One for each term; thread-safe for different workloads.
+ * <p>A Lease whose renewals arrive by the watch costs no request. One that has been quiet for half its duration is polled, so nothing depends on the watch.
+ * One for each term; thread-safe for different workloads.
  */
-final class GuardSupervisor {
+final class GuardSupervisor implements LeaseWatch.Listener {
     private static final Logger log = LoggerFactory.getLogger(GuardSupervisor.class);
     private static final int POLLS_PER_LEASE = 15;
     private static final Duration SHORTEST_POLL = Duration.ofMillis(20);
@@ -50,13 +53,19 @@ final class GuardSupervisor {
     private static final Duration AVOIDANCE = Duration.ofMinutes(2);
 
     private final WorkloadView view;
+    private final LeaseWatch watch;
     private final Applier applier;
     private final Reporter reporter;
     private final GuardStates states;
     private final WorkloadListener listener;
+    private final Consumer<WorkloadKey> wake;
     private final TimeSource time;
     private final InstantSource clock;
     private final Map<WorkloadKey, Map<String, Followed>> followed = new ConcurrentHashMap<>();
+    /** By a Lease's namespace and name. */
+    private final Map<String, WorkloadKey> owners = new ConcurrentHashMap<>();
+    /** When each node was last found not to be lost. */
+    private final Map<String, Long> nodesHeardOf = new ConcurrentHashMap<>();
 
     /** What is remembered of one Lease. */
     private final class Followed {
@@ -64,8 +73,15 @@ final class GuardSupervisor {
         private long toldEpoch = -1;
     }
 
-    GuardSupervisor(WorkloadView view, Applier applier, Reporter reporter, GuardStates states,
-            WorkloadListener listener, TimeSource time, InstantSource clock) {
+    /**
+     * For one term.
+     *
+     * @param wake told of a workload whose Lease has changed by more than a renewal
+     */
+    GuardSupervisor(WorkloadView view, LeaseWatch watch, Applier applier, Reporter reporter, GuardStates states,
+            WorkloadListener listener, Consumer<WorkloadKey> wake, TimeSource time, InstantSource clock) {
+        this.watch = watch;
+        this.wake = wake;
         this.view = view;
         this.applier = applier;
         this.reporter = reporter;
@@ -88,35 +104,57 @@ final class GuardSupervisor {
         }
         Map<String, Followed> leases = followed.computeIfAbsent(key, _ -> new HashMap<>());
         List<LeaseRecord> records = new ArrayList<>();
-        Duration again = LONGEST_POLL;
+        List<Object> planned = List.of(states.holder(key), states.completed(key));
+        Duration again = AVOIDANCE;
         for (Map.Entry<String, List<Pod>> entry : pods.entrySet()) {
             Duration duration = GuardedPod.leaseDuration(entry.getValue().getFirst()).orElse(LONGEST_POLL);
             try {
-                Duration next = follow(snapshot, applier.lease(key.namespace(), entry.getKey()),
+                Duration next = follow(snapshot, entry.getKey(),
                         leases.computeIfAbsent(entry.getKey(), _ -> new Followed()), duration, entry.getValue(),
                         records);
-                again = next.compareTo(again) < 0 ? next : again;
+                again = shorter(next, again);
             } catch (IOException e) {
                 throw ClientApi.unchecked(key.namespace() + "/" + entry.getKey(), e);
             }
         }
         states.put(key, state(key, records, pods.values().stream().flatMap(List::stream).toList()));
-        return Optional.of(again.compareTo(SHORTEST_POLL) < 0 ? SHORTEST_POLL : again);
+        // This turn was planned with the previous holder and completion.
+        boolean replan = !planned.equals(List.of(states.holder(key), states.completed(key)));
+        return Optional.of(replan || again.compareTo(SHORTEST_POLL) < 0 ? SHORTEST_POLL : again);
+    }
+
+    @Override
+    public void changed(String lease, Optional<LeaseRecord> record, boolean renewal) {
+        WorkloadKey owner = owners.get(lease);
+        if (owner != null && !renewal) {
+            wake.accept(owner);
+        }
     }
 
     void forget(WorkloadKey key) {
-        followed.remove(key);
+        Optional.ofNullable(followed.remove(key))
+                .ifPresent(leases -> leases.keySet().forEach(name -> owners.remove(key.namespace() + "/" + name, key)));
         states.forget(key);
     }
 
-    private Duration follow(Snapshot snapshot, LeaseObject lease, Followed known, Duration duration, List<Pod> pods,
+    private Duration follow(Snapshot snapshot, String name, Followed known, Duration duration, List<Pod> pods,
             List<LeaseRecord> records) throws IOException {
-        Duration poll = duration.dividedBy(POLLS_PER_LEASE);
-        Optional<LeaseRecord> read = lease.read();
+        String qualified = snapshot.key().namespace() + "/" + name;
+        owners.put(qualified, snapshot.key());
+        LeaseObject lease = applier.lease(snapshot.key().namespace(), name);
+        Duration trusted = duration.dividedBy(2);
+        // A lower epoch than before means that the watch is behind a direct read.
+        Optional<LeaseWatch.Seen> watched = watch.latest(qualified)
+                .filter(seen -> time.since(seen.at()).compareTo(trusted) < 0
+                        && seen.record().epoch() >= known.observer.highestEpoch());
+        Duration poll = watched.map(seen -> trusted.minus(time.since(seen.at())))
+                .orElseGet(() -> shorter(duration.dividedBy(POLLS_PER_LEASE), LONGEST_POLL));
+        Optional<LeaseRecord> read = watched.isPresent() ? watched.map(LeaseWatch.Seen::record) : lease.read();
         if (read.isEmpty()) {
             read = lease.write(known.observer.placeholder(duration, clock.instant()));
         }
-        Duration left = read.map(record -> known.observer.observe(record, duration)).orElse(poll);
+        long arrivedAt = watched.map(LeaseWatch.Seen::at).orElseGet(time::nanos);
+        Duration left = read.map(record -> known.observer.observe(record, duration, arrivedAt)).orElse(poll);
         if (read.isPresent() && left.isZero() && !read.get().isFree()) {
             read = lease.write(read.get().expired(clock.instant()));
         }
@@ -125,18 +163,30 @@ final class GuardSupervisor {
         }
         LeaseRecord record = read.get();
         // A holder that has missed several renewals is not counted as running.
-        records.add(left.compareTo(record.duration().dividedBy(3)) > 0 ? record : record.with(Field.HOLDER, ""));
+        boolean silent = left.compareTo(record.duration().dividedBy(3)) <= 0;
+        records.add(silent ? record.with(Field.HOLDER, "") : record);
+        if (silent) {
+            states.suspects().suspect(record.get(Field.NODE), clock.instant().plus(duration));
+        }
+        if (!record.get(Field.LOST_NODE).isEmpty()) {
+            states.suspects().suspect(record.get(Field.LOST_NODE), record.time(Field.LOST_AT).plus(AVOIDANCE));
+        }
         tell(snapshot, known, record);
         if (!record.get(Field.COMPLETED).isEmpty()) {
             states.completed(snapshot.key(), record.get(Field.COMPLETED), record.get(Field.PREVIOUS_HOLDER));
         }
         for (Pod pod : pods) {
-            removeIfLost(snapshot, lease, record, pod);
+            removeIfLost(snapshot, lease, record, pod, duration);
         }
-        return left.isPositive() && left.compareTo(poll) < 0 ? left : poll;
+        return left.isPositive() ? shorter(left, poll) : poll;
     }
 
-    private void removeIfLost(Snapshot snapshot, LeaseObject lease, LeaseRecord record, Pod pod) throws IOException {
+    private static Duration shorter(Duration one, Duration other) {
+        return one.compareTo(other) < 0 ? one : other;
+    }
+
+    private void removeIfLost(Snapshot snapshot, LeaseObject lease, LeaseRecord record, Pod pod, Duration duration)
+            throws IOException {
         String node = pod.getSpec().getNodeName();
         // A deletion that is forced already waits for somebody's finalizer.
         if (node == null || Long.valueOf(0).equals(pod.getMetadata().getDeletionGracePeriodSeconds())) {
@@ -144,7 +194,7 @@ final class GuardSupervisor {
         }
         boolean holds = pod.getMetadata().getUid().equals(record.get(Field.POD_UID));
         boolean expired = isRecent(record) && isLostByExpiry(pod, record);
-        if (!expired && (new PodFacts(pod).ready() || !applier.isLost(node))) {
+        if (!expired && (new PodFacts(pod).ready() || !isLost(node, holds ? Duration.ZERO : duration.dividedBy(2)))) {
             return;
         }
         if (holds) {
@@ -158,6 +208,22 @@ final class GuardSupervisor {
                 + (expired ? "a lease has expired there" : "the node does not answer");
         log.warn("guarded pod lost workload=\"{}\" message=\"{}\"", snapshot.key(), message);
         reporter.warn(snapshot, "PodLost", message);
+    }
+
+    /** The standbys of a process are never ready, so each of them asks at every turn; those of one node share the response for a while. */
+    private boolean isLost(String node, Duration maxAge) {
+        Long heardAt = nodesHeardOf.get(node);
+        if (heardAt != null && time.since(heardAt).compareTo(maxAge) < 0) {
+            return false;
+        }
+        if (applier.isLost(node)) {
+            nodesHeardOf.remove(node);
+            return true;
+        }
+        if (nodesHeardOf.put(node, time.nanos()) == null) {
+            nodesHeardOf.values().removeIf(at -> time.since(at).compareTo(AVOIDANCE) > 0);
+        }
+        return false;
     }
 
     /** Whether a scheduled pod has lost the lease, or was a standby beside the one that did while the lease has gone to another node. */

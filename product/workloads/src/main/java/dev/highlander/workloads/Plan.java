@@ -1,5 +1,6 @@
 package dev.highlander.workloads;
 
+import dev.highlander.resources.Workload;
 import dev.highlander.resources.custom.Phase;
 import dev.highlander.resources.custom.RunHistory;
 import dev.highlander.resources.custom.WorkloadStatus;
@@ -59,11 +60,13 @@ sealed interface Plan {
      * For a process, which is one pod.
      *
      * @param situation what was decided upon; nothing if that was not needed
+     * @param workload what is to run; nothing if that is removed or invalid
      * @param pod the pod of its name, if there is one
      * @param completion what its record must say before anything else is done
      * @param standbys the plans for its other pods
      */
-    record OfProcess(Verdict verdict, Optional<Situation> situation, Optional<Pod> pod,
+    record OfProcess(Verdict verdict, Optional<Situation> situation, Optional<Workload> workload, String podName,
+            Optional<Pod> pod,
             RunHistory.Completion completion, List<OfProcess> standbys) implements Plan {
         @Override
         public boolean refused() {

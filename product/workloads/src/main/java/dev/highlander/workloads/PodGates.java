@@ -40,11 +40,11 @@ final class PodGates {
         this.clock = clock;
     }
 
-    /** Lets guarded pods start at once, as they wait for their lease by themselves; if possible not on a node that has just lost it. */
+    /** Lets guarded pods start at once, as they wait for their lease by themselves; if possible not on a node that has just lost one. */
     void admitGuarded(Snapshot snapshot, List<Pod> pods) {
         for (Pod cached : pods.stream().filter(pod -> waits(pod) && GuardedPod.isGuarded(pod.getSpec())).toList()) {
             Pod pod = new PodBuilder(cached).build();
-            guards.lostNodes(snapshot.key()).forEach(node -> GuardedPod.avoid(pod.getSpec(), node));
+            guards.avoidLostNodes(snapshot.key(), pod.getSpec());
             open(pod);
         }
     }

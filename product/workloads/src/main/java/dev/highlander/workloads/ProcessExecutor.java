@@ -23,16 +23,19 @@ final class ProcessExecutor {
     private static final Logger log = LoggerFactory.getLogger(ProcessExecutor.class);
 
     private final Applier applier;
+    private final ProcessPlanner planner;
     private final Ledger ledger;
     private final PendingWrites pending;
     private final Reporter reporter;
     private final Stopwatch stopwatch;
     private final Records records;
 
-    ProcessExecutor(Applier applier, Ledger ledger, PendingWrites pending, Reporter reporter, Stopwatch stopwatch,
+    ProcessExecutor(Applier applier, ProcessPlanner planner, Ledger ledger, PendingWrites pending, Reporter reporter,
+            Stopwatch stopwatch,
             Records records) {
         this.records = records;
         this.applier = applier;
+        this.planner = planner;
         this.ledger = ledger;
         this.pending = pending;
         this.reporter = reporter;
@@ -91,7 +94,7 @@ final class ProcessExecutor {
     }
 
     private Outcome create(Snapshot snapshot, Plan.OfProcess plan, Step.Create create) {
-        Rendered desired = wanted(plan);
+        Rendered desired = planner.render(plan);
         Counters counters = create.counters();
         try {
             Pod made = (Pod) applier.create(desired, Map.of(Marks.RESTARTS, Integer.toString(counters.restarts()),
@@ -119,7 +122,8 @@ final class ProcessExecutor {
         if (there.isPresent()) {
             Situation situation = plan.situation().orElseThrow();
             Verdict verdict = ProcessRules.decide(snapshot.key().name(),
-                    new Situation(situation.wanted(), there.map(Pod.class::cast), situation.elsewhere(),
+                    new Situation(situation.wanted().map(it -> new Situation.Wanted(it.spec(), desired, it.ownerUid())),
+                            there.map(Pod.class::cast), situation.elsewhere(),
                             situation.tenant(), situation.controllerId(), situation.epoch(), situation.next(),
                             situation.sinceFailure(), situation.sinceEnding()));
             if (verdict.phase() == Phase.Refused) {

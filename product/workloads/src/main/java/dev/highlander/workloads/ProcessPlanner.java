@@ -86,11 +86,11 @@ final class ProcessPlanner {
             if (desired instanceof DesiredState.Flawed flawed) {
                 plans.add(new Plan.OfProcess(
                         new Verdict(flawedStep(key, pod, epoch), Phase.Refused, flawed.reason(), flawed.message()),
-                        Optional.empty(), pod, completion, List.of()));
+                        Optional.empty(), workload, name, pod, completion, List.of()));
                 continue;
             }
             Situation situation = new Situation(
-                    workload.filter(_ -> wanted).map(run -> wanted(run, name, pod.isPresent(), ownerUid)), pod,
+                    workload.filter(_ -> wanted).map(run -> wanted(run, pod, ownerUid)), pod,
                     workload.filter(_ -> pod.isEmpty()).map(run -> waitsFor(run, guard.isPresent(), pods)).orElse(""),
                     identity.tenant(), identity.controllerId(), epoch,
                     ledger.next(key.namespace(), name, previous), ledger.sinceFailure(key.namespace(), name),
@@ -98,17 +98,27 @@ final class ProcessPlanner {
             Verdict verdict = completion.fingerprint().isEmpty()
                     ? ProcessRules.decide(key.name(), situation)
                     : ProcessRules.afterCompletion(key.name(), situation);
-            plans.add(new Plan.OfProcess(withCause(verdict, pod), Optional.of(situation), pod, completion, List.of()));
+            plans.add(new Plan.OfProcess(withCause(verdict, pod), Optional.of(situation), workload, name, pod,
+                    completion, List.of()));
         }
         return Standbys.combine(plans, guards.holder(key), now);
     }
 
-    private Situation.Wanted wanted(Workload workload, String name, boolean exists, String ownerUid) {
-        // A pod that is there is only compared, and safeguards do not count for that.
-        Rendered rendered = (exists ? renderings.plain(workload) : renderings.of(workload)).getFirst();
+    /** The pod to create for a plan whose step is {@link Step.Create}. */
+    Rendered render(Plan.OfProcess plan) {
+        Workload workload = plan.workload().orElseThrow();
+        Rendered rendered = renderings.of(workload).getFirst();
         Pod pod = (Pod) rendered.object();
-        pod.getMetadata().setName(name);
-        guards.lostNodes(workload.key()).forEach(node -> GuardedPod.avoid(pod.getSpec(), node));
+        pod.getMetadata().setName(plan.podName());
+        guards.avoidLostNodes(workload.key(), pod.getSpec());
+        return rendered;
+    }
+
+    /** Rendering is most of the cost of a plan, and only a pod without a fingerprint is compared by its spec. */
+    private Situation.Wanted wanted(Workload workload, Optional<Pod> pod, String ownerUid) {
+        Rendered rendered = pod.filter(there -> new PodFacts(there).annotation(Marks.FINGERPRINT).isEmpty()).isPresent()
+                ? renderings.plain(workload).getFirst()
+                : new Rendered(new Pod(), renderings.fingerprint(workload));
         return new Situation.Wanted((ProcessSpec) workload.spec().orElseThrow(), rendered,
                 ownerUid.isEmpty() ? Marks.FILE_OWNER : ownerUid);
     }

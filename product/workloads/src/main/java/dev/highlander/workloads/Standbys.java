@@ -46,7 +46,8 @@ final class Standbys {
             verdict = new Verdict(new Step.Wait(POLL), Phase.Replacing, "SpecChanged",
                     "the holder hands over when a new standby waits");
         }
-        return new Plan.OfProcess(verdict, first.situation(), first.pod(), first.completion(), others);
+        return new Plan.OfProcess(verdict, first.situation(), first.workload(), first.podName(), first.pod(),
+                first.completion(), others);
     }
 
     private static int rank(Plan.OfProcess plan, String holder) {

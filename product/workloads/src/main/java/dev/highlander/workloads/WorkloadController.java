@@ -8,6 +8,7 @@ import dev.highlander.resources.Workload;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.custom.WorkloadResource;
+import dev.highlander.workloads.guard.LeaseWatch;
 import dev.highlander.workloads.history.HolderHistory;
 import dev.highlander.workloads.render.Marks;
 import io.fabric8.kubernetes.api.model.ObjectReference;
@@ -61,7 +62,9 @@ public final class WorkloadController implements AutoCloseable {
     private final WorkloadOrders orders;
     private final Renderings renderings;
     private final Records records;
-    private final GuardStates guards = new GuardStates();
+    private final GuardStates guards;
+    private final LeaseWatch leases;
+    private final ProcessPlanner processPlanner;
     private final ObjectPlanner objectPlanner;
     private final Thread onlooker = Thread.ofVirtual().name("workloads-onlooker").unstarted(this::lookOn);
     /** Set while this controller acts. */
@@ -77,7 +80,9 @@ public final class WorkloadController implements AutoCloseable {
         this.stopwatch = new Stopwatch(time, listener);
         this.ledger = new Ledger(time);
         this.objectLedger = new ObjectLedger(time);
-        this.holders = new HolderHistory(client, settings.identity().tenant(), clock);
+        this.guards = new GuardStates(new SuspectNodes(clock));
+        this.leases = new LeaseWatch(client, time);
+        this.holders = new HolderHistory(leases, settings.identity().tenant(), clock);
         this.view = new WorkloadView(client, settings, holders, this::concern);
         this.desiredStates = new DesiredStates(view);
         this.pending = new PendingWrites(view);
@@ -86,10 +91,10 @@ public final class WorkloadController implements AutoCloseable {
         this.records = new Records(view, settings.identity().tenant(), listener::recorded);
         this.objectPlanner = new ObjectPlanner(view, objectLedger, pending, predecessors, renderings,
                 settings.identity(), records);
-        this.observer = new WorkloadObserver(desiredStates,
-                new ProcessPlanner(view, ledger, pending, predecessors, renderings, settings.identity(), records,
-                        guards),
-                objectPlanner, predecessors, renderings, clock);
+        this.processPlanner = new ProcessPlanner(view, ledger, pending, predecessors, renderings, settings.identity(),
+                records, guards);
+        this.observer = new WorkloadObserver(desiredStates, processPlanner, objectPlanner, predecessors, renderings,
+                clock);
         this.orders = new WorkloadOrders(client, desiredStates, view, clock);
     }
 
@@ -332,7 +337,7 @@ public final class WorkloadController implements AutoCloseable {
         onlooker.interrupt();
         standDown();
         view.close();
-        holders.close();
+        leases.close();
     }
 
     /** Something about a key has changed. The view calls this while it is still being built: nobody acts then. */
@@ -351,6 +356,7 @@ public final class WorkloadController implements AutoCloseable {
     private final class Acting implements AutoCloseable {
         private final Events events;
         private final Controller<WorkloadKey> controller;
+        private final GuardSupervisor guardSupervisor;
         private final Thread starter;
         private final long epoch;
         private final Map<WorkloadKey, String> failures = new ConcurrentSkipListMap<>();
@@ -362,12 +368,14 @@ public final class WorkloadController implements AutoCloseable {
             Reporter reporter = new Reporter(observer, applier, events, stopwatch, guards, clock);
             PodSupervisor supervisor = new PodSupervisor(client, applier, reporter,
                     new CronExecutor(applier, objectPlanner, records, reporter, stopwatch, clock), guards, clock);
+            guardSupervisor = new GuardSupervisor(view, leases, applier, reporter, guards, listener,
+                    WorkloadController.this::concern, time, clock);
             WorkloadReconciler reconciler = new WorkloadReconciler(observer, applier, reporter,
-                    new ProcessExecutor(applier, ledger, pending, reporter, stopwatch, records),
+                    new ProcessExecutor(applier, processPlanner, ledger, pending, reporter, stopwatch, records),
                     new ObjectExecutor(applier, objectLedger, pending, reporter, stopwatch, supervisor),
                     new HistoryKeeper(applier, records, new ExitRecorder(client, view), desiredStates),
                     new GuardProvisioner(view, desiredStates, renderings, records, applier, guards, time),
-                    new GuardSupervisor(view, applier, reporter, guards, listener, time, clock), predecessors,
+                    guardSupervisor, predecessors,
                     stopwatch, this::superseded);
             controller = Controller.named("workloads").<WorkloadKey>reconciler(key -> {
                 try {
@@ -388,6 +396,7 @@ public final class WorkloadController implements AutoCloseable {
         }
 
         void begin() {
+            leases.subscribe(guardSupervisor);
             starter.start();
         }
 
@@ -456,6 +465,7 @@ public final class WorkloadController implements AutoCloseable {
         @Override
         public void close() {
             starter.interrupt();
+            leases.unsubscribe(guardSupervisor);
             controller.close();
             events.close();
         }

@@ -75,7 +75,7 @@ final class WorkloadReconciler implements Reconciler<WorkloadKey> {
             return outcome;
         } catch (KubernetesClientException e) {
             if (!isOvertaken(e)) {
-                stopwatch.failed(key, e.getCode() == 0 ? "api-unreachable" : "api-" + e.getCode());
+                stopwatch.failed(key, e.getCode() <= 0 ? "api-unreachable" : "api-" + e.getCode());
                 throw e;
             }
             // Somebody wrote in between, as happens: look again when the view has seen it.

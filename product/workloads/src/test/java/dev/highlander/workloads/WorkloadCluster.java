@@ -48,9 +48,9 @@ final class WorkloadCluster implements AutoCloseable {
     private static final Duration LONGEST_TIMER = Duration.ofMillis(100);
 
     private final AtomicReference<Instant> now = new AtomicReference<>(START);
-    private final InstantSource clock = () -> requireNonNull(now.get());
+    final InstantSource clock = () -> requireNonNull(now.get());
     private final SystemTime realTime = new SystemTime("test-time");
-    private final TimeSource time = new TimeSource() {
+    final TimeSource time = new TimeSource() {
         @Override
         public long nanos() {
             return realTime.nanos() + Duration.between(START, clock.instant()).toNanos();

@@ -11,7 +11,7 @@ final class FieldOwners {
     private static final byte[] KEY = "\"managedFields\":[".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] METADATA = "\"metadata\":".getBytes(StandardCharsets.US_ASCII);
     /** How many braces are open within the metadata of an event's object. */
-    private static final int DEPTH = 3;
+    private static final int DEPTH_IN_EVENT = 3;
 
     private FieldOwners() {}
 
@@ -21,8 +21,17 @@ final class FieldOwners {
      * @param bytes hold the event, a whole JSON object; not changed
      */
     static byte[] cut(byte[] bytes, int offset, int length) {
+        return cut(bytes, offset, length, DEPTH_IN_EVENT);
+    }
+
+    /** The same for an object by itself. */
+    static byte[] cutFromObject(byte[] bytes) {
+        return cut(bytes, 0, bytes.length, DEPTH_IN_EVENT - 1);
+    }
+
+    private static byte[] cut(byte[] bytes, int offset, int length, int metadataDepth) {
         int limit = offset + length;
-        int key = find(bytes, offset, limit);
+        int key = find(bytes, offset, limit, metadataDepth);
         int end = key < 0 ? limit : end(bytes, key + KEY.length - 1, limit);
         if (end >= limit) {
             return Arrays.copyOfRange(bytes, offset, limit);
@@ -37,24 +46,24 @@ final class FieldOwners {
     }
 
     /** Where the key stands in the object's own metadata; -1 if it does not. */
-    private static int find(byte[] bytes, int offset, int limit) {
+    private static int find(byte[] bytes, int offset, int limit, int metadataDepth) {
         int depth = 0;
         boolean within = false;
         for (int i = offset; i < limit; i++) {
             switch (bytes[i]) {
                 case '"' -> {
-                    if (within && depth == DEPTH && isAt(bytes, i, KEY)) {
+                    if (within && depth == metadataDepth && isAt(bytes, i, KEY)) {
                         return i;
                     }
                     i = closingQuote(bytes, i, limit);
                 }
                 case '{', '[' -> {
-                    if (++depth == DEPTH) {
+                    if (++depth == metadataDepth) {
                         within = isAt(bytes, i - METADATA.length, METADATA);
                     }
                 }
                 case '}', ']' -> {
-                    if (depth-- == DEPTH && within) {
+                    if (depth-- == metadataDepth && within) {
                         return -1;
                     }
                 }

@@ -67,6 +67,11 @@ final class Frames<T extends HasMetadata> {
         return mapper;
     }
 
+    /** Reads a single object. */
+    T object(byte[] bytes) throws IOException {
+        return reader.readValue(FieldOwners.cutFromObject(bytes));
+    }
+
     /** Reads a list's page. */
     Page<T> page(byte[] bytes) throws IOException {
         ListMeta metadata = new ListMeta();

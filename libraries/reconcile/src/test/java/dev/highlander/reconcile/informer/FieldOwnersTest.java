@@ -2,6 +2,7 @@ package dev.highlander.reconcile.informer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fabric8.kubernetes.api.model.Pod;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,6 +34,16 @@ class FieldOwnersTest {
         String whole = event.formatted(OWNERS);
 
         assertThat(cut(whole)).isEqualTo(whole);
+    }
+
+    @Test
+    void aResponseIsReadWithoutThem() {
+        String json = "{\"metadata\":{\"name\":\"a\"," + OWNERS + "},\"spec\":{\"nodeName\":\"n\"}}";
+        byte[] response = json.getBytes(StandardCharsets.UTF_8);
+
+        assertThat(FieldOwners.cutFromObject(response)).asString(StandardCharsets.UTF_8)
+                .isEqualTo(json.replace("," + OWNERS, ""));
+        assertThat(Responses.read(response, Pod.class).getSpec().getNodeName()).isEqualTo("n");
     }
 
     @Test

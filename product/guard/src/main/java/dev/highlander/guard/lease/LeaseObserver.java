@@ -27,11 +27,16 @@ public final class LeaseObserver {
      * @return how much longer it must stay unchanged before its holder has stopped for certain
      */
     public Duration observe(LeaseRecord record, Duration usual) {
+        return observe(record, usual, time.nanos());
+    }
+
+    /** The same for a record that arrived earlier, at this reading of the clock. */
+    public Duration observe(LeaseRecord record, Duration usual, long arrivedAt) {
         List<String> now = List.of(record.get(Field.EPOCH), record.get(Field.CLAIM), record.get(Field.RENEWED),
                 record.get(Field.RELEASED));
         if (!now.equals(seen)) {
             seen = now;
-            seenAt = time.nanos();
+            seenAt = arrivedAt;
         }
         highestEpoch = Math.max(highestEpoch, record.epoch());
         // A lower epoch than before is a restored copy, and says nothing about who runs.

@@ -9,6 +9,7 @@ import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerBuilder;
 import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.EnvVarBuilder;
+import io.fabric8.kubernetes.api.model.NodeSelectorRequirement;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.Quantity;
@@ -19,6 +20,7 @@ import io.fabric8.kubernetes.api.model.VolumeMount;
 import io.fabric8.kubernetes.api.model.VolumeMountBuilder;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -108,13 +110,16 @@ public final class GuardedPod {
                 .map(text -> Duration.ofMillis(Long.parseLong(text)));
     }
 
-    /** Makes a pod that is not scheduled yet prefer other nodes than this one. */
-    public static void avoid(PodSpec pod, String node) {
+    /** Makes a pod that is not scheduled yet prefer other nodes than these. A requirement on a field takes one value, so the term has one for each. */
+    public static void avoid(PodSpec pod, Collection<String> nodes) {
+        if (nodes.isEmpty()) {
+            return;
+        }
         pod.setAffinity(new AffinityBuilder(pod.getAffinity()).editOrNewNodeAffinity()
-                .addNewPreferredDuringSchedulingIgnoredDuringExecution().withWeight(100)
-                .withNewPreference().addNewMatchField().withKey("metadata.name").withOperator("NotIn").withValues(node)
-                .endMatchField().endPreference()
-                .endPreferredDuringSchedulingIgnoredDuringExecution().endNodeAffinity().build());
+                .addNewPreferredDuringSchedulingIgnoredDuringExecution().withWeight(100).withNewPreference()
+                .withMatchFields(nodes.stream().sorted()
+                        .map(node -> new NodeSelectorRequirement("metadata.name", "NotIn", List.of(node))).toList())
+                .endPreference().endPreferredDuringSchedulingIgnoredDuringExecution().endNodeAffinity().build());
     }
 
     private static Container agent(Container main, GuardSettings settings) {

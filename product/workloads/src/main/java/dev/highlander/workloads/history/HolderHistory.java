@@ -1,18 +1,13 @@
 package dev.highlander.workloads.history;
 
 import dev.highlander.guard.lease.LeaseRecord;
-import dev.highlander.reconcile.informer.Informer;
-import dev.highlander.reconcile.informer.Informers;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
 import dev.highlander.workloads.guard.GuardedPod;
+import dev.highlander.workloads.guard.LeaseWatch;
 import dev.highlander.workloads.render.MarkedObject;
 import io.fabric8.kubernetes.api.model.Pod;
-import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
-import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.informers.ResourceEventHandler;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.HashMap;
@@ -21,30 +16,25 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /** The {@link Tenure}s of a tenant's workloads, in bounded memory. Handles the events of their pods. Thread-safe. */
-public final class HolderHistory implements ResourceEventHandler<Pod>, AutoCloseable {
+public final class HolderHistory implements ResourceEventHandler<Pod> {
     /** Ended tenures that are kept of all workloads together, and of each. */
     private static final int MOST = 50_000;
     private static final int MOST_EACH = 50;
     private static final int LEAST_EACH = 3;
     private static final int FIRST_SWEEP = 256;
 
-    private final KubernetesClient client;
+    private final LeaseWatch leases;
     private final String tenant;
     private final InstantSource clock;
-    /** Apart from the controller's own informers, so that it never waits for this one. */
-    private final Informers informers = new Informers();
     // Guarded by this: all below.
     private final Map<WorkloadKey, Tenures> workloads = new HashMap<>();
     /** By a Lease's namespace and name. */
     private final Map<String, Slot> slots = new HashMap<>();
-    private @Nullable Informer<Lease> leases;
     private Optional<Instant> since = Optional.empty();
     private Predicate<WorkloadKey> wanted = _ -> true;
     private int sweepAt = FIRST_SWEEP;
-    private boolean closed;
 
     private record Slot(WorkloadKey workload, String name) {}
 
@@ -56,11 +46,12 @@ public final class HolderHistory implements ResourceEventHandler<Pod>, AutoClose
      */
     public record Known(Optional<Instant> since, List<Tenure> tenures) {}
 
-    /** Watches Leases from the first guarded pod on. */
-    public HolderHistory(KubernetesClient client, String tenant, InstantSource clock) {
-        this.client = client;
+    /** Starts the watch of Leases at the first guarded pod. */
+    public HolderHistory(LeaseWatch leases, String tenant, InstantSource clock) {
+        this.leases = leases;
         this.tenant = tenant;
         this.clock = clock;
+        leases.subscribe((lease, record, _) -> take(lease, record));
     }
 
     /**
@@ -76,7 +67,7 @@ public final class HolderHistory implements ResourceEventHandler<Pod>, AutoClose
     /** What is known of a workload. */
     public synchronized Known of(WorkloadKey key) {
         Tenures tenures = workloads.getOrDefault(key, new Tenures());
-        boolean blind = !informers.synced() && slots.values().stream().anyMatch(slot -> slot.workload.equals(key));
+        boolean blind = !leases.synced() && slots.values().stream().anyMatch(slot -> slot.workload.equals(key));
         return new Known(since.filter(_ -> !blind)
                 .map(start -> start.isAfter(tenures.forgottenUntil()) ? start : tenures.forgottenUntil()),
                 tenures.list(clock.instant()));
@@ -110,14 +101,6 @@ public final class HolderHistory implements ResourceEventHandler<Pod>, AutoClose
         workload(pod).ifPresent(key -> tenures(key).podRemoved(pod));
     }
 
-    @Override
-    public void close() {
-        synchronized (this) {
-            closed = true;
-        }
-        informers.close();
-    }
-
     private Optional<WorkloadKey> workload(Pod pod) {
         MarkedObject marked = new MarkedObject(pod);
         return marked.workload().filter(_ -> marked.isOf(tenant) && pod.getSpec() != null);
@@ -140,49 +123,20 @@ public final class HolderHistory implements ResourceEventHandler<Pod>, AutoClose
     }
 
     private void follow(String lease, Slot slot) {
-        if (slots.putIfAbsent(lease, slot) != null || closed) {
-            return;
+        if (slots.putIfAbsent(lease, slot) == null) {
+            leases.start();
+            leases.latest(lease).ifPresent(seen -> take(lease, Optional.of(seen.record())));
         }
-        if (leases == null) {
-            leases = informers.watch(client, Lease.class).withLabel(LeaseRecord.LABEL, "true")
-                    .handler(new LeaseEvents()).start();
-        }
-        Optional.ofNullable(leases.get(lease)).ifPresent(present -> take(present, false));
     }
 
-    private synchronized void take(Lease lease, boolean removed) {
-        Slot slot = slots.get(lease.getMetadata().getNamespace() + "/" + lease.getMetadata().getName());
+    private synchronized void take(String lease, Optional<LeaseRecord> record) {
+        Slot slot = slots.get(lease);
         if (slot == null) {
             return;
         }
         Tenures tenures = tenures(slot.workload);
-        if (removed) {
-            tenures.leaseRemoved(slot.name);
-            return;
-        }
-        try {
-            tenures.lease(LeaseRecord.parse(client.getKubernetesSerialization().asJson(lease)), slot.name,
-                    clock.instant());
-        } catch (IOException e) {
-            throw new UncheckedIOException("cannot read the Lease of " + slot.workload, e);
-        }
+        record.ifPresentOrElse(present -> tenures.lease(present, slot.name, clock.instant()),
+                () -> tenures.leaseRemoved(slot.name));
         tenures.trim(mostEach());
-    }
-
-    private final class LeaseEvents implements ResourceEventHandler<Lease> {
-        @Override
-        public void onAdd(Lease lease) {
-            take(lease, false);
-        }
-
-        @Override
-        public void onUpdate(Lease before, Lease after) {
-            take(after, false);
-        }
-
-        @Override
-        public void onDelete(Lease lease, boolean finalStateUnknown) {
-            take(lease, true);
-        }
     }
 }

@@ -27,7 +27,7 @@ public record Situation(Optional<Wanted> wanted, Optional<Pod> pod, String elsew
     /**
      * What is wanted of a process.
      *
-     * @param pod the pod that carries it out, with its fingerprint
+     * @param pod the fingerprint of the pod that carries it out; the pod itself is read only to compare it with one that has no fingerprint
      * @param ownerUid the uid of the custom resource that wants it; empty if none does
      */
     public record Wanted(ProcessSpec spec, Rendered pod, String ownerUid) {

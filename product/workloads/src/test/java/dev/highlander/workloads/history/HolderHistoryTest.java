@@ -8,7 +8,9 @@ import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.guard.lease.LeaseRecord.Field;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
+import dev.highlander.testkit.ManualTime;
 import dev.highlander.workloads.TinyCluster;
+import dev.highlander.workloads.guard.LeaseWatch;
 import dev.highlander.workloads.render.Marks;
 import io.fabric8.kubernetes.api.model.ContainerState;
 import io.fabric8.kubernetes.api.model.ContainerStateBuilder;
@@ -97,7 +99,8 @@ class HolderHistoryTest {
     void memoryIsBoundedAndWhatIsDroppedIsNoLongerClaimedAsKnown() {
         try (KubernetesClient unused = new LocalClients(new TinyCluster())
                 .client(new TrustedUser("controller", List.of()));
-                HolderHistory history = new HolderHistory(unused, "t", InstantSource.fixed(START))) {
+                LeaseWatch leases = new LeaseWatch(unused, new ManualTime())) {
+            HolderHistory history = new HolderHistory(leases, "t", InstantSource.fixed(START));
             WorkloadKey key = new WorkloadKey(WorkloadKind.PROCESS, "default", "p");
             assertThat(history.of(key).since()).isEmpty();
             history.synced(key::equals);

@@ -1,0 +1,24 @@
+package dev.highlander.reconcile.informer;
+
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import java.io.IOException;
+
+/** Reads an API server's responses into the form that informers cache, which costs a fraction of what the client's own reader does. */
+public final class Responses {
+    private Responses() {}
+
+    /**
+     * The object in a response. It has no {@code managedFields}, and must not be changed.
+     *
+     * @throws KubernetesClientException if the body is no such object
+     */
+    public static <T extends HasMetadata> T read(byte[] body, Class<T> type) {
+        try {
+            return new Frames<>(type, Omissions.NONE).object(body);
+        } catch (IOException e) {
+            throw new KubernetesClientException("the response is no " + type.getSimpleName() + ": " + e.getMessage(),
+                    e);
+        }
+    }
+}

@@ -1,0 +1,85 @@
+package dev.highlander.workloads;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.highlander.guard.lease.KubernetesGuardLease;
+import dev.highlander.guard.lease.LeaseRecord;
+import dev.highlander.guard.lease.RemoteLeaseObject;
+import dev.highlander.resources.Workload;
+import dev.highlander.workloads.guard.ClientApi;
+import dev.highlander.workloads.guard.GuardedPod;
+import io.fabric8.kubernetes.api.model.Pod;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** The leader's part in a loss of nodes. The test plays the agents. */
+class NodeLossTest {
+    private static final Duration LEASE = Duration.ofHours(1);
+
+    @Test
+    void aNewPodAvoidsTheNodesOnWhichOtherWorkloadsAreLosingTheirLeases() throws Exception {
+        try (WorkloadCluster cluster = new WorkloadCluster()) {
+            cluster.configure(guarded("early"), guarded("late"), guarded("healthy"));
+            cluster.lead();
+            cluster.until("pods run", () -> cluster.all(Pod.class).size() == 3 && cluster.all(Pod.class).stream()
+                    .allMatch(pod -> "Running".equals(pod.getStatus().getPhase())));
+            String lostPod = pod(cluster, "early").orElseThrow().getMetadata().getUid();
+            hold(cluster, "early", "node-1");
+            cluster.pass(LEASE.dividedBy(6));
+            hold(cluster, "late", "node-2");
+
+            cluster.pass(LEASE.multipliedBy(3).dividedBy(4));
+            cluster.until("both are silent",
+                    () -> holder(cluster, "early").isEmpty() && holder(cluster, "late").isEmpty());
+            assertThat(pod(cluster, "early").orElseThrow().getMetadata().getUid()).isEqualTo(lostPod);
+            hold(cluster, "healthy", "node-3");
+
+            // The kubelet is not run from here on: it would count the lost program as still running.
+            cluster.pass(LEASE.dividedBy(8));
+            await().atMost(Duration.ofMinutes(1)).until(() -> pod(cluster, "early")
+                    .filter(pod -> !pod.getMetadata().getUid().equals(lostPod)).isPresent());
+            assertThat(avoided(pod(cluster, "early").orElseThrow()))
+                    .containsExactly(List.of("node-1"), List.of("node-1", "node-2"));
+            assertThat(lease(cluster, "late").read().orElseThrow().isFree()).isFalse();
+        }
+    }
+
+    private static Workload guarded(String name) {
+        return Workloads.process(
+                "{name: %s, image: busybox, command: [run], args: [%s], guard: {leaseDuration: 1h}}".formatted(name,
+                        name));
+    }
+
+    /** Takes the lease for the workload's pod, and waits until the leader has seen it. */
+    private static void hold(WorkloadCluster cluster, String name, String node) throws IOException {
+        Pod pod = pod(cluster, name).orElseThrow();
+        new KubernetesGuardLease(lease(cluster, name),
+                new LeaseRecord.Candidate(pod.getMetadata().getName(), pod.getMetadata().getUid(), node, LEASE), "",
+                cluster.time, cluster.clock).hold("claim", true);
+        cluster.until(name + " holds", () -> holder(cluster, name).equals(pod.getMetadata().getName()));
+    }
+
+    private static RemoteLeaseObject lease(WorkloadCluster cluster, String name) {
+        return new RemoteLeaseObject(new ClientApi(cluster.client, Duration.ofMinutes(1)), "default",
+                GuardedPod.lease(pod(cluster, name).orElseThrow()).orElseThrow());
+    }
+
+    private static String holder(WorkloadCluster cluster, String name) {
+        return cluster.status(name).guard().holder();
+    }
+
+    private static Optional<Pod> pod(WorkloadCluster cluster, String name) {
+        return Optional.ofNullable(cluster.client.pods().inNamespace("default").withName(name + "-pod").get());
+    }
+
+    private static List<List<String>> avoided(Pod pod) {
+        return pod.getSpec().getAffinity().getNodeAffinity().getPreferredDuringSchedulingIgnoredDuringExecution()
+                .stream().map(term -> term.getPreference().getMatchFields().stream()
+                        .flatMap(field -> field.getValues().stream()).toList())
+                .toList();
+    }
+}
