@@ -70,6 +70,10 @@
     </dependency>
     <dependency>
       <groupId>dev.highlander</groupId>
+      <artifactId>highlander-guard</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.highlander</groupId>
       <artifactId>highlander-workloads</artifactId>
     </dependency>
     <dependency>

@@ -3,9 +3,12 @@ package dev.highlander.bench;
 import dev.highlander.bench.cluster.ClusterReport;
 import dev.highlander.bench.load.LoadException;
 import dev.highlander.bench.server.JvmFlags;
+import dev.highlander.bench.workloads.NodeLossRun;
 import dev.highlander.bench.workloads.WorkloadsRun;
+import java.io.IOException;
 import java.time.InstantSource;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -15,24 +18,29 @@ import picocli.CommandLine.Spec;
 
 /** Measures the singleton controller with many workloads. */
 @Command(name = "workloads", mixinStandardHelpOptions = true, description = {
-    "Benchmarks the singleton controller with many process workloads: start, idle cost and takeover.",
+    "Benchmarks the singleton controller with many process workloads: start compared with bare pods, idle cost and takeover.",
     "It starts a temporary cluster in a separate process."}, footer = {
         "", "Examples:",
         "  highlander bench workloads                          10,000 workloads, in two minutes or so",
         "  highlander bench workloads --quick                  1,000",
+        "  highlander bench workloads --node-loss              1,000 guarded workloads lose a tenth of their nodes",
         "  highlander bench workloads --count 3000 --out result.json", "",
-        "Exit code 0 if all was measured, whether or not the targets are met, 1 if the cluster failed, 2 if the",
-        "command line is invalid."})
+        "Exit code 0 if all was measured, whether or not the targets are met, 1 if the cluster failed or a guarded",
+        "workload ran twice, 2 if the command line is invalid."})
 public final class WorkloadsCommand implements Callable<Integer> {
     private static final int USUAL = 10_000;
+    private static final int USUAL_GUARDED = 1_000;
     private static final int MOST = 100_000;
 
     @Option(names = "--quick", description = "A tenth of the workloads.")
     boolean quick;
 
-    @Option(names = "--count", paramLabel = "N", description = "How many workloads. Default: 10000.")
+    @Option(names = "--count", paramLabel = "N", description = "How many workloads. Default: 10000, or 1000 with --node-loss.")
     @Nullable
     Integer count;
+
+    @Option(names = "--node-loss", description = "Measure instead how guarded workloads recover when a tenth of the nodes is lost at once.")
+    boolean nodeLoss;
 
     @Mixin
     ResultFile out = new ResultFile();
@@ -43,20 +51,36 @@ public final class WorkloadsCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        int workloads = new Arguments(spec).within("--count", count != null ? count : quick ? USUAL / 10 : USUAL, 1,
+        int usual = nodeLoss ? USUAL_GUARDED : USUAL;
+        int workloads = new Arguments(spec).within("--count", count != null ? count : quick ? usual / 10 : usual, 1,
                 MOST);
         out.check(spec);
         return new ReportedRun(spec, out).call("highlander-bench-workloads-", "what the cluster logged is", place -> {
-            WorkloadsRun run = new WorkloadsRun(workloads, JvmFlags.inherited(false), place.folder(), place.time(),
-                    InstantSource.system(), place.progress());
-            place.soFar().accept(() -> report(run.report()));
+            Supplier<ClusterReport> soFar;
+            Measurement measurement;
+            if (nodeLoss) {
+                NodeLossRun run = new NodeLossRun(workloads, JvmFlags.inherited(false), place.folder(), place.time(),
+                        InstantSource.system(), place.progress());
+                soFar = run::report;
+                measurement = run::run;
+            } else {
+                WorkloadsRun run = new WorkloadsRun(workloads, JvmFlags.inherited(false), place.folder(), place.time(),
+                        InstantSource.system(), place.progress());
+                soFar = run::report;
+                measurement = run::run;
+            }
+            place.soFar().accept(() -> report(soFar.get()));
             try {
-                return new ReportedRun.Outcome(report(run.run()), 0);
+                return new ReportedRun.Outcome(report(measurement.run()), 0);
             } catch (LoadException e) {
                 place.progress().accept("highlander: " + e.getMessage());
-                return new ReportedRun.Outcome(report(run.report()), 1);
+                return new ReportedRun.Outcome(report(soFar.get()), 1);
             }
         });
+    }
+
+    private interface Measurement {
+        ClusterReport run() throws LoadException, IOException, InterruptedException;
     }
 
     private static ReportedRun.Report report(ClusterReport report) {

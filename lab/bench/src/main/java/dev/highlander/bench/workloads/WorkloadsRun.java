@@ -1,27 +1,17 @@
 package dev.highlander.bench.workloads;
 
+import static dev.highlander.bench.workloads.Meters.heap;
+import static dev.highlander.bench.workloads.Meters.pause;
+import static dev.highlander.bench.workloads.Meters.processorTime;
+import static dev.highlander.bench.workloads.Meters.seconds;
+
 import dev.highlander.bench.api.Machine;
 import dev.highlander.bench.cluster.ClusterReport;
 import dev.highlander.bench.cluster.ClusterReport.Row;
 import dev.highlander.bench.load.LoadException;
-import dev.highlander.bench.server.RunningServer;
-import dev.highlander.bench.server.ServerUnderTest;
-import dev.highlander.ownership.Ownership;
 import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.resources.Workload;
-import dev.highlander.resources.config.ConfigReader;
-import dev.highlander.resources.config.ConfigSources;
-import dev.highlander.resources.config.InvalidConfigException;
-import dev.highlander.workloads.Authority;
-import dev.highlander.workloads.WorkloadController;
-import dev.highlander.workloads.WorkloadSettings;
-import dev.highlander.workloads.render.RenderIdentity;
-import io.fabric8.kubernetes.client.Config;
-import io.fabric8.kubernetes.client.ConfigBuilder;
-import io.fabric8.kubernetes.client.KubernetesClient;
-import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -31,20 +21,14 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
-/** Many processes, from nothing to all running; then nothing to do; then another controller. */
+/** Many bare pods as a baseline; then as many processes, from nothing to all running; then nothing to do; then another controller. */
 public final class WorkloadsRun {
-    private static final String TENANT = "bench";
     private static final Duration IDLE = Duration.ofSeconds(10);
     /** A standby is warm when it has looked at everything once, which it begins with its first complete view. */
     private static final Duration STANDING_BY = Duration.ofSeconds(5);
     private static final int PODS_OF_A_NODE = 100;
-    private static final double MEBI = 1 << 20;
 
     private final int workloads;
     private final List<String> flags;
@@ -87,60 +71,79 @@ public final class WorkloadsRun {
     /** Measures everything. */
     public ClusterReport run() throws LoadException, IOException, InterruptedException {
         int nodes = workloads / PODS_OF_A_NODE + 2;
-        progress.accept("starting a cluster with " + nodes + " simulated nodes");
-        try (RunningServer _ = new ServerUnderTest.Simulated("workloads", flags, nodes, folder).start(time)) {
-            List<Workload> wish = wish();
+        Duration bare = startBarePods(nodes);
+        progress.accept("starting another cluster");
+        try (SimulatedCluster cluster = SimulatedCluster.start("workloads", nodes, flags, folder, time)) {
+            List<Workload> desired = VariedPods.workloads(workloads, _ -> "");
             double before = heap();
-            Party first = new Party("first", wish);
-            try {
-                converge(first);
-                rows.add(Row.of("heap", "heap that a workload takes in the controller",
-                        (heap() - before) * 1024 / workloads,
+            try (BenchController first = new BenchController("first", desired, cluster.kubeconfig(), time, clock)) {
+                converge(first, cluster, bare);
+                rows.add(Row.of("heap", "heap that a workload takes in the controller", (heap() - before) / workloads,
                         "KiB"));
                 idle(first);
-                takeOver(first, wish);
-            } finally {
-                first.close();
+                takeOver(first, desired, cluster);
             }
         }
         return report();
     }
 
-    private void converge(Party party) throws LoadException, InterruptedException {
+    private Duration startBarePods(int nodes) throws LoadException, IOException, InterruptedException {
+        progress.accept("starting " + workloads + " bare pods in a cluster with " + nodes + " simulated nodes");
+        try (SimulatedCluster cluster = SimulatedCluster.start("bare", nodes, flags, folder, time)) {
+            Duration cpu = cluster.processorTime();
+            Duration took = BarePods.start(cluster.target(), workloads);
+            rows.add(
+                    Row.of("bare-running", "as many bare pods running, in a cluster of their own", seconds(took), "s"));
+            rows.add(Row.of("bare-cluster-cpu", "processor time of the cluster for each bare pod",
+                    microsEach(cluster.processorTime().minus(cpu)), "µs"));
+            return took;
+        }
+    }
+
+    private void converge(BenchController party, SimulatedCluster cluster, Duration bare)
+            throws LoadException, InterruptedException {
         progress.accept("starting " + workloads + " processes");
-        party.awaitView();
+        party.awaitSync();
         long begin = time.nanos();
         Duration cpu = processorTime();
-        party.controller.lead(new Owner(1));
+        Duration clusterCpu = cluster.processorTime();
+        party.lead(1);
         party.milestones.awaitCreated();
         rows.add(Row.of("created", "all pods created", seconds(time.since(begin)), "s"));
         party.milestones.awaitStarted();
-        rows.add(
-                Row.of("running", "all processes running, as the controller sees it", seconds(time.since(begin)), "s"));
-        pause(Duration.ofSeconds(2));
+        double running = seconds(time.since(begin));
+        rows.add(Row.of("running", "all processes running, as the controller sees it", running, "s"));
+        rows.add(Row.of("running-ratio", "the same, compared with bare pods", running / seconds(bare), "").atMost(1.5));
+        rows.add(Row.of("cluster-cpu", "processor time of the cluster for each workload",
+                microsEach(cluster.processorTime().minus(clusterCpu)), "µs"));
+        pause(time, Duration.ofSeconds(2));
         rows.add(Row.of("writes", "writes for each workload, without events",
                 (double) party.count.writes() / workloads, "").atMost(2));
         rows.add(Row.of("events", "events for each workload", (double) party.count.events() / workloads, ""));
         rows.add(Row.of("cpu", "processor time of the controller for each workload",
-                processorTime().minus(cpu).toNanos() / 1e3 / workloads, "µs"));
+                microsEach(processorTime().minus(cpu)), "µs"));
+    }
+
+    private double microsEach(Duration total) {
+        return total.toNanos() / 1e3 / workloads;
     }
 
     /** Events are written one after another while there is time: nothing is at rest before the last. */
-    private void awaitQuiet(Party party) throws InterruptedException {
+    private void awaitQuiet(BenchController party) throws InterruptedException {
         long seen;
         do {
             seen = party.count.events();
-            pause(Duration.ofSeconds(1));
+            pause(time, Duration.ofSeconds(1));
         } while (party.count.events() > seen);
     }
 
-    private void idle(Party party) throws InterruptedException {
+    private void idle(BenchController party) throws InterruptedException {
         awaitQuiet(party);
         progress.accept("doing nothing for " + IDLE.toSeconds() + " s");
         long reads = party.count.reads();
         long writes = party.count.writes() + party.count.events();
         Duration cpu = processorTime();
-        pause(IDLE);
+        pause(time, IDLE);
         rows.add(Row.of("idle-cpu", "processor time of the controller when nothing happens",
                 100.0 * processorTime().minus(cpu).toNanos() / IDLE.toNanos(), "% core").atMost(2));
         rows.add(Row.of("idle-requests", "its requests in that time",
@@ -148,15 +151,15 @@ public final class WorkloadsRun {
                 .atMost(0));
     }
 
-    private void takeOver(Party first, List<Workload> wish) throws LoadException, InterruptedException {
+    private void takeOver(BenchController first, List<Workload> desired, SimulatedCluster cluster)
+            throws LoadException, InterruptedException {
         progress.accept("another controller takes over");
-        Party second = new Party("second", wish);
-        try {
-            second.awaitView();
-            pause(STANDING_BY);
+        try (BenchController second = new BenchController("second", desired, cluster.kubeconfig(), time, clock)) {
+            second.awaitSync();
+            pause(time, STANDING_BY);
             first.controller.standDown();
             long begin = time.nanos();
-            second.controller.lead(new Owner(2));
+            second.lead(2);
             second.milestones.awaitAdopted();
             double all = seconds(time.since(begin));
             rows.add(Row.of("first-write", "from ownership to the first write of a standby that is warm",
@@ -168,83 +171,6 @@ public final class WorkloadsRun {
             second.controller.reports();
             rows.add(Row.of("reports", "all workloads looked at once, as for the console", seconds(time.since(looked)),
                     "s"));
-        } finally {
-            second.close();
         }
-    }
-
-    private List<Workload> wish() {
-        StringBuilder text = new StringBuilder("workloads:\n  processes:\n");
-        for (int i = 0; i < workloads; i++) {
-            text.append("    - {name: w-").append(i)
-                    .append(", image: busybox, command: [run], resources: {cpuRequest: 10m, memoryRequest: 16Mi}}\n");
-        }
-        try {
-            return ConfigReader.read("bench.yaml", text.toString(),
-                    new ConfigSources(Optional.empty(), Map.of(), Map.of(), "bench")).config().workloads();
-        } catch (InvalidConfigException e) {
-            throw new IllegalStateException("our own workloads can't be read", e);
-        }
-    }
-
-    /** A controller with connections of its own. */
-    private final class Party implements AutoCloseable {
-        private final RequestCount count = new RequestCount(time);
-        private final Milestones milestones = new Milestones(workloads);
-        private final KubernetesClient client;
-        private final WorkloadController controller;
-
-        Party(String id, List<Workload> wish) {
-            Config config = new ConfigBuilder(Config.fromKubeconfig(folder.resolve("kubeconfig").toFile()))
-                    .withRequestRetryBackoffLimit(0).build();
-            client = new KubernetesClientBuilder().withConfig(config).withHttpClientFactory(count.factory()).build();
-            controller = WorkloadController.start(client,
-                    WorkloadSettings.of(new RenderIdentity(id, "bench", TENANT), "default", false), wish, clock, time,
-                    milestones);
-        }
-
-        void awaitView() throws InterruptedException {
-            while (!controller.synced()) {
-                pause(Duration.ofMillis(50));
-            }
-        }
-
-        @Override
-        public void close() {
-            controller.close();
-            client.close();
-        }
-    }
-
-    /** The owner, who has no rival here. */
-    private record Owner(long epoch) implements Authority {
-        @Override
-        public <T extends @Nullable Object> T within(Duration bound, Ownership.Action<T, RuntimeException> action) {
-            return action.run();
-        }
-    }
-
-    private void pause(Duration span) throws InterruptedException {
-        CountDownLatch passed = new CountDownLatch(1);
-        time.after(span, passed::countDown);
-        if (!passed.await(span.toSeconds() + 60, TimeUnit.SECONDS)) {
-            throw new IllegalStateException("the timer does not run");
-        }
-    }
-
-    /** In MiB, of what is in use. */
-    private static double heap() {
-        ManagementFactory.getMemoryMXBean().gc();
-        return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed() / MEBI;
-    }
-
-    private static Duration processorTime() {
-        return ManagementFactory.getOperatingSystemMXBean() instanceof com.sun.management.OperatingSystemMXBean system
-                ? Duration.ofNanos(system.getProcessCpuTime())
-                : Duration.ZERO;
-    }
-
-    private static double seconds(Duration duration) {
-        return duration.toNanos() / 1e9;
     }
 }

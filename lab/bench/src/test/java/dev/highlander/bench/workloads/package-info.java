@@ -1,0 +1,4 @@
+@NullMarked
+package dev.highlander.bench.workloads;
+
+import org.jspecify.annotations.NullMarked;
