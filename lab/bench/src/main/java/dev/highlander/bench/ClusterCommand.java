@@ -3,6 +3,7 @@ package dev.highlander.bench;
 import dev.highlander.bench.cluster.ClusterOptions;
 import dev.highlander.bench.cluster.ClusterReport;
 import dev.highlander.bench.cluster.ClusterRun;
+import dev.highlander.bench.cluster.GrowthRun;
 import dev.highlander.bench.load.LoadException;
 import dev.highlander.bench.server.JvmFlags;
 import java.nio.file.Files;
@@ -26,11 +27,13 @@ import picocli.CommandLine.Spec;
         "  highlander bench cluster --quick                    a tenth of everything",
         "  highlander bench cluster --nodes 5000 --pods 20000 --total 30000",
         "                                                      more of everything",
+        "  highlander bench cluster --growth --svg growth.svg  CPU and memory per pod at 500 and 5,000 nodes",
         "  highlander bench cluster --out result.json          also as JSON", "",
         "Exit code 0 if all was measured, whether or not the targets are met, 1 if the cluster failed, 2 if the",
         "command line is invalid."})
 public final class ClusterCommand implements Callable<Integer> {
     private static final int MOST = 1_000_000;
+    private static final int MAX_NODES = 50_000;
 
     @Option(names = "--quick", description = "A tenth of everything.")
     boolean quick;
@@ -51,6 +54,14 @@ public final class ClusterCommand implements Callable<Integer> {
     @Nullable
     Integer total;
 
+    @Option(names = "--growth", arity = "0..1", split = ",", fallbackValue = "500,5000", paramLabel = "NODES", description = "Instead, compare CPU and memory per pod in clusters of these sizes, with 30 varied pods per node. Linux only. Default: 500,5000.")
+    @Nullable
+    List<Integer> growth;
+
+    @Option(names = "--svg", paramLabel = "FILE", description = "With --growth, also write the plot as SVG.")
+    @Nullable
+    Path svg;
+
     @Mixin
     ResultFile out = new ResultFile();
 
@@ -67,6 +78,12 @@ public final class ClusterCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
+        if (growth != null) {
+            return growth(sizes(growth));
+        }
+        if (svg != null) {
+            throw new Arguments(spec).wrong("--svg " + svg + ": only --growth has a plot; add --growth");
+        }
         ClusterOptions options = new ClusterOptions(number("--nodes", nodes, 1000, 1), number("--pods", pods, 5000, 1),
                 number("--replicas", replicas, 1000, 0), number("--total", total, 10_000, 1), flags());
         out.check(spec);
@@ -84,6 +101,50 @@ public final class ClusterCommand implements Callable<Integer> {
                 return new ReportedRun.Outcome(report(run.report()), 1);
             }
         });
+    }
+
+    private int growth(List<Integer> sizes) throws InterruptedException {
+        Arguments arguments = new Arguments(spec);
+        if (nodes != null || pods != null || replicas != null || total != null) {
+            throw arguments.wrong("--growth sets the sizes itself; remove --nodes, --pods, --replicas and --total");
+        }
+        if (svg != null && !ResultFile.isWritable(svg)) {
+            throw arguments.wrong("--svg " + svg + ": expected a file in a directory that exists");
+        }
+        if (!Files.isDirectory(Path.of("/proc/self/task"))) {
+            throw arguments.wrong("--growth needs Linux, where it reads the CPU time of threads");
+        }
+        out.check(spec);
+        return new ReportedRun(spec, out).call("highlander-bench-cluster-", "what the clusters logged is", place -> {
+            if (recordings != null) {
+                Files.createDirectories(recordings);
+            }
+            GrowthRun run = new GrowthRun(sizes, flags(), place.folder(), place.time(), InstantSource.system(),
+                    place.progress());
+            place.soFar().accept(() -> report(run.report().figures()));
+            try {
+                run.run();
+            } catch (LoadException e) {
+                place.progress().accept("highlander: " + e.getMessage());
+                return new ReportedRun.Outcome(report(run.report().figures()), 1);
+            }
+            if (svg != null) {
+                Files.writeString(svg, run.report().svg());
+            }
+            return new ReportedRun.Outcome(report(run.report().figures()), 0);
+        });
+    }
+
+    private List<Integer> sizes(List<Integer> given) {
+        Arguments arguments = new Arguments(spec);
+        int divisor = quick ? 10 : 1;
+        int step = divisor * GrowthRun.NODES_PER_NAMESPACE;
+        for (int size : given) {
+            if (arguments.within("--growth", size, divisor * GrowthRun.MIN_NODES, MAX_NODES) % step != 0) {
+                throw arguments.wrong("--growth " + size + ": expected a multiple of " + step);
+            }
+        }
+        return given.stream().map(size -> size / divisor).distinct().sorted().toList();
     }
 
     private static ReportedRun.Report report(ClusterReport report) {

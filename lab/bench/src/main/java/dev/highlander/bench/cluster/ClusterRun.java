@@ -11,7 +11,6 @@ import dev.highlander.bench.load.Endpoint;
 import dev.highlander.bench.load.KubeconfigFile;
 import dev.highlander.bench.load.LoadException;
 import dev.highlander.bench.load.Measured;
-import dev.highlander.bench.load.Occurrences;
 import dev.highlander.bench.load.RequestBuffer;
 import dev.highlander.bench.load.Script;
 import dev.highlander.bench.server.RunningServer;
@@ -29,8 +28,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
@@ -39,7 +36,6 @@ public final class ClusterRun {
     private static final int CLIENTS = 16;
     private static final int CREATED_ONLY = 2000;
     private static final Duration PATIENCE = Duration.ofMinutes(2);
-    private static final Duration PAUSE = Duration.ofMillis(100);
     /** Each event of a watch begins so; the watch's selector says what is counted. */
     private static final String ADDED = "{\"type\":\"ADDED\"";
     private static final double MEBI = 1 << 20;
@@ -89,7 +85,7 @@ public final class ClusterRun {
         long start = time.nanos();
         try (RunningServer server = start("first")) {
             found(server, "cold-start", "start of an empty cluster, to /readyz");
-            awaitNodes(target(server, "default"));
+            Waits.forNodes(target(server, "default"), options.nodes());
             rows.add(Row.of("nodes-ready", "start of an empty cluster, until all nodes are ready",
                     seconds(time.since(start)), "s"));
             double created = create(server);
@@ -119,7 +115,7 @@ public final class ClusterRun {
     public void exercise() throws LoadException, IOException, InterruptedException {
         Endpoint endpoint = KubeconfigFile.read(folder.resolve("kubeconfig"), null);
         try (RunningServer server = new ServerUnderTest.External("exercised", endpoint).start(time)) {
-            awaitNodes(target(server, "default"));
+            Waits.forNodes(target(server, "default"), options.nodes());
             fill(server);
             deploy(server);
         }
@@ -131,27 +127,6 @@ public final class ClusterRun {
 
     private void found(RunningServer server, String id, String what) {
         server.startUp().ifPresent(took -> rows.add(Row.of(id, what, seconds(took), "s")));
-    }
-
-    /** A node that is not ready, or was not until now, carries a taint that says so. */
-    private void awaitNodes(Target target) throws LoadException, InterruptedException {
-        long begin = time.nanos();
-        while (true) {
-            Occurrences nodes = new Occurrences("\"kubeletVersion\"", _ -> {});
-            Occurrences unready = new Occurrences("\"node.kubernetes.io/not-ready\"", _ -> {});
-            target.demand((bytes, offset, length) -> {
-                nodes.accept(bytes, offset, length);
-                unready.accept(bytes, offset, length);
-            }, "GET", "/api/v1/nodes");
-            if (nodes.count() >= options.nodes() && unready.count() == 0) {
-                return;
-            }
-            if (time.since(begin).compareTo(PATIENCE) > 0) {
-                throw new LoadException("%d of %d nodes are registered, %d of them not ready, after %d s".formatted(
-                        nodes.count(), options.nodes(), unready.count(), PATIENCE.toSeconds()), null);
-            }
-            pause();
-        }
     }
 
     /** Pods that nobody binds: what the API server alone can do on this machine now, to compare the rest with. */
@@ -255,14 +230,6 @@ public final class ClusterRun {
 
     private Target target(RunningServer server, String namespace) {
         return new Target(server.endpoint(), namespace, time, server::processorTime);
-    }
-
-    private void pause() throws InterruptedException {
-        CountDownLatch passed = new CountDownLatch(1);
-        time.after(PAUSE, passed::countDown);
-        if (!passed.await(PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
-            throw new IllegalStateException("the timer does not run");
-        }
     }
 
     private static double seconds(Duration duration) {

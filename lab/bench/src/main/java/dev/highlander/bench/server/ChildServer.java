@@ -128,6 +128,11 @@ final class ChildServer implements RunningServer {
         return process.info().totalCpuDuration();
     }
 
+    @Override
+    public Optional<JvmProbe> jvm() {
+        return Optional.of(new JvmProbe(process.pid()));
+    }
+
     static OptionalLong residentBytes(long pid) {
         try {
             for (String line : Files.readAllLines(Path.of("/proc", Long.toString(pid), "status"))) {

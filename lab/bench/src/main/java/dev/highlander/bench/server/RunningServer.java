@@ -19,6 +19,9 @@ public interface RunningServer extends AutoCloseable {
     /** How much of the processors it has taken since its start; empty where that can't be known. */
     Optional<Duration> processorTime();
 
+    /** Measures its JVM; empty if we did not start it. */
+    Optional<JvmProbe> jvm();
+
     /** Ends it if we started it, and removes what it kept. */
     @Override
     void close();

@@ -1,0 +1,63 @@
+package dev.highlander.bench.cluster;
+
+import dev.highlander.bench.api.Target;
+import dev.highlander.bench.load.LoadException;
+import dev.highlander.bench.load.Occurrences;
+import dev.highlander.ownership.time.TimeSource;
+import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+
+/** Waits for a cluster to reach a state. */
+final class Waits {
+    static final Duration TIMEOUT = Duration.ofMinutes(2);
+    private static final Duration POLL = Duration.ofMillis(100);
+
+    private Waits() {}
+
+    /** Until so many nodes are ready. A node that is not ready, or was not until now, carries a taint that says so. */
+    static void forNodes(Target target, int count) throws LoadException, InterruptedException {
+        long begin = target.time().nanos();
+        while (true) {
+            Occurrences nodes = new Occurrences("\"kubeletVersion\"", _ -> {});
+            Occurrences unready = new Occurrences("\"node.kubernetes.io/not-ready\"", _ -> {});
+            target.demand((bytes, offset, length) -> {
+                nodes.accept(bytes, offset, length);
+                unready.accept(bytes, offset, length);
+            }, "GET", "/api/v1/nodes");
+            if (nodes.count() >= count && unready.count() == 0) {
+                return;
+            }
+            if (target.time().since(begin).compareTo(TIMEOUT) > 0) {
+                throw new LoadException("%d of %d nodes are registered, %d of them not ready, after %d s".formatted(
+                        nodes.count(), count, unready.count(), TIMEOUT.toSeconds()), null);
+            }
+            pause(target.time(), POLL);
+        }
+    }
+
+    /** Until a collection is empty. */
+    static void untilEmpty(Target target, String collection) throws LoadException, InterruptedException {
+        long begin = target.time().nanos();
+        while (true) {
+            Occurrences objects = new Occurrences("\"creationTimestamp\"", _ -> {});
+            target.demand(objects, "GET", collection);
+            if (objects.count() == 0) {
+                return;
+            }
+            if (target.time().since(begin).compareTo(TIMEOUT) > 0) {
+                throw new LoadException("%s still has %d objects after %d s".formatted(collection, objects.count(),
+                        TIMEOUT.toSeconds()), null);
+            }
+            pause(target.time(), POLL);
+        }
+    }
+
+    static void pause(TimeSource time, Duration duration) throws InterruptedException {
+        CountDownLatch passed = new CountDownLatch(1);
+        time.after(duration, passed::countDown);
+        if (!passed.await(duration.plus(TIMEOUT).toSeconds(), TimeUnit.SECONDS)) {
+            throw new IllegalStateException("the timer does not run");
+        }
+    }
+}
