@@ -5,6 +5,9 @@ import static dev.highlander.controlplane.scheduler.World.zone;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.controlplane.scheduler.Planner.Verdict;
+import dev.highlander.controlplane.scheduler.model.ClaimFacts;
+import dev.highlander.controlplane.scheduler.model.Storage;
+import dev.highlander.controlplane.scheduler.model.VolumeFacts;
 import dev.highlander.controlplane.scheduler.model.VolumePlan;
 import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.PersistentVolumeBuilder;
@@ -94,6 +97,22 @@ class VolumesTest {
         assertThat(world.verdicts()).filteredOn(done -> done.attempt().pod().name().name().equals("p"))
                 .singleElement()
                 .satisfies(done -> assertThat(done.choice()).isEqualTo(new Choice.Node("b", VolumePlan.NONE)));
+    }
+
+    @Test
+    void aVolumeIsOfferedOnlyWhileItIsAvailable() {
+        Storage storage = new Storage();
+        ClaimFacts claim = ClaimFacts.of(claim("data", "local").build());
+        PersistentVolume volume = volume("v", "local", 10, null);
+        storage.put(VolumeFacts.of(volume));
+        assertThat(storage.suiting(claim)).hasSize(1);
+
+        storage.put(VolumeFacts.of(volume.edit().editStatus().withPhase("Released").endStatus().build()));
+        assertThat(storage.suiting(claim)).isEmpty();
+        storage.put(VolumeFacts.of(volume));
+        assertThat(storage.suiting(claim)).hasSize(1);
+        storage.removeVolume("v");
+        assertThat(storage.suiting(claim)).isEmpty();
     }
 
     @Test

@@ -33,12 +33,22 @@ public record AffinityTerm(Set<String> namespaces, LabelQuery namespaceQuery, La
                 requireNonNullElse(term.getTopologyKey(), ""));
     }
 
+    /** Whether it may match pods outside of {@link #namespaces}. */
+    boolean hasNamespaceSelector() {
+        return !namespaceQuery.nothing();
+    }
+
+    /** Whether it applies to pods of the namespace. */
+    boolean covers(String namespace, Map<String, String> namespaceLabels) {
+        return namespaces.contains(namespace) || namespaceQuery.matches(namespaceLabels);
+    }
+
     /**
      * Whether such a pod is meant.
      *
      * @param namespaceLabels the labels of the pod's namespace
      */
     public boolean matches(String namespace, Map<String, String> namespaceLabels, Map<String, String> labels) {
-        return pods.matches(labels) && (namespaces.contains(namespace) || namespaceQuery.matches(namespaceLabels));
+        return pods.matches(labels) && covers(namespace, namespaceLabels);
     }
 }

@@ -18,18 +18,22 @@ import org.jspecify.annotations.Nullable;
  * there, or taken back with {@link #remove} when the binding failed.
  */
 public final class Cluster {
+    private static final int MAX_DOMAIN_COUNTS = 1024;
+
     private final Map<String, NodeState> nodes = new HashMap<>();
     private final Map<String, Standing> pods = new HashMap<>();
     private final Map<String, Tallies<PodGroup>> groups = new HashMap<>();
-    private final Tallies<AffinityTerm> near = new Tallies<>();
-    private final Tallies<AffinityTerm> apart = new Tallies<>();
-    private final Tallies<AffinityPreference> wishes = new Tallies<>();
+    private final TermTallies<AffinityTerm> near = new TermTallies<>(term -> term);
+    private final TermTallies<AffinityTerm> apart = new TermTallies<>(term -> term);
+    private final TermTallies<AffinityPreference> wishes = new TermTallies<>(AffinityPreference::term);
     private final Map<String, Map<String, String>> namespaces = new HashMap<>();
     private final Siblings siblings = new Siblings();
     private final Storage storage = new Storage();
     private final Map<NamespacedName, BudgetFacts> budgets = new HashMap<>();
     /** How many pods that stand use a claim, by claim. */
     private final Map<String, Integer> claimUsers = new HashMap<>();
+    /** A cache; cleared when a node changes, or when it is full. */
+    private final Map<SpreadDomains, Integer> domainCounts = new HashMap<>();
     /** The known nodes with neighbours in different zones; null when it must be worked out anew. */
     private @Nullable List<NodeState> order;
 
@@ -56,6 +60,14 @@ public final class Cluster {
         return order;
     }
 
+    /** How many domains the known nodes form. */
+    public int domainCount(SpreadDomains domains) {
+        if (domainCounts.size() >= MAX_DOMAIN_COUNTS) {
+            domainCounts.clear();
+        }
+        return domainCounts.computeIfAbsent(domains, _ -> domains.among(nodes()).size());
+    }
+
     /** Whether the node's facts are known. */
     public boolean knows(String node) {
         NodeState state = nodes.get(node);
@@ -68,23 +80,24 @@ public final class Cluster {
         return found == null ? new Tallies<>() : found;
     }
 
-    /** All namespaces in which pods stand. */
-    public Iterable<String> namespacesWithPods() {
-        return groups.keySet();
+    /** The namespaces that have placed pods and that the term applies to. */
+    public List<String> namespacesOf(AffinityTerm term) {
+        return (term.hasNamespaceSelector() ? groups.keySet() : term.namespaces()).stream()
+                .filter(name -> groups.containsKey(name) && term.covers(name, namespaceLabels(name))).toList();
     }
 
     /** The terms by which standing pods must be near others. */
-    public Tallies<AffinityTerm> near() {
+    public TermTallies<AffinityTerm> near() {
         return near;
     }
 
     /** The terms by which standing pods must not be near others. */
-    public Tallies<AffinityTerm> apart() {
+    public TermTallies<AffinityTerm> apart() {
         return apart;
     }
 
     /** The wishes of standing pods about nearness. */
-    public Tallies<AffinityPreference> wishes() {
+    public TermTallies<AffinityPreference> wishes() {
         return wishes;
     }
 
@@ -147,6 +160,7 @@ public final class Cluster {
         if (node.isKnown() && node.facts().equals(facts)) {
             return false;
         }
+        domainCounts.clear();
         if (node.isKnown() && node.zone().equals(facts.zone())) {
             node.facts(facts);
             return true;
@@ -161,6 +175,7 @@ public final class Cluster {
         NodeState node = nodes.get(name);
         if (node != null) {
             order = null;
+            domainCounts.clear();
             move(node, null);
             forgetIfEmpty(node);
         }

@@ -19,7 +19,7 @@ import java.util.Map;
  */
 public record NodeFacts(String name, Map<String, String> labels, List<Taint> taints, boolean cordoned,
         Resources allocatable, long pods) {
-    private static final String ZONE = "topology.kubernetes.io/zone";
+    static final String ZONE = "topology.kubernetes.io/zone";
 
     /** Keeps the parts from changing. */
     public NodeFacts {

@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
  * are one object.
  */
 public final class NodeState {
+    private static final String HOST = "kubernetes.io/hostname";
+
     private final String name;
     private @Nullable NodeFacts facts;
     private final Map<String, PodFacts> pods = new LinkedHashMap<>();
@@ -26,6 +28,8 @@ public final class NodeState {
     private long allocatablePods;
     private int podCount;
     private boolean restricted;
+    private @Nullable String host;
+    private @Nullable String zone;
 
     NodeState(String name) {
         this.name = name;
@@ -50,12 +54,16 @@ public final class NodeState {
 
     /** The place that the node lies in by this label; null when it lacks the label or is not known. */
     public @Nullable String place(String topologyKey) {
-        return facts == null ? null : facts.labels().get(topologyKey);
+        return switch (topologyKey) {
+            case HOST -> host;
+            case NodeFacts.ZONE -> zone;
+            default -> facts == null ? null : facts.labels().get(topologyKey);
+        };
     }
 
     /** The failure zone that it lies in; empty when it has none or is not known. */
     public String zone() {
-        return facts == null ? "" : facts.zone();
+        return zone == null ? "" : zone;
     }
 
     /** What the pods on it occupy. */
@@ -135,6 +143,8 @@ public final class NodeState {
 
     void facts(@Nullable NodeFacts now) {
         facts = now;
+        host = now == null ? null : now.labels().get(HOST);
+        zone = now == null ? null : now.labels().get(NodeFacts.ZONE);
         if (now != null) {
             allocatableMilliCpu = now.allocatable().milliCpu();
             allocatableMemory = now.allocatable().memory();

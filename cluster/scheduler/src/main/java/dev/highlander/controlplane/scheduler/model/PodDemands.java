@@ -63,6 +63,10 @@ public record PodDemands(Resources requests, Resources assumed, Set<HostPort> po
 
     /** Whether the node has the labels and fields that the pod demands of it. */
     public boolean admit(NodeFacts node) {
+        return admit(nodeSelector, requiredNodes, node);
+    }
+
+    static boolean admit(Map<String, String> nodeSelector, @Nullable List<NodeQuery> requiredNodes, NodeFacts node) {
         for (Map.Entry<String, String> label : nodeSelector.entrySet()) {
             if (!label.getValue().equals(node.labels().get(label.getKey()))) {
                 return false;
@@ -83,6 +87,10 @@ public record PodDemands(Resources requests, Resources assumed, Set<HostPort> po
 
     /** Whether the pod bears the taint. */
     public boolean tolerate(Taint taint) {
+        return tolerate(tolerations, taint);
+    }
+
+    private static boolean tolerate(List<Toleration> tolerations, Taint taint) {
         for (Toleration toleration : tolerations) {
             if (toleration.tolerates(taint)) {
                 return true;
@@ -93,8 +101,12 @@ public record PodDemands(Resources requests, Resources assumed, Set<HostPort> po
 
     /** The first taint of the node that keeps the pod out, or null. */
     public @Nullable Taint keptOutBy(NodeFacts node) {
+        return keptOutBy(tolerations, node);
+    }
+
+    static @Nullable Taint keptOutBy(List<Toleration> tolerations, NodeFacts node) {
         for (Taint taint : node.taints()) {
-            if (taint.keepsOut() && !tolerate(taint)) {
+            if (taint.keepsOut() && !tolerate(tolerations, taint)) {
                 return taint;
             }
         }

@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
 public final class Storage {
     private final Map<String, ClaimFacts> claims = new HashMap<>();
     private final Map<String, VolumeFacts> volumes = new HashMap<>();
+    /** The volumes that can still be bound: usually few of all. */
+    private final Map<String, VolumeFacts> available = new HashMap<>();
     private final Map<String, StorageClassFacts> classes = new HashMap<>();
     /** Nodes chosen for claims, by claim. */
     private final Map<String, String> wanted = new HashMap<>();
@@ -43,7 +45,7 @@ public final class Storage {
     /** The volumes that a claim could be bound to, wherever its pod runs; that which is kept for it alone, if there is one. */
     public List<VolumeFacts> suiting(ClaimFacts claim) {
         List<VolumeFacts> suiting = new ArrayList<>();
-        for (VolumeFacts volume : volumes.values()) {
+        for (VolumeFacts volume : available.values()) {
             String keeper = kept.get(volume.name());
             VolumeFacts soon = keeper != null && keeper.equals(claim.key()) ? volume.keptAs(claim) : volume;
             if ((keeper == null || keeper.equals(claim.key())) && soon.suits(claim)) {
@@ -69,6 +71,11 @@ public final class Storage {
         if (!volume.claim().isEmpty()) {
             kept.remove(volume.name());
         }
+        if (volume.available()) {
+            available.put(volume.name(), volume);
+        } else {
+            available.remove(volume.name());
+        }
         return !volume.equals(volumes.put(volume.name(), volume));
     }
 
@@ -86,6 +93,7 @@ public final class Storage {
     /** Forgets a volume. */
     public void removeVolume(String name) {
         volumes.remove(name);
+        available.remove(name);
         kept.remove(name);
     }
 

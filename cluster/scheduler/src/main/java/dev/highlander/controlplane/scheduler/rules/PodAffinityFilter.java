@@ -69,7 +69,7 @@ final class PodAffinityFilter implements Filter {
         Places unwanted = new Places();
         String namespace = pod.name().namespace();
         Map<String, String> namespaceLabels = cluster.namespaceLabels(namespace);
-        cluster.apart().forEach((term, stand) -> {
+        cluster.apart().forEach(namespace, (term, stand) -> {
             if (term.matches(namespace, namespaceLabels, pod.labels())) {
                 unwanted.add(term.topologyKey(), stand.keySet());
             }
@@ -80,19 +80,16 @@ final class PodAffinityFilter implements Filter {
     /** The places of the standing pods that all terms mean (or, if not {@code all}, those that each term means). */
     private static Places meant(Cluster cluster, List<AffinityTerm> terms, boolean all) {
         Places places = new Places();
-        if (terms.isEmpty()) {
-            return places;
-        }
-        for (String namespace : cluster.namespacesWithPods()) {
-            Map<String, String> namespaceLabels = cluster.namespaceLabels(namespace);
-            cluster.groups(namespace).forEach((group, stand) -> {
-                List<AffinityTerm> meaning = terms.stream()
-                        .filter(term -> term.matches(namespace, namespaceLabels, group.labels()))
-                        .toList();
-                if (all ? meaning.size() == terms.size() : !meaning.isEmpty()) {
-                    meaning.forEach(term -> places.add(term.topologyKey(), stand.keySet()));
-                }
-            });
+        for (AffinityTerm term : terms) {
+            List<AffinityTerm> required = all ? terms : List.of(term);
+            for (String namespace : cluster.namespacesOf(term)) {
+                Map<String, String> namespaceLabels = cluster.namespaceLabels(namespace);
+                cluster.groups(namespace).forEach((group, stand) -> {
+                    if (required.stream().allMatch(one -> one.matches(namespace, namespaceLabels, group.labels()))) {
+                        places.add(term.topologyKey(), stand.keySet());
+                    }
+                });
+            }
         }
         return places;
     }

@@ -51,18 +51,14 @@ final class PodAffinityScore implements Score {
     }
 
     private static void addOwnWishes(PodFacts pod, Cluster cluster, Map<String, Map<String, Long>> sums) {
-        if (pod.demands().wishes().isEmpty()) {
-            return;
-        }
-        for (String namespace : cluster.namespacesWithPods()) {
-            Map<String, String> namespaceLabels = cluster.namespaceLabels(namespace);
-            cluster.groups(namespace).forEach((group, stand) -> {
-                for (AffinityPreference wish : pod.demands().wishes()) {
-                    if (wish.term().matches(namespace, namespaceLabels, group.labels())) {
+        for (AffinityPreference wish : pod.demands().wishes()) {
+            for (String namespace : cluster.namespacesOf(wish.term())) {
+                cluster.groups(namespace).forEach((group, stand) -> {
+                    if (wish.term().pods().matches(group.labels())) {
                         add(sums, wish.term(), wish.weight(), stand);
                     }
-                }
-            });
+                });
+            }
         }
     }
 
@@ -72,12 +68,12 @@ final class PodAffinityScore implements Score {
         }
         String namespace = pod.name().namespace();
         Map<String, String> namespaceLabels = cluster.namespaceLabels(namespace);
-        cluster.wishes().forEach((wish, stand) -> {
+        cluster.wishes().forEach(namespace, (wish, stand) -> {
             if (wish.term().matches(namespace, namespaceLabels, pod.labels())) {
                 add(sums, wish.term(), wish.weight(), stand);
             }
         });
-        cluster.near().forEach((term, stand) -> {
+        cluster.near().forEach(namespace, (term, stand) -> {
             if (term.matches(namespace, namespaceLabels, pod.labels())) {
                 add(sums, term, 1, stand);
             }

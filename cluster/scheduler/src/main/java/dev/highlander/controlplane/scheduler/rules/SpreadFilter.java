@@ -3,6 +3,7 @@ package dev.highlander.controlplane.scheduler.rules;
 import dev.highlander.controlplane.scheduler.model.Cluster;
 import dev.highlander.controlplane.scheduler.model.PodFacts;
 import dev.highlander.controlplane.scheduler.model.SpreadConstraint;
+import dev.highlander.controlplane.scheduler.model.SpreadDomains;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -29,8 +30,7 @@ final class SpreadFilter implements Filter {
                 if (place == null) {
                     return NO_LABEL;
                 }
-                Integer pods = check.places.pods(place);
-                int skew = (pods == null ? 0 : pods) + check.self - check.emptiest;
+                int skew = check.places.pods(place) + check.self - check.emptiest;
                 if (skew > check.constraint.maxSkew()) {
                     return SKEWED;
                 }
@@ -52,9 +52,10 @@ final class SpreadFilter implements Filter {
 
     private static Checked check(SpreadConstraint constraint, List<SpreadConstraint> hard, PodFacts pod,
             Cluster cluster) {
-        SpreadPlaces places = new SpreadPlaces(constraint, pod, cluster, cluster.nodes(),
-                node -> SpreadPlaces.hasAll(hard, node) && SpreadPlaces.counts(constraint, pod, node));
-        int emptiest = places.size() < constraint.minDomains() ? 0 : places.fewest();
+        SpreadDomains domains = SpreadDomains.of(constraint, hard, pod.demands());
+        SpreadPlaces places = new SpreadPlaces(constraint, domains, pod, cluster);
+        int domainCount = cluster.domainCount(domains);
+        int emptiest = domainCount < constraint.minDomains() ? 0 : places.fewest(domainCount);
         return new Checked(constraint, places, emptiest, constraint.pods().matches(pod.labels()) ? 1 : 0);
     }
 }

@@ -4,8 +4,10 @@ import dev.highlander.controlplane.scheduler.model.Cluster;
 import dev.highlander.controlplane.scheduler.model.NodeState;
 import dev.highlander.controlplane.scheduler.model.PodFacts;
 import dev.highlander.controlplane.scheduler.model.SpreadConstraint;
+import dev.highlander.controlplane.scheduler.model.SpreadDomains;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * by the logarithm of their number, as each of them holds fewer pods.
  */
 final class SpreadScore implements Score {
-    private record Weighed(SpreadConstraint constraint, SpreadPlaces places, double weight) {}
+    private record Weighed(SpreadConstraint constraint, SpreadPlaces places, Set<String> domains, double weight) {}
 
     @Override
     public int weight() {
@@ -28,13 +30,14 @@ final class SpreadScore implements Score {
         }
         List<Weighed> weighed = new ArrayList<>();
         for (SpreadConstraint constraint : soft) {
-            SpreadPlaces places = new SpreadPlaces(constraint, pod, cluster, nodes,
-                    node -> SpreadPlaces.hasAll(soft, node) && SpreadPlaces.counts(constraint, pod, node));
-            weighed.add(new Weighed(constraint, places, Math.log(places.size() + 2)));
+            SpreadDomains domains = SpreadDomains.of(constraint, soft, pod.demands());
+            Set<String> names = domains.among(nodes);
+            weighed.add(new Weighed(constraint, new SpreadPlaces(constraint, domains, pod, cluster), names,
+                    Math.log(names.size() + 2)));
         }
         long[] crowds = new long[nodes.size()];
         for (int i = 0; i < crowds.length; i++) {
-            crowds[i] = SpreadPlaces.hasAll(soft, nodes.get(i)) ? crowd(weighed, nodes.get(i)) : -1;
+            crowds[i] = crowd(weighed, nodes.get(i));
         }
         return leastCrowded(crowds);
     }
@@ -55,13 +58,16 @@ final class SpreadScore implements Score {
         return crowds;
     }
 
+    /** -1 for a node that lacks the label of a constraint. */
     private static long crowd(List<Weighed> weighed, NodeState node) {
         double crowd = 0;
         for (Weighed one : weighed) {
             String place = node.place(one.constraint.topologyKey());
-            Integer pods = place == null ? null : one.places.pods(place);
-            if (pods != null) {
-                crowd += pods * one.weight + (one.constraint.maxSkew() - 1);
+            if (place == null) {
+                return -1;
+            }
+            if (one.domains.contains(place)) {
+                crowd += one.places.pods(place) * one.weight + (one.constraint.maxSkew() - 1);
             }
         }
         return Math.round(crowd);

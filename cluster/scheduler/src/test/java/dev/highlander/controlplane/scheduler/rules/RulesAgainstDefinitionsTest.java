@@ -9,6 +9,8 @@ import dev.highlander.controlplane.scheduler.model.NodeState;
 import dev.highlander.controlplane.scheduler.model.PodFacts;
 import dev.highlander.controlplane.scheduler.model.SpreadConstraint;
 import io.fabric8.kubernetes.api.model.NodeBuilder;
+import io.fabric8.kubernetes.api.model.PodAffinityTerm;
+import io.fabric8.kubernetes.api.model.PodAffinityTermBuilder;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -20,11 +22,13 @@ import java.util.function.Predicate;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
 
 /** The rules about other pods, which work on tallies, against their definitions, which look at every pod. */
 class RulesAgainstDefinitionsTest {
-    private static final String ZONE = "zone";
+    private static final String ZONE = "topology.kubernetes.io/zone";
     private static final String HOST = "host";
+    private static final Map<String, String> TEAM = Map.of("team", "x");
 
     private final List<NodeFacts> nodes = new ArrayList<>();
     private final List<PodFacts> standing = new ArrayList<>();
@@ -71,6 +75,46 @@ class RulesAgainstDefinitionsTest {
         }
     }
 
+    @Test
+    void spreadFollowsNodesThatChangeOrGo() {
+        for (int seed = 0; seed < 300; seed++) {
+            Random random = new Random(seed);
+            nodes.clear();
+            standing.clear();
+            Cluster fresh = build(random);
+            PodFacts pod = pod("new", "", random);
+            while (!nodes.isEmpty()) {
+                Filter.Test spread = new SpreadFilter().prepare(pod, fresh);
+                for (NodeState node : fresh.nodes()) {
+                    assertThat(spread == null || spread.refuse(node) == null).as("seed %d, %s", seed, node.name())
+                            .isEqualTo(even(pod, node.facts()));
+                }
+                String name = nodes.remove(random.nextInt(nodes.size())).name();
+                if (random.nextBoolean()) {
+                    fresh.removeNode(name);
+                } else {
+                    nodes.add(randomNode(name, random));
+                    fresh.put(nodes.getLast());
+                }
+            }
+        }
+    }
+
+    @Test
+    void aPodIsNotComparedWithTheTermsAndPodsOfOtherNamespaces() {
+        for (String namespace : List.of("a", "b")) {
+            cluster.put(PodFacts.of(new PodBuilder().withNewMetadata().withNamespace(namespace).withName("p")
+                    .withUid(namespace).endMetadata().withNewSpec().withNodeName("n").withNewAffinity()
+                    .withNewPodAntiAffinity().addNewRequiredDuringSchedulingIgnoredDuringExecution()
+                    .withTopologyKey(HOST).endRequiredDuringSchedulingIgnoredDuringExecution().endPodAntiAffinity()
+                    .endAffinity().endSpec().build()));
+        }
+        List<AffinityTerm> visited = new ArrayList<>();
+        cluster.apart().forEach("a", (term, _) -> visited.add(term));
+
+        assertThat(visited).singleElement().extracting(cluster::namespacesOf).isEqualTo(List.of("a"));
+    }
+
     private static List<Boolean> answers(Filter filter, PodFacts pod, Cluster cluster, String except) {
         Filter.Test test = filter.prepare(pod, cluster);
         return cluster.nodes().stream().filter(node -> !node.name().equals(except))
@@ -79,16 +123,10 @@ class RulesAgainstDefinitionsTest {
 
     private Cluster build(Random random) {
         Cluster fresh = new Cluster();
+        fresh.putNamespace("other", TEAM);
+        cluster.putNamespace("other", TEAM);
         for (int i = 0; i < 5; i++) {
-            NodeBuilder node = new NodeBuilder().withNewMetadata().withName("n" + i).addToLabels(HOST, "n" + i)
-                    .endMetadata();
-            if (random.nextInt(5) > 0) {
-                node.editMetadata().addToLabels(ZONE, "z" + random.nextInt(2)).endMetadata();
-            }
-            if (random.nextInt(4) == 0) {
-                node.withNewSpec().addNewTaint().withKey("k").withEffect("NoSchedule").endTaint().endSpec();
-            }
-            nodes.add(NodeFacts.of(node.build()));
+            nodes.add(randomNode("n" + i, random));
             fresh.put(nodes.getLast());
         }
         for (int i = random.nextInt(8); i > 0; i--) {
@@ -97,6 +135,17 @@ class RulesAgainstDefinitionsTest {
             fresh.put(pod);
         }
         return fresh;
+    }
+
+    private static NodeFacts randomNode(String name, Random random) {
+        NodeBuilder node = new NodeBuilder().withNewMetadata().withName(name).addToLabels(HOST, name).endMetadata();
+        if (random.nextInt(5) > 0) {
+            node.editMetadata().addToLabels(ZONE, "z" + random.nextInt(2)).endMetadata();
+        }
+        if (random.nextInt(4) == 0) {
+            node.withNewSpec().addNewTaint().withKey("k").withEffect("NoSchedule").endTaint().endSpec();
+        }
+        return NodeFacts.of(node.build());
     }
 
     private boolean near(PodFacts pod, NodeFacts node) {
@@ -143,6 +192,7 @@ class RulesAgainstDefinitionsTest {
                 String place = Objects.requireNonNull(label(one, constraint.topologyKey()));
                 int here = (int) standing.stream()
                         .filter(other -> other.nodeName().equals(one.name()) && !other.terminating()
+                                && other.name().namespace().equals(pod.name().namespace())
                                 && constraint.pods().matches(other.labels()))
                         .count();
                 counts.merge(place, here, Integer::sum);
@@ -177,7 +227,7 @@ class RulesAgainstDefinitionsTest {
     }
 
     private static PodFacts pod(String name, String node, Random random) {
-        PodBuilder pod = new PodBuilder().withNewMetadata().withNamespace("ns").withName(name).withUid(name)
+        PodBuilder pod = new PodBuilder().withNewMetadata().withNamespace(random.nextInt(4) == 0 ? "other" : "ns").withName(name).withUid(name)
                 .addToLabels("app", app(random))
                 .withDeletionTimestamp(random.nextInt(6) == 0 ? "2026-01-01T00:00:00Z" : null).endMetadata()
                 .withNewSpec().withNodeName(node).withNewAffinity().withNewPodAffinity().endPodAffinity()
@@ -187,16 +237,12 @@ class RulesAgainstDefinitionsTest {
             pod.editSpec().addToNodeSelector(ZONE, "z" + random.nextInt(2)).endSpec();
         }
         for (int i = random.nextInt(4) - 1; i > 0; i--) {
-            pod.editSpec().editAffinity().editPodAffinity().addNewRequiredDuringSchedulingIgnoredDuringExecution()
-                    .withTopologyKey(key(random))
-                    .withNewLabelSelector().addToMatchLabels("app", app(random)).endLabelSelector()
-                    .endRequiredDuringSchedulingIgnoredDuringExecution().endPodAffinity().endAffinity().endSpec();
+            pod.editSpec().editAffinity().editPodAffinity().addToRequiredDuringSchedulingIgnoredDuringExecution(term(random))
+                    .endPodAffinity().endAffinity().endSpec();
         }
         for (int i = random.nextInt(4) - 2; i > 0; i--) {
-            pod.editSpec().editAffinity().editPodAntiAffinity().addNewRequiredDuringSchedulingIgnoredDuringExecution()
-                    .withTopologyKey(key(random)).withNewLabelSelector().addToMatchLabels("app", app(random))
-                    .endLabelSelector()
-                    .endRequiredDuringSchedulingIgnoredDuringExecution().endPodAntiAffinity().endAffinity().endSpec();
+            pod.editSpec().editAffinity().editPodAntiAffinity().addToRequiredDuringSchedulingIgnoredDuringExecution(term(random))
+                    .endPodAntiAffinity().endAffinity().endSpec();
         }
         for (int i = random.nextInt(3); i > 0; i--) {
             pod.editSpec().addNewTopologySpreadConstraint().withTopologyKey(key(random))
@@ -207,6 +253,20 @@ class RulesAgainstDefinitionsTest {
                     .addToMatchLabels("app", app(random)).endLabelSelector().endTopologySpreadConstraint().endSpec();
         }
         return PodFacts.of(pod.build());
+    }
+
+    /** For the pod's own namespace, named ones, selected ones, or both. */
+    private static PodAffinityTerm term(Random random) {
+        PodAffinityTermBuilder term = new PodAffinityTermBuilder().withTopologyKey(key(random)).withNewLabelSelector()
+                .addToMatchLabels("app", app(random)).endLabelSelector();
+        if (random.nextInt(3) == 0) {
+            term.withNamespaces(random.nextBoolean() ? List.of("ns") : List.of("ns", "other"));
+        }
+        if (random.nextInt(3) == 0) {
+            term.withNewNamespaceSelector().withMatchLabels(random.nextBoolean() ? TEAM : Map.<String, String>of())
+                    .endNamespaceSelector();
+        }
+        return term.build();
     }
 
     private static String key(Random random) {
