@@ -199,6 +199,11 @@ final class LocalCopy<T extends HasMetadata> {
 
         void move(String key, @Nullable T before, @Nullable T after) {
             List<String> now = after == null ? List.of() : values.apply(after);
+            // Added first: a reader that no longer finds an object under its old value finds it under the new one.
+            if (after != null) {
+                now.forEach(
+                        value -> found.computeIfAbsent(value, ignored -> new ConcurrentHashMap<>()).put(key, after));
+            }
             if (before != null) {
                 for (String value : values.apply(before)) {
                     if (!now.contains(value)) {
@@ -208,10 +213,6 @@ final class LocalCopy<T extends HasMetadata> {
                         });
                     }
                 }
-            }
-            if (after != null) {
-                now.forEach(
-                        value -> found.computeIfAbsent(value, ignored -> new ConcurrentHashMap<>()).put(key, after));
             }
         }
     }

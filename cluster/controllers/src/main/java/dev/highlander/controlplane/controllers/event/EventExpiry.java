@@ -19,7 +19,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Deletes events that have not happened for their life time. Reads them in pages and keeps none. */
+/** Deletes events that have not happened for their life time. Reads them in pages, keeps none, and reads again when one can have expired. */
 public final class EventExpiry implements ControlLoop {
     /** How long Kubernetes keeps an event. */
     public static final Duration LIFE = Duration.ofHours(1);
@@ -58,15 +58,28 @@ public final class EventExpiry implements ControlLoop {
 
     private Outcome reconcile(String once) {
         Instant bound = clock.instant().minus(life);
+        Instant oldestKept = bound.plus(life);
         String next = null;
         do {
             EventList page = client.v1().events().inAnyNamespace()
                     .list(new ListOptionsBuilder().withLimit(PAGE).withContinue(next).build());
-            page.getItems().stream().filter(event -> last(event).filter(bound::isAfter).isPresent())
-                    .forEach(this::delete);
+            for (Event event : page.getItems()) {
+                Instant last = last(event).orElse(Instant.MAX);
+                if (last.isBefore(bound)) {
+                    delete(event);
+                } else if (last.isBefore(oldestKept)) {
+                    oldestKept = last;
+                }
+            }
             next = page.getMetadata().getContinue();
         } while (next != null && !next.isEmpty());
-        return Outcome.again(ROUND);
+        return Outcome.again(untilNextRound(oldestKept.plus(life), clock.instant()));
+    }
+
+    /** An event that is created after a round has begun expires later than any that the round saw, as its creation time counts. */
+    static Duration untilNextRound(Instant firstExpiry, Instant now) {
+        Duration left = Duration.between(now, firstExpiry);
+        return left.compareTo(ROUND) > 0 ? left : ROUND;
     }
 
     /** When the event last happened; empty when it bears no time that can be read, which keeps it for ever. */

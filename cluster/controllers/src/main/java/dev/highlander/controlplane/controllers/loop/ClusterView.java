@@ -32,6 +32,8 @@ public final class ClusterView implements AutoCloseable {
     public static final String BY_NODE = "node";
     /** An index of pods and of volumes: those that use a claim, or are kept for it, by its {@code namespace/name}. */
     public static final String BY_CLAIM = "claim";
+    /** The value in {@link #BY_CLAIM} of volumes that are kept for no claim. */
+    public static final String UNCLAIMED = "";
     /** An index of all kinds: by what {@link #ownerKey} gives. */
     private static final String BY_OWNER = "owner";
     private static final String BY_NAMESPACE = "namespace";
@@ -126,8 +128,8 @@ public final class ClusterView implements AutoCloseable {
                     .index(BY_CLAIM, object -> claimsOf((Pod) object).stream().map(NamespacedName::toString).toList());
         }
         if (type == PersistentVolume.class) {
-            source = source.index(BY_CLAIM, object -> claimOf((PersistentVolume) object).stream()
-                    .map(NamespacedName::toString).toList());
+            source = source.index(BY_CLAIM, object -> List.of(claimOf((PersistentVolume) object).stream()
+                    .map(NamespacedName::toString).findFirst().orElse(UNCLAIMED)));
         }
         return source.start();
     }

@@ -22,7 +22,7 @@ final class ClaimPlan {
      *
      * @param claim the claim
      * @param named finds a volume by name
-     * @param volumes gives all volumes
+     * @param volumes gives at least the volumes that are free or reserved for the claim
      * @param classes all storage classes
      * @param place the node where its first pod will run; null while nobody knows
      */

@@ -20,6 +20,8 @@ import io.fabric8.kubernetes.api.model.storage.StorageClass;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Binds claims to volumes, asks for volumes that have to be made, and looks after volumes whose claim is gone. */
@@ -142,7 +144,7 @@ public final class VolumeController implements ControlLoop {
             claimsSeen.written(key, writes.unplace(claim));
             return;
         }
-        switch (ClaimPlan.of(new ClaimPlan.View(claim, volumes::get, volumes::list, classes.list(), place))) {
+        switch (ClaimPlan.of(new ClaimPlan.View(claim, volumes::get, () -> candidates(claim), classes.list(), place))) {
             case ClaimPlan.Step.Keep() -> {
             }
             case ClaimPlan.Step.Wait(boolean warning, String reason, String message) ->
@@ -154,6 +156,16 @@ public final class VolumeController implements ControlLoop {
             case ClaimPlan.Step.Provision(StorageClass storageClass) -> ask(key, claim, storageClass, place);
             case ClaimPlan.Step.Lose(String reason, String message) -> lose(key, claim, reason, message);
         }
+    }
+
+    /**
+     * The volumes that are free or reserved for the claim. Reading them in this order misses none that is being reserved, and each is looked up
+     * again because an index may lag behind the objects that {@link #volumesSeen} checks.
+     */
+    private List<PersistentVolume> candidates(PersistentVolumeClaim claim) {
+        return Stream.of(ClusterView.UNCLAIMED, NamespacedName.of(claim).toString())
+                .flatMap(value -> volumes.byIndex(ClusterView.BY_CLAIM, value).stream())
+                .map(volume -> volumes.get(volume.getMetadata().getName())).filter(Objects::nonNull).toList();
     }
 
     private void bind(Key key, PersistentVolume free, PersistentVolumeClaim unbound) {

@@ -21,6 +21,14 @@ class EventExpiryTest {
     }
 
     @Test
+    void theNextRoundWaitsForTheFirstExpiryAndTwoMinutesAtLeast() {
+        Instant now = Instant.parse("2026-01-01T00:00:00Z");
+        assertThat(EventExpiry.untilNextRound(now.plusSeconds(3000), now)).hasSeconds(3000);
+        assertThat(EventExpiry.untilNextRound(now.plusSeconds(1), now)).hasMinutes(2);
+        assertThat(EventExpiry.untilNextRound(now.minusSeconds(1), now)).hasMinutes(2);
+    }
+
+    @Test
     void anEventWithoutAReadableTimeIsKept() {
         assertThat(EventExpiry
                 .last(new EventBuilder().withNewMetadata().endMetadata().withLastTimestamp("yesterday").build()))
