@@ -7,9 +7,12 @@ import dev.highlander.controlplane.apiserver.cluster.ClusterReader;
 import dev.highlander.controlplane.apiserver.kinds.rules.ServiceAddresses;
 import dev.highlander.controlplane.apiserver.schema.Problems;
 import dev.highlander.controlplane.apiserver.status.ApiStatus;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
 /**
@@ -18,11 +21,26 @@ import java.util.random.RandomGenerator;
  */
 public final class ServiceAddressing implements AdmissionStep {
     private static final int REMEMBERED = 1024;
+    private static final Function<ObjectNode, Held> HELD = Held::of;
 
     private final ServiceAddresses addresses;
     private final RandomGenerator random;
     // Guarded by this: what was given and may not be seen in the cluster yet, the oldest first.
     private final Set<String> givenAddresses = new LinkedHashSet<>();
+
+    /** The cluster addresses and node ports that a service holds. */
+    private record Held(String namespace, String name, List<String> addresses, List<Integer> ports) {
+        static Held of(ObjectNode service) {
+            JsonNode spec = service.path("spec");
+            List<String> addresses = new ArrayList<>();
+            spec.path("clusterIPs").forEach(address -> addresses.add(address.asText()));
+            List<Integer> ports = new ArrayList<>(List.of(spec.path("healthCheckNodePort").asInt(0)));
+            spec.path("ports").forEach(port -> ports.add(port.path("nodePort").asInt(0)));
+            JsonNode metadata = service.path("metadata");
+            return new Held(metadata.path("namespace").asText(), metadata.path("name").asText(),
+                    List.copyOf(addresses), List.copyOf(ports));
+        }
+    }
 
     /** Gives some of these, chosen by {@code random}. */
     public ServiceAddressing(ServiceAddresses addresses, RandomGenerator random) {
@@ -51,13 +69,10 @@ public final class ServiceAddressing implements AdmissionStep {
             Problems problems) {
         Set<String> taken = new HashSet<>();
         Set<Integer> ports = new HashSet<>();
-        for (ObjectNode other : cluster.list("services", "")) {
-            JsonNode metadata = other.path("metadata");
-            if (!metadata.path("name").asText().equals(request.name())
-                    || !metadata.path("namespace").asText().equals(request.namespace())) {
-                other.path("spec").path("clusterIPs").forEach(address -> taken.add(address.asText()));
-                other.path("spec").path("ports").forEach(port -> ports.add(port.path("nodePort").asInt(0)));
-                ports.add(other.path("spec").path("healthCheckNodePort").asInt(0));
+        for (Held other : cluster.summaries("services", HELD)) {
+            if (!other.name.equals(request.name()) || !other.namespace.equals(request.namespace())) {
+                taken.addAll(other.addresses);
+                ports.addAll(other.ports);
             }
         }
         // An address that was asked for by name is checked against what is there only: a refused request must be repeatable.

@@ -2,6 +2,7 @@ package dev.highlander.controlplane.apiserver.cluster;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Reads other objects as they stand now. Several readers may be given the same tree: nobody may change one. */
@@ -17,6 +18,13 @@ public interface ClusterReader {
 
     /** The kept forms of all objects of a collection, or of one namespace of it if that is not empty. */
     List<ObjectNode> list(String collection, String namespace);
+
+    /**
+     * What a function extracts from each object of a collection. Objects that are unchanged since the last call are not parsed again.
+     *
+     * @param summary a pure function in a constant: its results are cached under it
+     */
+    <T> List<T> summaries(String collection, Function<ObjectNode, T> summary);
 
     /** The kept forms of the objects of a collection, in whatever namespace, whose names begin so; nothing else is read. */
     List<ObjectNode> named(String collection, String prefix);

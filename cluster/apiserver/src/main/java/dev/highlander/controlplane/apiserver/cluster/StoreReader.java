@@ -7,8 +7,12 @@ import dev.highlander.controlplane.store.Key;
 import dev.highlander.controlplane.store.Range;
 import dev.highlander.controlplane.store.Store;
 import java.util.ArrayList;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +27,8 @@ public final class StoreReader implements ClusterReader {
 
     private final Store store;
     private final AtomicReferenceArray<Parsed> kept = new AtomicReferenceArray<>(KEPT);
+    /** The last results of each function, by the identity of entries; the inner maps are never changed. */
+    private final Map<Function<ObjectNode, ?>, Map<Entry, ?>> summaries = new ConcurrentHashMap<>();
 
     /** Reads from {@code store}. */
     public StoreReader(Store store) {
@@ -43,6 +49,19 @@ public final class StoreReader implements ClusterReader {
             objects.add(parsed(entry));
         }
         return objects;
+    }
+
+    @Override
+    @SuppressWarnings("unchecked") // what is cached under a function is what it returned
+    public <T> List<T> summaries(String collection, Function<ObjectNode, T> summary) {
+        Map<Entry, T> before = (Map<Entry, T>) summaries.getOrDefault(summary, new IdentityHashMap<>());
+        IdentityHashMap<Entry, T> now = new IdentityHashMap<>(before.size());
+        for (Entry entry : store.view().range(Range.collection(collection))) {
+            T known = before.get(entry);
+            now.put(entry, known != null ? known : summary.apply(Json.readObject(entry.bytes())));
+        }
+        summaries.put(summary, now);
+        return List.copyOf(now.values());
     }
 
     @Override
