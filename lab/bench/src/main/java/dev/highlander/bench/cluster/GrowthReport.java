@@ -64,7 +64,7 @@ public final class GrowthReport {
         if (samples.size() > 1) {
             for (Figure figure : PER_POD) {
                 double smallest = figure.at(samples.getFirst()).value();
-                // A tiny cluster can fit into the memory that its warm-up left resident.
+                // In a tiny cluster, noise can exceed a net figure.
                 if (smallest > 0) {
                     rows.add(Row.of(figure.id + "-ratio", "largest / smallest: " + figure.what,
                             figure.at(samples.getLast()).value() / smallest, "").atMost(MAX_RATIO));

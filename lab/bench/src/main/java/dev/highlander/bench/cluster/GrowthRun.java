@@ -32,7 +32,7 @@ import java.util.stream.Stream;
  *
  * <ol>
  * <li>A warm-up, the same at every size, creates namespaces and deletes them.
- * <li>The memory of the empty server is measured.
+ * <li>The live heap of the empty server is measured. Its resident memory is measured before the warm-up, whose pages it keeps.
  * <li>Namespaces ({@link NamespaceMix}) are created, a few ahead of those whose pods run, and the server's CPU time is measured.
  * <li>Idle CPU and memory are measured.
  * </ol>
@@ -48,7 +48,8 @@ public final class GrowthRun {
     private static final int PROGRESS_EVERY = 25;
     /** For statuses, endpoints and events to follow the last pod. */
     private static final Duration SETTLE = Duration.ofSeconds(3);
-    private static final Duration IDLE = Duration.ofSeconds(10);
+    /** The period of lease renewals and of the pod garbage collector. */
+    private static final Duration IDLE = Duration.ofSeconds(20);
 
     private final List<Integer> sizes;
     private final List<String> flags;
@@ -97,8 +98,9 @@ public final class GrowthRun {
     private GrowthSample measure(RunningServer server, int nodes)
             throws LoadException, IOException, InterruptedException {
         Waits.forNodes(target(server), nodes);
+        long emptyResident = resident(server);
         warmUp(server);
-        Memory empty = memory(server);
+        Memory empty = memory(server, emptyResident);
 
         int namespaces = nodes / NODES_PER_NAMESPACE;
         progress.accept("creating " + namespaces * NamespaceMix.PODS + " pods");
@@ -110,7 +112,8 @@ public final class GrowthRun {
 
         progress.accept("measuring idle CPU and memory");
         double idle = idleCores(server);
-        return new GrowthSample(nodes, namespaces * NamespaceMix.PODS, elapsed, used, idle, empty, memory(server));
+        return new GrowthSample(nodes, namespaces * NamespaceMix.PODS, elapsed, used, idle, empty,
+                memory(server, resident(server)));
     }
 
     private void warmUp(RunningServer server) throws LoadException, IOException, InterruptedException {
@@ -176,9 +179,11 @@ public final class GrowthRun {
         return new Cpu(total, jvm.compilerCpu(), jvm.collectorCpu());
     }
 
-    /** Resident memory comes first, as the collection may shrink it. */
-    private Memory memory(RunningServer server) throws LoadException, IOException, InterruptedException {
-        long resident = server.residentBytes().orElseThrow(() -> new LoadException("the server has exited", null));
+    private static long resident(RunningServer server) throws LoadException {
+        return server.residentBytes().orElseThrow(() -> new LoadException("the server has exited", null));
+    }
+
+    private Memory memory(RunningServer server, long resident) throws LoadException, IOException, InterruptedException {
         ByteArrayOutputStream body = new ByteArrayOutputStream();
         target(server).demand(body::write, "GET", "/metrics");
         String metrics = body.toString(StandardCharsets.UTF_8);

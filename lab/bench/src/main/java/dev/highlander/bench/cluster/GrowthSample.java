@@ -8,7 +8,7 @@ import java.time.Duration;
  * @param elapsed from the first namespace until all pods ran
  * @param cpu what the server took in that time
  * @param idleCores the server's CPU use afterwards, without the JIT compilers
- * @param empty the server with its nodes but no pods, after the warm-up
+ * @param empty the server with its nodes but no pods
  * @param full the server with all pods
  */
 record GrowthSample(int nodes, int pods, Duration elapsed, Cpu cpu, double idleCores, Memory empty, Memory full) {
