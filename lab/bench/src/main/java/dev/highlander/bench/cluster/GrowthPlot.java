@@ -34,8 +34,9 @@ final class GrowthPlot {
         plot.add("<title>CPU and memory per pod against the size of the cluster</title>");
         plot.add("<rect width='100%%' height='100%%' rx='6' fill='white'/>");
         plot.panel(0, "CPU until a pod runs, without the JIT compilers", "ms per pod",
-                List.of(new Series("server", BLUE, GrowthSample::netCpuPerPod), new Series("of which garbage collection",
-                        ORANGE, one -> one.millisPerPod(one.cpu().collector()))));
+                List.of(new Series("server", BLUE, GrowthSample::netCpuPerPod),
+                        new Series("of which garbage collection",
+                                ORANGE, one -> one.millisPerPod(one.cpu().collector()))));
         plot.panel(PANEL, "Memory, net of the empty server", "KiB per pod",
                 List.of(new Series("resident", BLUE, GrowthSample::netResidentPerPod),
                         new Series("live heap", ORANGE, GrowthSample::netHeapPerPod)));

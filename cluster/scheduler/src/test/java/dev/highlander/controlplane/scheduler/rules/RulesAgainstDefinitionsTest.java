@@ -227,7 +227,8 @@ class RulesAgainstDefinitionsTest {
     }
 
     private static PodFacts pod(String name, String node, Random random) {
-        PodBuilder pod = new PodBuilder().withNewMetadata().withNamespace(random.nextInt(4) == 0 ? "other" : "ns").withName(name).withUid(name)
+        PodBuilder pod = new PodBuilder().withNewMetadata().withNamespace(random.nextInt(4) == 0 ? "other" : "ns")
+                .withName(name).withUid(name)
                 .addToLabels("app", app(random))
                 .withDeletionTimestamp(random.nextInt(6) == 0 ? "2026-01-01T00:00:00Z" : null).endMetadata()
                 .withNewSpec().withNodeName(node).withNewAffinity().withNewPodAffinity().endPodAffinity()
@@ -237,11 +238,13 @@ class RulesAgainstDefinitionsTest {
             pod.editSpec().addToNodeSelector(ZONE, "z" + random.nextInt(2)).endSpec();
         }
         for (int i = random.nextInt(4) - 1; i > 0; i--) {
-            pod.editSpec().editAffinity().editPodAffinity().addToRequiredDuringSchedulingIgnoredDuringExecution(term(random))
+            pod.editSpec().editAffinity().editPodAffinity()
+                    .addToRequiredDuringSchedulingIgnoredDuringExecution(term(random))
                     .endPodAffinity().endAffinity().endSpec();
         }
         for (int i = random.nextInt(4) - 2; i > 0; i--) {
-            pod.editSpec().editAffinity().editPodAntiAffinity().addToRequiredDuringSchedulingIgnoredDuringExecution(term(random))
+            pod.editSpec().editAffinity().editPodAntiAffinity()
+                    .addToRequiredDuringSchedulingIgnoredDuringExecution(term(random))
                     .endPodAntiAffinity().endAffinity().endSpec();
         }
         for (int i = random.nextInt(3); i > 0; i--) {
