@@ -23,10 +23,5 @@ record ForeignServer(Endpoint endpoint) implements RunningServer {
     }
 
     @Override
-    public Optional<JvmProbe> jvm() {
-        return Optional.empty();
-    }
-
-    @Override
     public void close() {}
 }

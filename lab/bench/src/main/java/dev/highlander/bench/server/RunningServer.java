@@ -20,7 +20,9 @@ public interface RunningServer extends AutoCloseable {
     Optional<Duration> processorTime();
 
     /** Measures its JVM; empty if we did not start it. */
-    Optional<JvmProbe> jvm();
+    default Optional<JvmProbe> jvm() {
+        return Optional.empty();
+    }
 
     /** Ends it if we started it, and removes what it kept. */
     @Override

@@ -20,11 +20,13 @@ public interface ClusterReader {
     List<ObjectNode> list(String collection, String namespace);
 
     /**
-     * What a function extracts from each object of a collection. Objects that are unchanged since the last call are not parsed again.
+     * What a function extracts from each object of a collection. A reader may skip parsing objects that are unchanged since the last call.
      *
      * @param summary a pure function in a constant: its results are cached under it
      */
-    <T> List<T> summaries(String collection, Function<ObjectNode, T> summary);
+    default <T> List<T> summaries(String collection, Function<ObjectNode, T> summary) {
+        return list(collection, "").stream().map(summary).toList();
+    }
 
     /** The kept forms of the objects of a collection, in whatever namespace, whose names begin so; nothing else is read. */
     List<ObjectNode> named(String collection, String prefix);

@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -80,6 +81,11 @@ public final class Cluster {
         return found == null ? new Tallies<>() : found;
     }
 
+    /** All namespaces in which pods stand. */
+    public Iterable<String> namespacesWithPods() {
+        return groups.keySet();
+    }
+
     /** The namespaces that have placed pods and that the term applies to. */
     public List<String> namespacesOf(AffinityTerm term) {
         return (term.hasNamespaceSelector() ? groups.keySet() : term.namespaces()).stream()
@@ -87,18 +93,54 @@ public final class Cluster {
     }
 
     /** The terms by which standing pods must be near others. */
-    public TermTallies<AffinityTerm> near() {
+    public TermTallies<AffinityTerm> nearTerms() {
         return near;
     }
 
     /** The terms by which standing pods must not be near others. */
-    public TermTallies<AffinityTerm> apart() {
+    public TermTallies<AffinityTerm> apartTerms() {
         return apart;
     }
 
     /** The wishes of standing pods about nearness. */
-    public TermTallies<AffinityPreference> wishes() {
+    public TermTallies<AffinityPreference> preferredTerms() {
         return wishes;
+    }
+
+    /**
+     * A copy of {@link #nearTerms} for all namespaces.
+     *
+     * @deprecated looks at every pod; use {@link #nearTerms}
+     */
+    @Deprecated
+    public Tallies<AffinityTerm> near() {
+        return tally(PodDemands::near);
+    }
+
+    /**
+     * A copy of {@link #apartTerms} for all namespaces.
+     *
+     * @deprecated looks at every pod; use {@link #apartTerms}
+     */
+    @Deprecated
+    public Tallies<AffinityTerm> apart() {
+        return tally(PodDemands::apart);
+    }
+
+    /**
+     * A copy of {@link #preferredTerms} for all namespaces.
+     *
+     * @deprecated looks at every pod; use {@link #preferredTerms}
+     */
+    @Deprecated
+    public Tallies<AffinityPreference> wishes() {
+        return tally(PodDemands::wishes);
+    }
+
+    private <T> Tallies<T> tally(Function<PodDemands, List<T>> terms) {
+        Tallies<T> all = new Tallies<>();
+        pods.values().forEach(one -> terms.apply(one.pod.demands()).forEach(term -> all.add(term, one.node)));
+        return all;
     }
 
     /** The labels of a namespace; none when it is not known. */

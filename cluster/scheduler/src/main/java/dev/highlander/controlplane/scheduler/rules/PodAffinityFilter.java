@@ -69,7 +69,7 @@ final class PodAffinityFilter implements Filter {
         Places unwanted = new Places();
         String namespace = pod.name().namespace();
         Map<String, String> namespaceLabels = cluster.namespaceLabels(namespace);
-        cluster.apart().forEach(namespace, (term, stand) -> {
+        cluster.apartTerms().forEach(namespace, (term, stand) -> {
             if (term.matches(namespace, namespaceLabels, pod.labels())) {
                 unwanted.add(term.topologyKey(), stand.keySet());
             }

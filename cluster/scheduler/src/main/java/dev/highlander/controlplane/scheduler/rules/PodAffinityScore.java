@@ -63,17 +63,17 @@ final class PodAffinityScore implements Score {
     }
 
     private static void addOthers(PodFacts pod, Cluster cluster, Map<String, Map<String, Long>> sums) {
-        if (cluster.wishes().isEmpty() && cluster.near().isEmpty()) {
+        if (cluster.preferredTerms().isEmpty() && cluster.nearTerms().isEmpty()) {
             return;
         }
         String namespace = pod.name().namespace();
         Map<String, String> namespaceLabels = cluster.namespaceLabels(namespace);
-        cluster.wishes().forEach(namespace, (wish, stand) -> {
+        cluster.preferredTerms().forEach(namespace, (wish, stand) -> {
             if (wish.term().matches(namespace, namespaceLabels, pod.labels())) {
                 add(sums, wish.term(), wish.weight(), stand);
             }
         });
-        cluster.near().forEach(namespace, (term, stand) -> {
+        cluster.nearTerms().forEach(namespace, (term, stand) -> {
             if (term.matches(namespace, namespaceLabels, pod.labels())) {
                 add(sums, term, 1, stand);
             }

@@ -60,13 +60,13 @@ class ClusterPropertiesTest {
             cluster.groups("ns").forEach((_, stand) -> grouped.addAll(stand.values()));
             assertThat(grouped.stream().mapToInt(Integer::intValue).sum()).isEqualTo(pods.size());
             List<Integer> apart = new ArrayList<>();
-            cluster.apart().forEach("ns", (_, stand) -> apart.addAll(stand.values()));
+            cluster.apartTerms().forEach("ns", (_, stand) -> apart.addAll(stand.values()));
             assertThat(apart.stream().mapToInt(Integer::intValue).sum())
                     .isEqualTo(pods.values().stream().mapToInt(pod -> pod.demands().apart().size()).sum());
         }
         pods.keySet().forEach(cluster::remove);
-        assertThat(cluster.apart().isEmpty()).isTrue();
-        assertThat(cluster.groups("ns").isEmpty()).isTrue();
+        assertThat(cluster.apartTerms().isEmpty()).isTrue();
+        assertThat(cluster.namespacesWithPods()).isEmpty();
     }
 
     private static Node node(String name) {

@@ -110,7 +110,7 @@ class RulesAgainstDefinitionsTest {
                     .endAffinity().endSpec().build()));
         }
         List<AffinityTerm> visited = new ArrayList<>();
-        cluster.apart().forEach("a", (term, _) -> visited.add(term));
+        cluster.apartTerms().forEach("a", (term, _) -> visited.add(term));
 
         assertThat(visited).singleElement().extracting(cluster::namespacesOf).isEqualTo(List.of("a"));
     }
