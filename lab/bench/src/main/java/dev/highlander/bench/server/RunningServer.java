@@ -19,6 +19,11 @@ public interface RunningServer extends AutoCloseable {
     /** How much of the processors it has taken since its start; empty where that can't be known. */
     Optional<Duration> processorTime();
 
+    /** Measures its JVM; empty if we did not start it. */
+    default Optional<JvmProbe> jvm() {
+        return Optional.empty();
+    }
+
     /** Ends it if we started it, and removes what it kept. */
     @Override
     void close();
