@@ -6,7 +6,9 @@ import dev.highlander.bench.api.Report;
 import dev.highlander.bench.api.ReportJson;
 import dev.highlander.bench.api.ReportTable;
 import dev.highlander.bench.api.RunOptions;
+import dev.highlander.bench.api.Scenario;
 import dev.highlander.bench.api.Yardstick;
+import dev.highlander.bench.cluster.ClusterReport;
 import dev.highlander.bench.load.KubeconfigFile;
 import dev.highlander.bench.load.LoadException;
 import dev.highlander.bench.server.JvmFlags;
@@ -43,6 +45,7 @@ import picocli.CommandLine.Spec;
                 "  highlander bench api --server https://10.0.0.1:6443 --kubeconfig admin.conf",
                 "                                                    another server", //
                 "  highlander bench api --kubernetes admin.conf      beside kube-apiserver",
+                "  highlander bench api --scenario overload          ten times the load that \"up\" can serve",
                 "  highlander bench api --jfr recordings             a flight recording of each server", "",
                 "Exit code 0 if all was measured, whether or not the targets are met, 1 if a server failed, 2 if the",
                 "command line is invalid."})
@@ -68,6 +71,11 @@ public final class ApiCommand implements Callable<Integer> {
             + "Default: all.")
     @Nullable
     List<String> phases;
+
+    @Option(names = "--scenario", paramLabel = "NAME", description = "Instead of the phases, measure all of \"up\" under stress: deletion (creates while a namespace with 40,000 objects is deleted) "
+            + "or overload (ten times the peak rate for a minute).")
+    @Nullable
+    String scenario;
 
     @Option(names = "--whole", description = "Run scheduler, controllers and a node in the API server's process, as \"up\" does.")
     boolean whole;
@@ -111,6 +119,10 @@ public final class ApiCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
+        if (scenario != null) {
+            return run(new Arguments(spec).some("--scenario", List.of(scenario), List.of(Scenario.values()), Scenario::id)
+                    .getFirst());
+        }
         RunOptions options = options();
         PrintWriter err = spec.commandLine().getErr();
         try (SystemTime time = new SystemTime("bench-timer")) {
@@ -129,6 +141,29 @@ public final class ApiCommand implements Callable<Integer> {
             err.flush();
             return 1;
         }
+    }
+
+    private int run(Scenario chosen) throws InterruptedException {
+        for (String option : List.of("--seconds", "--rounds", "--phases", "--server", "--kubeconfig", "--token", "--ca",
+                "--kubernetes", "--namespace")) {
+            if (spec.commandLine().getParseResult().hasMatchedOption(option)) {
+                throw new Arguments(spec).wrong(option + " does not apply to --scenario, which starts its own cluster; remove one of them");
+            }
+        }
+        out.check(spec);
+        return new ReportedRun(spec, out).call("highlander-bench-api-", "the cluster's log is", place -> {
+            if (recordings != null) {
+                Files.createDirectories(recordings);
+            }
+            try {
+                ClusterReport report = chosen.run(flags("up"), quick, place.folder(), place.time(),
+                        InstantSource.system(), place.progress());
+                return new ReportedRun.Outcome(new ReportedRun.Report(report.table(), report::json), 0);
+            } catch (LoadException e) {
+                place.progress().accept("highlander: " + e.getMessage());
+                return new ReportedRun.Outcome(new ReportedRun.Report("", () -> "{}"), 1);
+            }
+        });
     }
 
     private void print(Report report) throws IOException {

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntFunction;
 
 /** Objects {@code prefix0}, {@code prefix1} … of one shape, made and removed by many clients at once. */
 final class Population implements AutoCloseable {
@@ -38,20 +39,31 @@ final class Population implements AutoCloseable {
         return new Scripts.Create(shape, collection(), prefix, size);
     }
 
+    /** A client that removes from it. */
+    Script deleter() {
+        return new Scripts.Delete(collection(), prefix, size);
+    }
+
     /** Makes it larger, not measured. */
     void grow(int by) throws LoadException, InterruptedException {
-        run(creator(), by);
+        run(target, creator(), by, prefix);
     }
 
     /** Removes all of it. */
     void clear() throws LoadException, InterruptedException {
         int present = size.get();
         if (present > 0) {
-            run(new Scripts.Delete(collection(), prefix, size), present);
+            run(target, deleter(), present, prefix);
         }
     }
 
-    private void run(Script script, int requests) throws LoadException, InterruptedException {
+    /** Creates objects that differ in more than their names; {@code body} gives the JSON for each number from 0. */
+    static void createVaried(Target target, String resource, int count, IntFunction<String> body)
+            throws LoadException, InterruptedException {
+        run(target, new Scripts.CreateVaried(target.collection(resource), body, new AtomicInteger()), count, resource);
+    }
+
+    private static void run(Target target, Script script, int requests, String prefix) throws LoadException, InterruptedException {
         List<Script> clients = Collections.nCopies(Math.min(CLIENTS, requests), script);
         try (ClosedLoop loop = ClosedLoop.connect(target.endpoint(), clients, target.time())) {
             Measured measured = loop.run(PATIENCE, requests);

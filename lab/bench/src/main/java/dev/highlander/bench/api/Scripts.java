@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntFunction;
 
 /** What the clients of each phase ask. */
 final class Scripts {
@@ -29,7 +30,20 @@ final class Scripts {
         }
     }
 
-    /** Deletes them again, from the last one. */
+    /** Creates objects whose JSON is a function of their number. */
+    record CreateVaried(String collection, IntFunction<String> body, AtomicInteger sequence) implements Script {
+        @Override
+        public void next(RequestBuffer request) {
+            request.write("POST", collection, ascii(body.apply(sequence.getAndIncrement())));
+        }
+
+        @Override
+        public int expected() {
+            return 201;
+        }
+    }
+
+    /** Deletes the objects of {@link Create}, from the last one. */
     record Delete(String collection, String prefix, AtomicInteger sequence) implements Script {
         @Override
         public void next(RequestBuffer request) {

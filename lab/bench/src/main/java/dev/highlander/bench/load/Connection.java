@@ -88,7 +88,7 @@ public final class Connection implements AutoCloseable {
     }
 
     /** What {@link #begin} has read. {@code length} is -1 for a chunked body. */
-    record Head(int status, long length) {}
+    record Head(int status, long length, boolean retryAfter) {}
 
     /** Sends the request and reads the head of the answer, to be followed by {@link #body}. */
     Head begin() throws IOException {
@@ -98,12 +98,14 @@ public final class Connection implements AutoCloseable {
         while (true) {
             int status = status(line());
             long length = 0;
+            boolean retryAfter = false;
             for (String header = line(); !header.isEmpty(); header = line()) {
                 length = length(header, length);
+                retryAfter |= status == 429 && header.toLowerCase(Locale.ROOT).startsWith("retry-after:");
             }
             // 1xx are announcements, the answer follows.
             if (status >= 200) {
-                return new Head(status, length);
+                return new Head(status, length, retryAfter);
             }
         }
     }
