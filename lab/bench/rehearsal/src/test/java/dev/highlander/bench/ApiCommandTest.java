@@ -26,6 +26,8 @@ class ApiCommandTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', value = {"--phases create-2 | expected some of create-1, create-16",
+        "--scenario flood | expected some of deletion, overload",
+        "--scenario overload --rounds 2 | --rounds does not apply to --scenario",
         "--seconds 0 | expected 1 to 600", "--seconds x | --seconds",
         "--server http://a --token pom.xml | https://HOST:PORT",
         "--server https://a | --kubeconfig FILE", "--kubeconfig pom.xml | --server URL",

@@ -54,6 +54,17 @@ class ClosedLoopTest {
     }
 
     @Test
+    void anOpenLoopAccountsForEveryRequestThatWasDue() throws Exception {
+        Duration timeout = Duration.ofMinutes(1);
+        try (OpenLoop loop = OpenLoop.connect(endpoint, 4, time); OpenLoop none = OpenLoop.connect(endpoint, 0, time)) {
+            assertThat(loop.run(new Ask("/readyz", 200), 1000, 4, timeout).count(OpenLoop.Outcome.SERVED)).isEqualTo(4);
+            assertThat(loop.run(new Ask("/readyz", 200), 1000, 4, Duration.ZERO).count(OpenLoop.Outcome.LATE)).isEqualTo(4);
+            assertThat(loop.run(new Ask("/nowhere", 200), 1000, 4, timeout).count(OpenLoop.Outcome.FAILED)).isEqualTo(4);
+            assertThat(none.run(new Ask("/readyz", 200), 1000, 4, timeout).count(OpenLoop.Outcome.UNSENT)).isEqualTo(4);
+        }
+    }
+
+    @Test
     void endsWhenTheTimeIsOver() throws Exception {
         try (ClosedLoop loop = ClosedLoop.connect(endpoint, Collections.nCopies(2, new Ask("/readyz", 200)), time)) {
             Measured measured = loop.run(Duration.ofMillis(50), Integer.MAX_VALUE);

@@ -51,7 +51,8 @@ public final class Endpoints {
                 new FinalizeEndpoint(verbs, results),
                 new ReviewEndpoint(authorizer, roles, tokens, options.clock()),
                 new TokenEndpoint(verbs, tokens, options.clock()));
-        ResourceEndpoint resources = new ResourceEndpoint(verbs, watches, subresources, objects,
+        FlowControl flow = new FlowControl(options.limits(), options.time(), options.metrics());
+        ResourceEndpoint resources = new ResourceEndpoint(verbs, flow.background(), watches, subresources, objects,
                 new ListPresenter(options.clock()), results,
                 List.of(new UsageObjects(cluster, options.nodes(), options.time()),
                         new ComponentStatuses(health, cluster, options.clock())));
@@ -60,7 +61,7 @@ public final class Endpoints {
                 new ServerVersion(options.version()), tokens);
         return new RequestWalk(registry,
                 new Authenticator(token -> tokens.user(token, List.of(ServiceAccountTokens.ISSUER))),
-                new FlowControl(options.limits(), options.time(), options.metrics()),
+                flow,
                 new BodyBudget(options.bodyBytes()), authorizer,
                 new LeaseFence(cluster), new ShardFence(cluster), consistency, resources, paths,
                 metrics, new TimeLimit(options.time(), REQUEST_TIME), others);

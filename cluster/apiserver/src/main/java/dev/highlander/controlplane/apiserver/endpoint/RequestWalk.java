@@ -98,7 +98,7 @@ public final class RequestWalk implements Handler {
         RequestInfo request = elsewhere(RequestReader.read(exchange, snapshot), snapshot);
         timer.request(request);
         User user = impersonation.of(asking, exchange);
-        Runnable leave = flow.enter(asking, exchange.peer().address(), request);
+        Runnable leave = flow.enter(asking, exchange, request);
         try (BodyBudget.Share share = bodies.share()) {
             exchange.meterBody(share);
             consistency.await(request);

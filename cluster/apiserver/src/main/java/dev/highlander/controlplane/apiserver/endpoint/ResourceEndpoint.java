@@ -1,6 +1,7 @@
 package dev.highlander.controlplane.apiserver.endpoint;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.highlander.controlplane.apiserver.fairness.BackgroundWork;
 import dev.highlander.controlplane.apiserver.http.Exchange;
 import dev.highlander.controlplane.apiserver.identity.User;
 import dev.highlander.controlplane.apiserver.kinds.Kind;
@@ -24,6 +25,7 @@ import java.util.List;
 /** Answers requests for resources: what the verb says to the objects, in the representation that the client wants. */
 final class ResourceEndpoint {
     private final ObjectVerbs verbs;
+    private final BackgroundWork background;
     private final WatchEndpoint watches;
     private final Subresources subresources;
     private final ObjectPresenter objects;
@@ -31,10 +33,11 @@ final class ResourceEndpoint {
     private final Results results;
     private final List<ComputedObjects> computed;
 
-    ResourceEndpoint(ObjectVerbs verbs, WatchEndpoint watches, Subresources subresources, ObjectPresenter objects,
+    ResourceEndpoint(ObjectVerbs verbs, BackgroundWork background, WatchEndpoint watches, Subresources subresources, ObjectPresenter objects,
             ListPresenter lists, Results results, List<ComputedObjects> computed) {
         this.computed = List.copyOf(computed);
         this.verbs = verbs;
+        this.background = background;
         this.watches = watches;
         this.subresources = subresources;
         this.objects = objects;
@@ -82,7 +85,7 @@ final class ResourceEndpoint {
             case "deletecollection" -> {
                 WriteRequest write = Writes.deletion(request, registry, user);
                 sendList(request, verbs.deleteCollection(write, ListOptions.read(request, false),
-                        Writes.deleteOptions(request, exchange)), representation, answer);
+                        Writes.deleteOptions(request, exchange), background.bulk()), representation, answer);
             }
             default -> throw ApiStatus.methodNotAllowed();
         }

@@ -8,7 +8,7 @@ import java.time.Duration;
  * @param rate requests a second that each client may go on making for ever, more than 0
  * @param burst how many it may make at once after a rest, at least 1
  * @param seats how many requests are answered at once, watches and streams not counted, at least 1
- * @param queue how many requests of one client may wait for a seat, at least 0
+ * @param queue how many requests of one client may wait for a seat or for the CPUs, at least 0
  * @param patience how long a request may wait before it is refused
  */
 public record FlowLimits(double rate, int burst, int seats, int queue, Duration patience) {

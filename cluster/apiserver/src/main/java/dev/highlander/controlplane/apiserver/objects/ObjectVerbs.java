@@ -11,6 +11,7 @@ import dev.highlander.controlplane.apiserver.status.StatusException;
 import dev.highlander.controlplane.store.Entry;
 import dev.highlander.controlplane.store.Store;
 import java.time.InstantSource;
+import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
@@ -159,8 +160,17 @@ public final class ObjectVerbs {
      * @return what was there to be deleted
      */
     public Listing deleteCollection(WriteRequest request, ListOptions which, DeleteOptions options) {
+        return deleteCollection(request, which, options, Runnable::run);
+    }
+
+    /**
+     * The same at a given pace.
+     *
+     * @param pace runs the deletion of each object on the calling thread, and may wait before it does
+     */
+    public Listing deleteCollection(WriteRequest request, ListOptions which, DeleteOptions options, Executor pace) {
         Listing listing = reading.list(request.kind(), request.namespace(), which);
-        CollectionDeletion.run(request, listing.items(), one -> deletion.delete(one, options));
+        CollectionDeletion.run(request, listing.items(), one -> pace.execute(() -> deletion.delete(one, options)));
         return listing;
     }
 

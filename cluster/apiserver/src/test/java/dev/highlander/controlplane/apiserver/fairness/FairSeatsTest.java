@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.highlander.controlplane.apiserver.fairness.FairSeats.Outcome;
+import dev.highlander.ownership.time.ManualTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class FairSeatsTest {
     private static final Duration LONG = Duration.ofSeconds(30);
 
-    private final FairSeats seats = new FairSeats(1, 10);
+    private final FairSeats seats = new FairSeats(1, 10, Duration.ZERO, new ManualTime());
     private final BlockingQueue<String> seated = new LinkedBlockingQueue<>();
 
     private Thread wait(String client, int place) {

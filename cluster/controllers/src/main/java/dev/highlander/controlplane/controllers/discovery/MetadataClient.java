@@ -1,6 +1,7 @@
 package dev.highlander.controlplane.controllers.discovery;
 
 import dev.highlander.reconcile.informer.PartialMetadata;
+import io.fabric8.kubernetes.api.model.DeleteOptions;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResourceList;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -20,6 +21,8 @@ import java.util.concurrent.Executors;
 /**
  * Reads objects of any kind without their content: the API server sends {@code PartialObjectMetadata} (KEP-2334), which keeps a view of
  * the whole cluster small. A server that does not know this representation sends whole objects, which serve as well.
+ *
+ * <p>It is for garbage collection and namespace deletion, so its requests have background priority and yield to those of users.
  */
 public final class MetadataClient implements AutoCloseable {
     private final ExecutorService executor = Executors
@@ -44,6 +47,11 @@ public final class MetadataClient implements AutoCloseable {
         return client.genericKubernetesResources(resource.context());
     }
 
+    /** Deletes the object or the collection at a path, which may have a query. */
+    public void delete(String path, DeleteOptions options) {
+        client.raw(path, "DELETE", options);
+    }
+
     /** Ends the threads; the connections are the original client's and stay. */
     @Override
     public void close() {
@@ -65,6 +73,8 @@ public final class MetadataClient implements AutoCloseable {
         @Override
         public void before(BasicBuilder builder, HttpRequest request, RequestTags tags) {
             builder.setHeader("Accept", PartialMetadata.ACCEPT);
+            // The lowest urgency of RFC 9218.
+            builder.setHeader("Priority", "u=7");
         }
     }
 }

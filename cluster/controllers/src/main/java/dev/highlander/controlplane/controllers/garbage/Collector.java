@@ -5,7 +5,6 @@ import dev.highlander.controlplane.controllers.discovery.MetadataClient;
 import dev.highlander.reconcile.NamespacedName;
 import io.fabric8.kubernetes.api.model.DeleteOptionsBuilder;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
-import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.dsl.Resource;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
@@ -21,11 +20,9 @@ import org.jspecify.annotations.Nullable;
  * refused (409) if anything has changed since; the change itself makes the item be decided upon again.
  */
 final class Collector {
-    private final KubernetesClient client;
     private final MetadataClient metadata;
 
-    Collector(KubernetesClient client, MetadataClient metadata) {
-        this.client = client;
+    Collector(MetadataClient metadata) {
         this.metadata = metadata;
     }
 
@@ -42,7 +39,7 @@ final class Collector {
                 .withUid(item.uid())
                 .withResourceVersion(item.version()).endPreconditions().build();
         try {
-            client.raw(path(item), "DELETE", options);
+            metadata.delete(path(item), options);
         } catch (KubernetesClientException e) {
             if (e.getCode() != 404) {
                 throw e;

@@ -66,7 +66,7 @@ public final class GarbageCollector implements ControlLoop {
             TimeSource time, int workers) {
         this.client = client;
         this.discovery = new Discovery(client);
-        this.collector = new Collector(client, metadata);
+        this.collector = new Collector(metadata);
         this.fates = Controller.named("garbage-collector").reconciler(this::reconcile).workers(workers).backoff(BACKOFF)
                 .time(time)
                 .build();

@@ -9,10 +9,8 @@ import dev.highlander.controlplane.controllers.loop.ControlLoop;
 import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.reconcile.Backoff;
 import dev.highlander.reconcile.Controller;
-import dev.highlander.reconcile.informer.Informer;
 import dev.highlander.reconcile.Outcome;
-import io.fabric8.kubernetes.api.model.DeleteOptionsBuilder;
-import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
+import dev.highlander.reconcile.informer.Informer;
 import io.fabric8.kubernetes.api.model.Namespace;
 import io.fabric8.kubernetes.api.model.NamespaceBuilder;
 import io.fabric8.kubernetes.api.model.NamespaceCondition;
@@ -46,6 +44,7 @@ public final class NamespaceController implements ControlLoop {
     /** How soon to look again at a namespace whose content is on its way out. */
     private static final Duration SOON = Duration.ofMillis(200);
     private static final Duration LATER = Duration.ofSeconds(5);
+    private static final int PAGE_SIZE = 500;
 
     private final KubernetesClient client;
     private final MetadataClient metadata;
@@ -132,44 +131,14 @@ public final class NamespaceController implements ControlLoop {
             Map<String, Integer> objects,
             Map<String, Integer> finalizers) {
         try {
-            // Most resources have nothing in most namespaces: look first, which is cheap.
-            List<GenericKubernetesResource> left = list(namespace, resource);
-            if (left.isEmpty()) {
-                return;
-            }
-            delete(namespace, resource, left);
-            left = list(namespace, resource);
-            if (!left.isEmpty()) {
-                objects.put(resource.qualifiedName(), left.size());
-            }
-            for (GenericKubernetesResource object : left) {
-                requireNonNullElse(object.getMetadata().getFinalizers(), List.<String>of())
+            new PagedDeletion(metadata, resource, namespace, PAGE_SIZE).run(remaining -> {
+                objects.merge(resource.qualifiedName(), 1, Integer::sum);
+                requireNonNullElse(remaining.getFinalizers(), List.<String>of())
                         .forEach(finalizer -> finalizers.merge(finalizer, 1, Integer::sum));
-            }
+            });
         } catch (KubernetesClientException e) {
             if (e.getCode() != 404 && e.getCode() != 405) {
                 undeleted.put(resource.qualifiedName(), requireNonNullElse(e.getMessage(), e.toString()));
-            }
-        }
-    }
-
-    private List<GenericKubernetesResource> list(String namespace, ApiResource resource) {
-        return metadata.resources(resource).inNamespace(namespace).list().getItems();
-    }
-
-    private void delete(String namespace, ApiResource resource, List<GenericKubernetesResource> objects) {
-        var options = new DeleteOptionsBuilder().withPropagationPolicy("Background").build();
-        if (resource.can("deletecollection")) {
-            client.raw(resource.path(namespace), "DELETE", options);
-            return;
-        }
-        for (GenericKubernetesResource object : objects) {
-            try {
-                client.raw(resource.path(namespace) + "/" + object.getMetadata().getName(), "DELETE", options);
-            } catch (KubernetesClientException e) {
-                if (e.getCode() != 404) {
-                    throw e;
-                }
             }
         }
     }
