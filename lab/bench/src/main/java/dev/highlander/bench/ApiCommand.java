@@ -120,8 +120,9 @@ public final class ApiCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         if (scenario != null) {
-            return run(new Arguments(spec).some("--scenario", List.of(scenario), List.of(Scenario.values()), Scenario::id)
-                    .getFirst());
+            return run(
+                    new Arguments(spec).some("--scenario", List.of(scenario), List.of(Scenario.values()), Scenario::id)
+                            .getFirst());
         }
         RunOptions options = options();
         PrintWriter err = spec.commandLine().getErr();
@@ -147,7 +148,8 @@ public final class ApiCommand implements Callable<Integer> {
         for (String option : List.of("--seconds", "--rounds", "--phases", "--server", "--kubeconfig", "--token", "--ca",
                 "--kubernetes", "--namespace")) {
             if (spec.commandLine().getParseResult().hasMatchedOption(option)) {
-                throw new Arguments(spec).wrong(option + " does not apply to --scenario, which starts its own cluster; remove one of them");
+                throw new Arguments(spec).wrong(
+                        option + " does not apply to --scenario, which starts its own cluster; remove one of them");
             }
         }
         out.check(spec);

@@ -123,15 +123,20 @@ final class OverloadScenario {
                 Row.of("goodput-ratio", "goodput over the peak", goodput / peak, "").atLeast(0.8),
                 Row.of("served-p50", "median of those served", millis(result, Outcome.SERVED, 0.5), "ms"),
                 Row.of("served-p99", "p99 of those served", millis(result, Outcome.SERVED, 0.99), "ms"),
-                Row.of("rejected", "429 with Retry-After", result.count(Outcome.REJECTED), ""),
+                count("rejected", "429 with Retry-After", result, Outcome.REJECTED),
                 Row.of("rejected-p99", "p99 of those rejected", millis(result, Outcome.REJECTED, 0.99), "ms"),
-                Row.of("late", "responses after the timeout", result.count(Outcome.LATE), "").atMost(0),
-                Row.of("failed", "other responses and broken connections", result.count(Outcome.FAILED), "").atMost(0)));
+                count("late", "responses after the timeout", result, Outcome.LATE).atMost(0),
+                count("failed", "other responses and broken connections", result, Outcome.FAILED)
+                        .atMost(0)));
         if (before > 0) {
             rows.add(Row.of("resident-before", "resident memory before", before / MEBI, "MiB"));
             rows.add(Row.of("resident-most", "resident memory at most", most.get() / MEBI, "MiB"));
         }
         return rows;
+    }
+
+    private static Row count(String id, String what, OpenLoop.Result result, Outcome outcome) {
+        return Row.of(id, what, (double) result.count(outcome), "");
     }
 
     private static double millis(OpenLoop.Result result, Outcome outcome, double percentile) {

@@ -63,7 +63,8 @@ final class Population implements AutoCloseable {
         run(target, new Scripts.CreateVaried(target.collection(resource), body, new AtomicInteger()), count, resource);
     }
 
-    private static void run(Target target, Script script, int requests, String prefix) throws LoadException, InterruptedException {
+    private static void run(Target target, Script script, int requests, String prefix)
+            throws LoadException, InterruptedException {
         List<Script> clients = Collections.nCopies(Math.min(CLIENTS, requests), script);
         try (ClosedLoop loop = ClosedLoop.connect(target.endpoint(), clients, target.time())) {
             Measured measured = loop.run(PATIENCE, requests);

@@ -50,7 +50,8 @@ public enum Scenario {
                     new OverloadScenario(server, target, folder.resolve("kubeconfig"), divisor, progress).run();
             };
             return new ClusterReport(began, machine,
-                    "All of \"up\" with " + NODES + " simulated nodes; the clients are administrators in another process.",
+                    "All of \"up\" with " + NODES
+                            + " simulated nodes; the clients are administrators in another process.",
                     Map.of("nodes", NODES), rows);
         }
     }

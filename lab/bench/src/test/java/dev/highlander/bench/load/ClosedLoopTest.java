@@ -58,8 +58,10 @@ class ClosedLoopTest {
         Duration timeout = Duration.ofMinutes(1);
         try (OpenLoop loop = OpenLoop.connect(endpoint, 4, time); OpenLoop none = OpenLoop.connect(endpoint, 0, time)) {
             assertThat(loop.run(new Ask("/readyz", 200), 1000, 4, timeout).count(OpenLoop.Outcome.SERVED)).isEqualTo(4);
-            assertThat(loop.run(new Ask("/readyz", 200), 1000, 4, Duration.ZERO).count(OpenLoop.Outcome.LATE)).isEqualTo(4);
-            assertThat(loop.run(new Ask("/nowhere", 200), 1000, 4, timeout).count(OpenLoop.Outcome.FAILED)).isEqualTo(4);
+            assertThat(loop.run(new Ask("/readyz", 200), 1000, 4, Duration.ZERO).count(OpenLoop.Outcome.LATE))
+                    .isEqualTo(4);
+            assertThat(loop.run(new Ask("/nowhere", 200), 1000, 4, timeout).count(OpenLoop.Outcome.FAILED))
+                    .isEqualTo(4);
             assertThat(none.run(new Ask("/readyz", 200), 1000, 4, timeout).count(OpenLoop.Outcome.UNSENT)).isEqualTo(4);
         }
     }

@@ -33,7 +33,8 @@ final class ResourceEndpoint {
     private final Results results;
     private final List<ComputedObjects> computed;
 
-    ResourceEndpoint(ObjectVerbs verbs, BackgroundWork background, WatchEndpoint watches, Subresources subresources, ObjectPresenter objects,
+    ResourceEndpoint(ObjectVerbs verbs, BackgroundWork background, WatchEndpoint watches, Subresources subresources,
+            ObjectPresenter objects,
             ListPresenter lists, Results results, List<ComputedObjects> computed) {
         this.computed = List.copyOf(computed);
         this.verbs = verbs;

@@ -35,7 +35,6 @@ public final class FlowControl {
     private static final Set<String> HEALTH = Set.of("/healthz", "/livez", "/readyz");
     /** How long a client may have more requests waiting than {@link FlowLimits#queue}. */
     static final Duration BURST = Duration.ofSeconds(1);
-    private static final Runnable NO_SEAT = () -> {};
 
     private final FlowLimits limits;
     private final TimeSource time;
@@ -99,10 +98,10 @@ public final class FlowControl {
 
     Runnable enter(User user, Exchange.Peer peer, @Nullable String priority, RequestInfo request) {
         if (user.isIn(GroupAuthorizer.COMPONENTS)) {
-            return isBackground(priority, request) ? background.enter() : NO_SEAT;
+            return isBackground(priority, request) ? background.enter() : () -> {};
         }
         if (isExempt(user, request)) {
-            return NO_SEAT;
+            return () -> {};
         }
         // Callers in this process have a fixed number of workers, and do not retry after a 429.
         boolean remote = peer.user() == null;
@@ -117,12 +116,12 @@ public final class FlowControl {
             }
             if (request.isLongRunning()) {
                 // It would keep its seat for hours; how many it may begin is what its tokens limit.
-                return NO_SEAT;
+                return () -> {};
             }
             if (!administrator) {
                 return take(seats, user.name() + " at " + peer.address());
             }
-            return remote ? take(administratorSeats, userAtHost(user, peer)) : NO_SEAT;
+            return remote ? take(administratorSeats, userAtHost(user, peer)) : () -> {};
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw ApiStatus.serviceUnavailable("the server is stopping", 1);

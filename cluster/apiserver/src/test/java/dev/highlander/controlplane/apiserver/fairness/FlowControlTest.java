@@ -145,7 +145,7 @@ class FlowControlTest {
     private void overload() {
         enter(JANE, LIST);
         time.pass(SchedulingDelay.PROBE_INTERVAL.plus(SchedulingDelay.LIMIT).plusNanos(1));
-        threads.execute(() -> enter(JANE, LIST));
+        var _ = threads.submit(() -> enter(JANE, LIST));
         awaitWaiting(1);
     }
 

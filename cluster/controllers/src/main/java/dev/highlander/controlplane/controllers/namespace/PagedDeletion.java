@@ -91,7 +91,8 @@ final class PagedDeletion {
         }
         if (resource.can("deletecollection")) {
             metadata.delete(resource.path(namespace) + "?limit=" + pageSize
-                    + (token.isEmpty() ? "" : "&continue=" + URLEncoder.encode(token, StandardCharsets.UTF_8)), OPTIONS);
+                    + (token.isEmpty() ? "" : "&continue=" + URLEncoder.encode(token, StandardCharsets.UTF_8)),
+                    OPTIONS);
             return;
         }
         for (GenericKubernetesResource object : page) {

@@ -65,7 +65,8 @@ class PagedDeletionTest {
                 cluster.forgetHistory();
             }
             cluster.handler().handle(exchange);
-        }, new TrustedUser("controller", List.of("system:masters"))); MetadataClient metadata = new MetadataClient(client)) {
+        }, new TrustedUser("controller", List.of("system:masters")));
+                MetadataClient metadata = new MetadataClient(client)) {
             new PagedDeletion(metadata, resource, "default", PAGE).run(object -> remaining.add(object.getName()));
         }
         return remaining;
