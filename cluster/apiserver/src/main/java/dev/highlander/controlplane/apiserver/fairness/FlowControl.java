@@ -108,7 +108,7 @@ public final class FlowControl {
         boolean administrator = user.isIn(User.MASTERS);
         try {
             if (!administrator) {
-                awaitToken(user.name() + " at " + peer.address());
+                awaitToken(userAtHost(user, peer));
             }
             if (remote) {
                 background.requestArrived();
@@ -119,7 +119,7 @@ public final class FlowControl {
                 return () -> {};
             }
             if (!administrator) {
-                return take(seats, user.name() + " at " + peer.address());
+                return take(seats, userAtHost(user, peer));
             }
             return remote ? take(administratorSeats, userAtHost(user, peer)) : () -> {};
         } catch (InterruptedException e) {
@@ -152,7 +152,7 @@ public final class FlowControl {
         };
     }
 
-    /** Without the port, so that more connections do not get a client more turns. */
+    /** Without the port, so that more connections do not get a client more tokens or turns. */
     private static String userAtHost(User user, Exchange.Peer peer) {
         int port = peer.address().lastIndexOf(':');
         return user.name() + " at " + (port < 0 ? peer.address() : peer.address().substring(0, port));

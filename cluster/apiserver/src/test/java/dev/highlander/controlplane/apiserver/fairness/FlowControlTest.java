@@ -64,6 +64,17 @@ class FlowControlTest {
     }
 
     @Test
+    void aClientsConnectionsShareOneRateLimit() {
+        FlowControl limited = new FlowControl(new FlowLimits(0.001, 1, 10, QUEUE, Duration.ofSeconds(1)), time,
+                new PrometheusRegistry(), runQueue::add);
+        limited.enter(JANE, connection(), null, LIST).run();
+        limited.enter(JANE, new Peer("10.0.0.2:1", null, null), null, LIST).run();
+
+        assertThatThrownBy(() -> limited.enter(JANE, connection(), null, LIST)).isInstanceOfSatisfying(
+                StatusException.class, rejected -> assertThat(rejected.status().code()).isEqualTo(429));
+    }
+
+    @Test
     void aLastingFloodIsCutToTheQueueLimitOverAllItsConnectionsAndOthersAreNot() throws Exception {
         overload();
         List<Future<?>> flood = queue(ADMIN, 2 * QUEUE);
