@@ -11,19 +11,25 @@ import dev.highlander.workloads.guard.Switchover;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.informers.ResourceEventHandler;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
 import java.util.stream.Collectors;
 
 /**
  * Runs the guard's real agent, with a {@link SimulatedGate}, for each guarded pod that a simulated node reports as running. The agents do not watch their
- * Leases, so they learn of a change only when they next read. Thread-safe.
+ * Leases, so they learn of a change only when they next read. They share a few connections, as a thousand TLS clients would take the CPUs that the
+ * cluster needs. Thread-safe.
  */
 final class SimulatedAgents implements ResourceEventHandler<Pod>, AutoCloseable {
+    private static final int CONNECTIONS = 32;
+
+    private final Semaphore connections = new Semaphore(CONNECTIONS, true);
     private final KubernetesApi api;
     private final TimeSource time;
     private final InstantSource clock;
@@ -75,8 +81,25 @@ final class SimulatedAgents implements ResourceEventHandler<Pod>, AutoCloseable 
     }
 
     @Override
-    public void close() {
+    public void close() throws InterruptedException {
         agents.values().forEach(agent -> agent.thread.interrupt());
+        for (Started agent : agents.values()) {
+            agent.thread.join();
+        }
+    }
+
+    private KubernetesApi.Response send(String method, String path, String body) throws IOException {
+        try {
+            connections.acquire();
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException();
+        }
+        try {
+            return api.send(method, path, body);
+        } finally {
+            connections.release();
+        }
     }
 
     private Started start(Pod pod) {
@@ -88,7 +111,7 @@ final class SimulatedAgents implements ResourceEventHandler<Pod>, AutoCloseable 
             if (partitioned.contains(node)) {
                 throw new IOException("node " + node + " is partitioned");
             }
-            return api.send(method, path, body);
+            return send(method, path, body);
         };
         SimulatedGate gate = new SimulatedGate(node, time);
         Agent agent = new Agent(gate,

@@ -69,7 +69,8 @@ final class VariedPods {
             case 1 -> AFFINITY;
             case 2 -> """
                     "topologySpreadConstraints":[{"maxSkew":1,"topologyKey":"kubernetes.io/hostname",\
-                    "whenUnsatisfiable":"ScheduleAnyway","labelSelector":{"matchLabels":{"group":"%s"}}}],""".formatted(group(number));
+                    "whenUnsatisfiable":"ScheduleAnyway","labelSelector":{"matchLabels":{"group":"%s"}}}],"""
+                    .formatted(group(number));
             case 3 -> VOLUMES;
             default -> "";
         };
