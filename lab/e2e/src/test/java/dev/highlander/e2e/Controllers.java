@@ -103,6 +103,7 @@ record Controllers(Cluster cluster, String namespace, String workload, String te
                 assertThat(cluster.kubectl("logs -n " + namespace + " " + Cluster.name(pod)).lines())
                         .as("log of %s", Cluster.name(pod))
                         .filteredOn(line -> !line.matches(".*(violates PodSecurity|cannot be expanded).*")) // the workload's fault
+                        .filteredOn(line -> !line.contains("cannot find RESTMapping")) // for up to 30 s after the CRDs are installed
                         .noneMatch(line -> line.matches("(?i).*(forbidden|denied request|missing permission).*"));
             }
         }

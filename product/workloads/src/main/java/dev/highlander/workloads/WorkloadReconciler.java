@@ -114,9 +114,13 @@ final class WorkloadReconciler implements Reconciler<WorkloadKey> {
         return e.getCode() == 409 || (e.getCode() == 404 && !namespaceMissing);
     }
 
-    /** Whether nothing but another spec or another permission will help. */
+    /**
+     * Whether nothing but another spec or another permission will help. The admission plugin OwnerReferencesPermissionEnforcement learns of a new CRD only
+     * within 30 s, and until then forbids references to its objects.
+     */
     static boolean isFinal(KubernetesClientException refusal) {
-        return refusal.getCode() == 422 || refusal.getCode() == 403;
+        return refusal.getCode() == 422
+                || (refusal.getCode() == 403 && !words(refusal).contains("cannot find RESTMapping"));
     }
 
     /** Where a workload stands whose object the API server has refused. */
