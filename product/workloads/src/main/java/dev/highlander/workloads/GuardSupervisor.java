@@ -153,8 +153,9 @@ final class GuardSupervisor implements LeaseWatch.Listener {
         if (read.isEmpty()) {
             read = lease.write(known.observer.placeholder(duration, clock.instant()));
         }
-        long arrivedAt = watched.map(LeaseWatch.Seen::at).orElseGet(time::nanos);
-        Duration left = read.map(record -> known.observer.observe(record, duration, arrivedAt)).orElse(poll);
+        Duration left = read.map(record -> watched.isPresent()
+                ? known.observer.observe(record, duration, watched.get().at())
+                : known.observer.observe(record, duration)).orElse(poll);
         if (read.isPresent() && left.isZero() && !read.get().isFree()) {
             read = lease.write(read.get().expired(clock.instant()));
         }

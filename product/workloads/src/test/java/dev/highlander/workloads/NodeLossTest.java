@@ -54,13 +54,15 @@ class NodeLossTest {
                         name));
     }
 
-    /** Takes the lease for the workload's pod, and waits until the leader has seen it. */
+    /** Takes the lease for the workload's pod, and waits until the leader and its watch have seen it. */
     private static void hold(WorkloadCluster cluster, String name, String node) throws IOException {
         Pod pod = pod(cluster, name).orElseThrow();
         new KubernetesGuardLease(lease(cluster, name),
                 new LeaseRecord.Candidate(pod.getMetadata().getName(), pod.getMetadata().getUid(), node, LEASE), "",
                 cluster.time, cluster.clock).hold("claim", true);
-        cluster.until(name + " holds", () -> holder(cluster, name).equals(pod.getMetadata().getName()));
+        cluster.until(name + " holds",
+                () -> holder(cluster, name).equals(pod.getMetadata().getName()) && !cluster.leader()
+                        .inspect(guarded(name).key()).holders().tenures().isEmpty());
     }
 
     private static RemoteLeaseObject lease(WorkloadCluster cluster, String name) {

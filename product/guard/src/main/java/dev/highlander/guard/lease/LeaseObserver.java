@@ -27,16 +27,19 @@ public final class LeaseObserver {
      * @return how much longer it must stay unchanged before its holder has stopped for certain
      */
     public Duration observe(LeaseRecord record, Duration usual) {
-        return observe(record, usual, time.nanos());
+        return observe(record, usual, state(record).equals(seen) ? seenAt : time.nanos());
     }
 
-    /** The same for a record that arrived earlier, at this reading of the clock. */
-    public Duration observe(LeaseRecord record, Duration usual, long arrivedAt) {
-        List<String> now = List.of(record.get(Field.EPOCH), record.get(Field.CLAIM), record.get(Field.RENEWED),
-                record.get(Field.RELEASED));
-        if (!now.equals(seen)) {
+    /**
+     * The same for a record from a watch, which also sees the versions that this observer has skipped: an edit may have restored the one seen last.
+     *
+     * @param changedAt when the watch last saw the Lease change, by this observer's clock
+     */
+    public Duration observe(LeaseRecord record, Duration usual, long changedAt) {
+        List<String> now = state(record);
+        if (!now.equals(seen) || changedAt - seenAt > 0) {
             seen = now;
-            seenAt = arrivedAt;
+            seenAt = changedAt;
         }
         highestEpoch = Math.max(highestEpoch, record.epoch());
         // A lower epoch than before is a restored copy, and says nothing about who runs.
@@ -57,6 +60,11 @@ public final class LeaseObserver {
     /** The record to create where none was found. */
     public LeaseRecord placeholder(Duration usual, Instant now) {
         return LeaseRecord.placeholder(highestEpoch, longer(longest, usual), now);
+    }
+
+    private static List<String> state(LeaseRecord record) {
+        return List.of(record.get(Field.EPOCH), record.get(Field.CLAIM), record.get(Field.RENEWED),
+                record.get(Field.RELEASED));
     }
 
     private static Duration longer(Duration one, Duration other) {

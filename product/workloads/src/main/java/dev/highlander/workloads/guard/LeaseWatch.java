@@ -1,6 +1,7 @@
 package dev.highlander.workloads.guard;
 
 import dev.highlander.guard.lease.LeaseRecord;
+import dev.highlander.guard.lease.LeaseRecord.Field;
 import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.reconcile.informer.Informers;
 import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
@@ -29,7 +30,7 @@ public final class LeaseWatch implements AutoCloseable {
     /**
      * A version of a Lease.
      *
-     * @param at when it arrived, by {@link TimeSource#nanos}
+     * @param at when the last change arrived, by {@link TimeSource#nanos}; a request for a switchover does not count
      */
     public record Seen(LeaseRecord record, long at) {}
 
@@ -94,10 +95,10 @@ public final class LeaseWatch implements AutoCloseable {
             } catch (IOException e) {
                 throw new UncheckedIOException("cannot read the Lease " + key, e);
             }
-            Seen before = leases.put(key, new Seen(record, time.nanos()));
-            boolean renewal = before != null && before.record
-                    .with(LeaseRecord.Field.RENEWED, record.get(LeaseRecord.Field.RENEWED)).fields()
-                    .equals(record.fields());
+            Seen before = leases.get(key);
+            long at = before != null && isSameBut(Field.SWITCHOVER, before.record, record) ? before.at : time.nanos();
+            leases.put(key, new Seen(record, at));
+            boolean renewal = before != null && isSameBut(Field.RENEWED, before.record, record);
             listeners.forEach(listener -> listener.changed(key, Optional.of(record), renewal));
         }
 
@@ -110,6 +111,10 @@ public final class LeaseWatch implements AutoCloseable {
         public void onDelete(Lease lease, boolean finalStateUnknown) {
             leases.remove(key(lease));
             listeners.forEach(listener -> listener.changed(key(lease), Optional.empty(), false));
+        }
+
+        private static boolean isSameBut(Field field, LeaseRecord one, LeaseRecord other) {
+            return one.with(field, other.get(field)).fields().equals(other.fields());
         }
 
         private static String key(Lease lease) {
