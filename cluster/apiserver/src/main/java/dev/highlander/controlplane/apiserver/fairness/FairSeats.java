@@ -78,9 +78,9 @@ final class FairSeats {
     /**
      * Waits for a seat.
      *
-     * @param patience how long at the most
+     * @param timeout how long at the most
      */
-    Outcome take(String client, Duration patience) throws InterruptedException {
+    Outcome take(String client, Duration timeout) throws InterruptedException {
         Ticket ticket;
         synchronized (this) {
             if (free > 0) {
@@ -91,7 +91,7 @@ final class FairSeats {
             join(client, ticket);
         }
         try {
-            if (!ticket.called.await(patience.toNanos(), TimeUnit.NANOSECONDS)) {
+            if (!ticket.called.await(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
                 withdraw(client, ticket);
             }
             return ticket.outcome;
