@@ -16,7 +16,7 @@ import java.util.Optional;
 public record GuardSettings(String name, Duration leaseDuration, boolean perOrdinal, boolean readyStandbys, String work,
         String image, Optional<SharedStore> store) {
     /** The name that {@code highlander image} gives the image unless it is told another. */
-    public static final String DEFAULT_IMAGE = "k8-highlander:0.1.0-SNAPSHOT";
+    public static final String DEFAULT_IMAGE = "k8-highlander:0.3.0-SNAPSHOT";
 
     /** The {@link #name} for a workload or an object of some kind. */
     public static String name(String kind, String workload) {
