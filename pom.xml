@@ -85,6 +85,12 @@
     <jmh.version>1.37</jmh.version>
     <jqwik.version>1.10.1</jqwik.version>
     <jspecify.version>1.0.1</jspecify.version>
+    <!-- The starter is compiled against the oldest supported versions; an application's BOM replaces them. -->
+    <spring-boot.version>3.5.16</spring-boot.version>
+    <spring-boot-4.version>4.0.10</spring-boot-4.version>
+    <spring-data-redis.version>3.5.13</spring-data-redis.version>
+    <micrometer.version>1.15.12</micrometer.version>
+    <shedlock.version>7.10.1</shedlock.version>
     <junit.version>6.1.3</junit.version>
     <lettuce.version>7.7.0.RELEASE</lettuce.version>
     <logback.version>1.5.18</logback.version>

@@ -17,7 +17,6 @@
 
   <properties>
     <java.release>${java.library.release}</java.release>
-    <shedlock.version>7.10.1</shedlock.version>
   </properties>
 
   <dependencies>

@@ -17,11 +17,6 @@
 
   <properties>
     <java.release>${java.library.release}</java.release>
-    <!-- Compiled against the oldest supported versions; an application's BOM replaces them. -->
-    <spring-boot.version>3.5.16</spring-boot.version>
-    <spring-boot-4.version>4.0.10</spring-boot-4.version>
-    <spring-data-redis.version>3.5.13</spring-data-redis.version>
-    <micrometer.version>1.15.12</micrometer.version>
   </properties>
 
   <dependencies>

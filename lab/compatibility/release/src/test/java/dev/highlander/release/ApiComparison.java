@@ -27,7 +27,7 @@ import javassist.Modifier;
 import javassist.NotFoundException;
 import javassist.bytecode.AnnotationDefaultAttribute;
 
-/** Runs japicmp over the public and protected API of two sets of classes. */
+/** Runs japicmp over the public and protected API of two sets of classes, apart from packages named {@code internal}. */
 final class ApiComparison {
     private ApiComparison() {}
 
@@ -40,10 +40,11 @@ final class ApiComparison {
         options.setNewClassPath(classPath(after));
         SortedSet<String> breaks = new TreeSet<>();
         for (JApiClass type : new JarArchiveComparator(options).compare(archives(before), archives(after))) {
-            if (type.getOldClass().isEmpty() || !isAccessible(type.getOldClass().get())) {
+            String name = type.getFullyQualifiedName();
+            if (type.getOldClass().isEmpty() || !isAccessible(type.getOldClass().get())
+                    || name.contains(".internal.")) {
                 continue;
             }
-            String name = type.getFullyQualifiedName();
             add(breaks, name, type);
             if (type.getNewClass().isPresent()) {
                 add(breaks, name + " superclass", type.getSuperclass());

@@ -26,19 +26,31 @@ final class Cluster {
         return directory.resolve("config.yaml");
     }
 
+    Path data() {
+        return directory.resolve("data");
+    }
+
     Path kubeconfig() {
-        return directory.resolve("data/kubeconfig");
+        return data().resolve("kubeconfig");
     }
 
     Child up(Build build, Object... more) throws IOException {
         return start(build, "(Ctrl-C stops everything)",
-                Stream.concat(Stream.of("up", "--data-dir", directory.resolve("data"), "--api-port", apiPort,
+                Stream.concat(Stream.of("up", "--data-dir", data(), "--api-port", apiPort,
                         "--runtime", "process", "--service-cluster-ip-range", SERVICE_RANGE), Stream.of(more)));
     }
 
     Child controller(Build build, String id) throws IOException {
         return start(build, ConsoleClient.URL,
                 Stream.of("controller", "--id", id, "--storage-type", "lease", "--kubeconfig", kubeconfig()));
+    }
+
+    /** Runs a command to its end, which must be a success, and returns its output. */
+    String run(Build build, Object... command) throws IOException, InterruptedException {
+        try (Child child = build.start(Files.createTempFile(directory, "command-", ".log"), Main.class, command)) {
+            child.awaitSuccess();
+            return child.output();
+        }
     }
 
     /** The client keeps the credentials that the kubeconfig has now. */

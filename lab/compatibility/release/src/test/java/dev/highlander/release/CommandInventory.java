@@ -53,12 +53,18 @@ final class CommandInventory {
         }
         Object byDefault = argument.defaultValue() != null ? argument.defaultValue() : argument.initialValue();
         if (byDefault != null && !argument.required() && !Set.of("", "[]").contains(byDefault.toString())) {
-            attributes.put("default", byDefault.toString());
+            attributes.put("default", portable(byDefault.toString()));
         }
         Object[] choices = argument.auxiliaryTypes()[0].getEnumConstants();
         if (choices != null) {
             ArrayNode values = attributes.putArray("enum");
             Stream.of(choices).forEach(choice -> values.add(choice.toString().toLowerCase(Locale.ROOT)));
         }
+    }
+
+    /** Without the home directory and the tag of Highlander's own image, which differ between users and versions. */
+    private static String portable(String value) {
+        return value.replace(System.getProperty("user.home") + "/.", "~/.").replaceFirst("^k8-highlander:.*",
+                "k8-highlander:VERSION");
     }
 }

@@ -23,6 +23,10 @@ final class ConsoleClient {
         base = URI.create(child.awaitOutput(URL));
     }
 
+    URI url() {
+        return base;
+    }
+
     String get(String path) throws IOException, InterruptedException {
         return send(HttpRequest.newBuilder(base.resolve(path)));
     }

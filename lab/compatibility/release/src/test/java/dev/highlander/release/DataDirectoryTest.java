@@ -3,13 +3,16 @@ package dev.highlander.release;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.highlander.controlplane.store.backup.Backup;
+import dev.highlander.controlplane.store.tree.EntryTree;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** The released {@code up} is stopped in good order, and the working tree's starts on its data directory. */
 class DataDirectoryTest {
@@ -51,19 +54,23 @@ class DataDirectoryTest {
             {apiVersion: v1, kind: Service, metadata: {name: web, namespace: team}, spec: {ports: [{port: 80}]}}
             """;
 
-    @Test
-    void objectsCredentialsVolumesAndEpochsSurvive(@TempDir Path directory) throws Exception {
+    @ParameterizedTest
+    @EnumSource
+    void objectsCredentialsVolumesAndEpochsSurvive(Release release, @TempDir Path directory) throws Exception {
         Cluster cluster = new Cluster(directory);
         Files.writeString(cluster.config(), CONFIG.replace("@DIRECTORY@", directory.toString()));
         List<HasMetadata> objects;
         long epoch;
         KubernetesClient withOldCredentials;
-        try (Child old = cluster.up(Release.build())) {
+        try (Child old = cluster.up(release.build())) {
             ConsoleClient console = new ConsoleClient(old);
             awaitStarts(directory, console, 1);
             epoch = console.json("/status").path("epoch").asLong();
             withOldCredentials = cluster.client();
             objects = withOldCredentials.resourceList(OBJECTS).serverSideApply();
+        }
+        if (release != Release.V0_1_0) {
+            assertBackupOpens(release, cluster, directory.resolve("backup.zip"));
         }
 
         try (KubernetesClient client = withOldCredentials; Child up = cluster.up(Build.current())) {
@@ -73,6 +80,17 @@ class DataDirectoryTest {
             awaitStarts(directory, console, 2);
             assertThat(console.json("/status").path("epoch").asLong()).isEqualTo(epoch + 1);
         }
+    }
+
+    /** Reading verifies the objects against the digest that the release wrote. */
+    private static void assertBackupOpens(Release release, Cluster cluster, Path file) throws Exception {
+        cluster.run(release.build(), "store", "backup", file, "--data-dir", cluster.data());
+        Backup backup = Backup.read(file);
+        EntryTree objects = backup.root().tree();
+        assertThat(objects.slice(0, objects.size())).extracting(entry -> entry.key().name()).contains("team",
+                "settings", "login", "web");
+        assertThat(backup.keys()).isNotEmpty()
+                .allSatisfy((name, pem) -> assertThat(cluster.data().resolve("pki").resolve(name)).hasContent(pem));
     }
 
     private static void awaitStarts(Path directory, ConsoleClient console, int starts) {

@@ -35,8 +35,7 @@ final class FingerprintInventory {
                 .config().workloads()) {
             add(inventory, "file", workload);
             for (JsonNode entry : lists.path(workload.key().kind().configList())) {
-                // The release requires a script in custom resources.
-                if (entry.path("name").asText().equals(workload.key().name()) && entry.has("script")) {
+                if (entry.path("name").asText().equals(workload.key().name())) {
                     ObjectNode spec = entry.deepCopy();
                     spec.remove("name");
                     Problems problems = new Problems();

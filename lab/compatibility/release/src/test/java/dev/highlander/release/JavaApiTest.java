@@ -9,11 +9,15 @@ import java.util.List;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class JavaApiTest {
-    @Test
-    void theReleasedApiIsBinaryAndSourceCompatible() throws Exception {
-        assertThat(String.join("\n", ApiComparison.breaks(Release.build().classes(), Build.current().classes())))
+    @ParameterizedTest
+    @EnumSource
+    void theReleasedApiIsBinaryAndSourceCompatible(Release release) throws Exception {
+        assertThat(String.join("\n", ApiComparison.breaks(release.build().classes(), Build.current().classes())))
                 .as("incompatible changes; keep the old element and deprecate it").isEmpty();
     }
 
@@ -61,6 +65,15 @@ class JavaApiTest {
                 "Api#close(): METHOD_NOW_THROWS_CHECKED_EXCEPTION",
                 "Api#take(java.util.List): METHOD_PARAMETER_GENERICS_CHANGED")
                 .noneMatch(line -> line.matches(".*([aA]dded|optional|AUTO|[iI]nternal).*:.*"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"a.internal, 0", "a.internal.b, 0", "a.internals, 1"})
+    void packagesNamedInternalAreNoApi(String name, int breaks, @TempDir Path folder) throws Exception {
+        Path before = compile(folder.resolve("before"), "package " + name + "; public class Api { public int gone; }");
+        Path after = compile(folder.resolve("after"), "package " + name + "; public class Api {}");
+
+        assertThat(ApiComparison.breaks(List.of(before), List.of(after))).hasSize(breaks);
     }
 
     private static Path compile(Path directory, String source) throws IOException {

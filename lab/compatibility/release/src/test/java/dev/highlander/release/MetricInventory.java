@@ -1,6 +1,9 @@
 package dev.highlander.release;
 
 import dev.highlander.app.roles.ShardMetrics;
+import dev.highlander.app.controller.ConfiguredCertificate;
+import dev.highlander.app.up.CertificateMetrics;
+import dev.highlander.controlplane.apiserver.objects.StorageQuota;
 import dev.highlander.console.metrics.HighlanderMetrics;
 import dev.highlander.console.metrics.StateMetrics;
 import dev.highlander.console.model.StatusSource;
@@ -16,6 +19,7 @@ import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.lang.reflect.Field;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 
 /** Lists the metrics that the parts register. A scrape would miss every labelled metric that has no sample yet. */
@@ -28,6 +32,7 @@ final class MetricInventory {
             HighlanderMetrics controller = new HighlanderMetrics(redis);
             var _ = controller.raft(() -> 0, () -> 0);
             StateMetrics.register(controller.registry(), Samples.of(StatusSource.class));
+            ConfiguredCertificate.exportExpiry(List.of(), controller.registry());
             add(inventory, controller.registry());
         }
         PrometheusRegistry others = new PrometheusRegistry();
@@ -37,6 +42,8 @@ final class MetricInventory {
             var _ = new FlowControl(FlowLimits.DEFAULT, time, others);
             var _ = new StoreMetrics(others);
             StoreMetrics.register(others, Samples.of(Store.class), Samples.of(Registry.class));
+            new StorageQuota(Samples.of(Store.class), StorageQuota.NONE).register(others);
+            CertificateMetrics.register(others, Map::of);
             add(inventory, others);
         }
         return inventory;

@@ -8,23 +8,36 @@ import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** The last release, compiled from git history by one javac run and cached under {@code target/}. */
-final class Release {
-    static final String COMMIT = "b08aa5fca66416f45e78c3d5747bce4fea29195a";
+/** The releases, each compiled from git history by one javac run and cached under {@code target/}. */
+enum Release {
+    V0_1_0("b08aa5fca66416f45e78c3d5747bce4fea29195a"),
+    V0_2_0("e93d3935969014c69557372be505c3ab50e29857");
+
+    static final Release LATEST = V0_2_0;
 
     private static final String RESOURCES = "/src/main/resources/";
+    private static final String SERVICES = "META-INF/services/";
 
-    private Release() {}
+    private final String commit;
+
+    Release(String commit) {
+        this.commit = commit;
+    }
+
+    String commit() {
+        return commit;
+    }
 
     /** Skips the calling test where the history is missing, or fails it if {@code CI=true}. */
-    static synchronized Build build() throws IOException, InterruptedException {
+    synchronized Build build() throws IOException, InterruptedException {
         Path home = Build.current().home();
-        Path cache = Files.createDirectories(home.resolve("lab/compatibility/release/target/release-" + COMMIT));
+        Path cache = Files.createDirectories(home.resolve("lab/compatibility/release/target/release-" + commit));
         Path sources = cache.resolve("sources");
         Path classes = cache.resolve("classes");
         Path complete = cache.resolve("complete");
@@ -36,13 +49,14 @@ final class Release {
     }
 
     /** Writes the release's files from the repository to a zip file in the given directory. */
-    static Path archive(Path repository, Path directory, Map<String, String> environment)
+    Path archive(Path repository, Path directory, Map<String, String> environment)
             throws InterruptedException {
         Path zip = directory.resolve("sources.zip");
         String problem;
-        // bench/peers adapts other products to the benchmarks. It is no API, and needs their libraries.
+        // The example projects and the benchmarks' adapters to other products are no API, and need other libraries.
         try (Child git = Child.start(new ProcessBuilder("git", "-C", repository.toString(), "archive", "--format=zip",
-                "-0", "--output=" + zip, COMMIT, "*/src/main/*", "deploy", "examples", "highlander", ":!bench/peers"),
+                "-0", "--output=" + zip, commit, "*/src/main/*", "deploy", "examples", "highlander", ":!*bench/peers/*",
+                ":!examples/*/src/*"),
                 directory.resolve("git.log"))) {
             if (git.awaitExit() == 0) {
                 return zip;
@@ -51,7 +65,7 @@ final class Release {
         } catch (IOException e) {
             problem = e.toString();
         }
-        String message = "cannot read the released commit " + COMMIT + " from " + repository + " (" + problem
+        String message = "cannot read the released commit " + commit + " from " + repository + " (" + problem
                 + "); use a git clone with full history, or run: git fetch --unshallow";
         if ("true".equals(environment.get("CI"))) {
             throw new IllegalStateException(message);
@@ -71,12 +85,22 @@ final class Release {
                 if (name.contains("/src/main/java/") && name.endsWith(".java")) {
                     java.add(sources.resolve(name));
                 } else if (name.contains(RESOURCES)) {
-                    copy(entry, classes.resolve(name.substring(name.indexOf(RESOURCES) + RESOURCES.length())));
+                    copyResource(entry, classes, name.substring(name.indexOf(RESOURCES) + RESOURCES.length()));
                 }
             }
         }
         Files.delete(zip);
         return java;
+    }
+
+    /** Several modules may provide the same service, so those files are joined. */
+    private static void copyResource(Path from, Path classes, String name) throws IOException {
+        Path to = classes.resolve(name);
+        if (name.startsWith(SERVICES) && Files.exists(to)) {
+            Files.writeString(to, "\n" + Files.readString(from), StandardOpenOption.APPEND);
+        } else {
+            copy(from, to);
+        }
     }
 
     private static void copy(Path from, Path to) throws IOException {

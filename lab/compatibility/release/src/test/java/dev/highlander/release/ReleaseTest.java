@@ -11,13 +11,13 @@ import org.opentest4j.TestAbortedException;
 class ReleaseTest {
     @Test
     void missingHistorySkipsATestAndNamesTheRemedy(@TempDir Path empty) {
-        assertThatThrownBy(() -> Release.archive(empty.resolve("clone"), empty, Map.of()))
+        assertThatThrownBy(() -> Release.LATEST.archive(empty.resolve("clone"), empty, Map.of()))
                 .isInstanceOf(TestAbortedException.class).hasMessageContaining("git fetch --unshallow");
     }
 
     @Test
     void missingHistoryFailsInContinuousIntegration(@TempDir Path empty) {
-        assertThatThrownBy(() -> Release.archive(empty.resolve("clone"), empty, Map.of("CI", "true")))
-                .isInstanceOf(IllegalStateException.class).hasMessageContaining(Release.COMMIT);
+        assertThatThrownBy(() -> Release.LATEST.archive(empty.resolve("clone"), empty, Map.of("CI", "true")))
+                .isInstanceOf(IllegalStateException.class).hasMessageContaining(Release.LATEST.commit());
     }
 }

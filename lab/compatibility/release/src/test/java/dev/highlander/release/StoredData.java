@@ -35,6 +35,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 
@@ -57,7 +58,7 @@ final class StoredData {
     public static void main(String[] arguments) {
         try {
             write(new Stores(Path.of(arguments[0]), Integer.parseInt(arguments[1]), Integer.parseInt(arguments[2]),
-                    Integer.parseInt(arguments[3]), Path.of(arguments[4])));
+                    Integer.parseInt(arguments[3]), Path.of(arguments[4])), Release.valueOf(arguments[5]));
         } catch (Exception e) {
             LoggerFactory.getLogger(StoredData.class).error("cannot write the data", e);
             Runtime.getRuntime().halt(1);
@@ -65,7 +66,7 @@ final class StoredData {
         Runtime.getRuntime().halt(0);
     }
 
-    private static void write(Stores stores) throws Exception {
+    private static void write(Stores stores, Release release) throws Exception {
         Store journal = stores.journal();
         writeObjects(journal, "early");
         await().atMost(Stores.TIMEOUT).until(() -> {
@@ -93,11 +94,24 @@ final class StoredData {
         writeLeases(raft.leases());
         get(raft.map().put("in-snapshot", "größe"));
         get(raft.map().put("overwritten", "first"));
+        if (release != Release.V0_1_0) {
+            await().atMost(Stores.TIMEOUT).until(() -> raft.version() == 2);
+        }
         get(raft.snapshot());
         get(raft.map().put("overwritten", "second"));
         get(raft.map().put("in-log", "tail"));
+        // Version 2 puts concurrent writes into one log entry.
+        for (var write : IntStream.range(0, 50).mapToObj(i -> raft.map().put("batch-" + i, "value")).toList()) {
+            get(write);
+        }
         acquire(raft.leases(), LeaseName.of("in-log"));
         expect(stores, "raft", describe(raft));
+
+        if (release != Release.V0_1_0) {
+            StoredGuardLease guard = new StoredGuardLease(stores.kubernetes());
+            guard.write();
+            expect(stores, "guard", guard.describe());
+        }
 
         stores.sqlFence().createTable();
         for (Stores.Fences kind : Stores.Fences.values()) {

@@ -8,6 +8,7 @@ import static dev.highlander.release.StoredData.TTL;
 import static dev.highlander.release.StoredData.describe;
 import static dev.highlander.release.StoredData.get;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.highlander.controlplane.store.Change;
 import dev.highlander.controlplane.store.Key;
@@ -27,16 +28,21 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.AfterParameterizedClassInvocation;
+import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import redis.embedded.core.ExecutableProvider;
 
-/** The release fills every store and crashes. The working tree must read the same content and continue its revisions and epochs. */
+/** Each release fills every store and crashes. The working tree must read the same content and continue its revisions and epochs. */
+@ParameterizedClass
+@EnumSource(Release.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class StoredDataTest {
     private static final HolderId NEXT = HolderId.of("new", "2");
@@ -44,24 +50,28 @@ class StoredDataTest {
     private final Deque<AutoCloseable> open = new ArrayDeque<>();
     private Stores stores;
 
-    @BeforeAll
+    @Parameter
+    Release release;
+
+    @BeforeParameterizedClassInvocation(injectArguments = false)
     void writeWithTheRelease(@TempDir Path directory) throws Exception {
-        Build release = Release.build();
+        Build build = release.build();
         EmbeddedPostgres postgres = closeLater(EmbeddedPostgres.builder().setServerConfig("fsync", "off")
                 .setPGStartupWait(Child.TIMEOUT).start());
         TestCluster cluster = closeLater(TestCluster.start());
         stores = closeLater(
                 new Stores(directory, postgres.getPort(), startRedis(directory), Child.freePort(),
                         cluster.kubeconfig()));
-        try (Child writer = release.start(directory.resolve("writer.log"), StoredData.class, stores.arguments())) {
+        try (Child writer = build.start(directory.resolve("writer.log"), StoredData.class,
+                Stream.concat(Stream.of(stores.arguments()), Stream.of(release)).toArray())) {
             writer.awaitSuccess();
         }
     }
 
-    @AfterAll
+    @AfterParameterizedClassInvocation(injectArguments = false)
     void stop() throws Exception {
-        for (AutoCloseable resource : open) {
-            resource.close();
+        while (!open.isEmpty()) {
+            open.pop().close();
         }
     }
 
@@ -107,6 +117,13 @@ class StoredDataTest {
             assertThat(replica.term()).isGreaterThan(1);
             assertLeasesContinue(replica.leases());
         }
+    }
+
+    @Test
+    void aGuardsLeaseKeepsEveryField() throws Exception {
+        assumeTrue(release != Release.V0_1_0, "0.1.0 has no guard");
+        assertThat(new StoredGuardLease(stores.kubernetes()).describe()).contains("HOLDER=100")
+                .isEqualTo(expected("guard"));
     }
 
     @ParameterizedTest

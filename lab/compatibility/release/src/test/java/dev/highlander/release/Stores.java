@@ -158,7 +158,7 @@ final class Stores implements AutoCloseable {
                 keys.toArray(String[]::new), values.toArray(String[]::new)));
     }
 
-    private KubernetesClient kubernetes() {
+    KubernetesClient kubernetes() {
         KubernetesClient client = new KubernetesClientBuilder().withConfig(Config.fromKubeconfig(kubeconfig.toFile()))
                 .build();
         closers.push(client::close);

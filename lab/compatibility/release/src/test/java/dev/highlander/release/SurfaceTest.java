@@ -10,7 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Compares the user interface with the snapshots of the release. With {@code -Dhighlander.snapshots=write} it first takes them from the release. */
+/** Compares the user interface with the snapshots of the latest release. With {@code -Dhighlander.snapshots=write} it first takes them from the release. */
 class SurfaceTest {
     private static final Path SNAPSHOTS = Build.current().home()
             .resolve("lab/compatibility/release/src/test/snapshots");
@@ -21,7 +21,7 @@ class SurfaceTest {
     @BeforeAll
     static void takeInventory() throws IOException, InterruptedException {
         if ("write".equals(System.getProperty("highlander.snapshots"))) {
-            take(Release.build(), Files.createDirectories(SNAPSHOTS));
+            take(Release.LATEST.build(), Files.createDirectories(SNAPSHOTS));
         }
         take(Build.current(), current);
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.highlander.resources.custom.WorkloadRecord;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -34,8 +35,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** The release runs workloads of every kind with real processes, and the working tree takes over. */
+/** A release runs workloads of every kind with real processes, and the working tree takes over. */
 class UpgradeTest {
     private static final String PROGRAM = "highlander.plexobject.io/program";
     /** These name the leader, so their values change with it. */
@@ -66,13 +69,36 @@ class UpgradeTest {
     }
 
     @Test
-    void aNewControllerRestartsNoPodAndUsesTheNewRenderingForTheNextPod() throws Exception {
-        Build release = Release.build();
+    void aNewControllerRestartsNoPodOfTheLatestRelease() throws Exception {
+        Build release = Release.LATEST.build();
+        try (Child _ = cluster.up(Build.current(), "--controllers", 0); KubernetesClient client = cluster.client()) {
+            Before before;
+            try (Child old = cluster.controller(release, "old")) {
+                ConsoleClient console = new ConsoleClient(old);
+                run(console, client);
+                // From here on, only their WorkloadRecords say that these have completed.
+                eventually().untilAsserted(() -> assertThat(
+                        client.resources(WorkloadRecord.class).inNamespace("default").list().getItems())
+                        .filteredOn(record -> !record.getSpec().completion().fingerprint().isEmpty()).hasSize(2));
+                names("done").forEach(name -> pods(client, name).forEach(pod -> client.resource(pod).delete()));
+                eventually().until(() -> names("done").stream().allMatch(name -> pods(client, name).isEmpty()));
+                before = observe(console, client);
+            }
+            try (Child next = cluster.controller(Build.current(), "next")) {
+                assertUndisturbed(before, new ConsoleClient(next), client);
+            }
+        }
+    }
+
+    @Test
+    void aNewControllerRestartsNoPodOfTheFirstReleaseAndUsesTheNewRenderingForTheNextPod() throws Exception {
+        Build release = Release.V0_1_0.build();
         try (Child _ = cluster.up(Build.current(), "--controllers", 0); KubernetesClient client = cluster.client()) {
             Before before;
             try (Child old = cluster.controller(release, "old")) {
                 before = run(new ConsoleClient(old), client);
             }
+            assertThat(client.pods().inNamespace("default").list().getItems()).noneMatch(UpgradeTest::hasNewRendering);
             try (Child first = cluster.controller(Build.current(), "first")) {
                 assertUndisturbed(before, new ConsoleClient(first), client);
             }
@@ -93,11 +119,12 @@ class UpgradeTest {
         }
     }
 
-    @Test
+    @ParameterizedTest
+    @EnumSource
     @Tag("long")
-    void aNewUpAdoptsEveryPodAndUsesTheNewRenderingAtARestart() throws Exception {
+    void aNewUpAdoptsEveryPodAndUsesTheNewRenderingAtARestart(Release release) throws Exception {
         Before before;
-        try (Child old = cluster.up(Release.build()); KubernetesClient client = cluster.client()) {
+        try (Child old = cluster.up(release.build()); KubernetesClient client = cluster.client()) {
             before = run(new ConsoleClient(old), client);
             old.kill();
         }
@@ -130,8 +157,11 @@ class UpgradeTest {
                     .allSatisfy(cron -> assertThat(pods(client, cron)).anyMatch(Readiness::isPodReady));
             assertHealthy(console);
         });
-        assertThat(client.pods().inNamespace("default").list().getItems()).noneMatch(UpgradeTest::hasNewRendering);
-        return new Before(objects(client), marks(client), starts, phases(console), status(console),
+        return observe(console, client);
+    }
+
+    private Before observe(ConsoleClient console, KubernetesClient client) throws Exception {
+        return new Before(objects(client), marks(client), workloads.starts(), phases(console), status(console),
                 console.json("/status").path("epoch").asLong());
     }
 
@@ -177,7 +207,7 @@ class UpgradeTest {
     private static Map<String, String> phases(ConsoleClient console) throws IOException, InterruptedException {
         Map<String, String> phases = new TreeMap<>();
         console.workloads().forEach((name, status) -> phases.put(name, status.path("phase").asText()));
-        // The release wrongly says Scheduled during a run that was started by hand.
+        // 0.1.0 wrongly says Scheduled during a run that was started by hand.
         names("cron").forEach(phases::remove);
         return phases;
     }
@@ -224,6 +254,7 @@ class UpgradeTest {
         return client.pods().inNamespace("default").withLabel("app", workload).list().getItems();
     }
 
+    /** Since 0.2.0. */
     private static boolean hasNewRendering(Pod pod) {
         return pod.getMetadata().getAnnotations().containsKey(PROGRAM);
     }

@@ -1,4 +1,4 @@
-# Each kind with the fewest fields, with a command instead of a script, and with every field of the release.
+# Each kind with the fewest fields, with a command instead of a script, with every field of 0.1.0, and with those that 0.2.0 added.
 workloads:
   processes:
     - &least {name: least, image: "busybox:1.36", script: {commands: ["echo $$ $(date)"]}}
@@ -37,13 +37,36 @@ workloads:
               nodeSelectorTerms: [{matchExpressions: [{key: zone, operator: Exists}]}]
       maxRestarts: 7
       nodeLossPolicy: replace
+    - {<<: *command, name: guarded, guard: {leaseDuration: 20s, standbys: 1}}
+    - &template
+      name: template
+      template:
+        metadata: {labels: {team: a}}
+        spec:
+          priorityClassName: high
+          initContainers: [{name: prepare, image: other:2}]
+          containers:
+            - name: server
+              image: other:2
+              command: [serve]
+              lifecycle: {preStop: {exec: {command: [drain]}}}
+              volumeMounts: [{name: scratch, mountPath: /scratch}]
+          volumes: [{name: scratch, emptyDir: {}}]
   cronJobs:
     - {<<: *least, schedule: "* * * * *"}
     - {<<: *command, schedule: "@daily", suspend: true}
     - {<<: *common, schedule: "5 * * * *", timeZone: Europe/Berlin, concurrencyPolicy: Replace}
+    - <<: *template
+      schedule: "@daily"
+      guard: {}
+      startingDeadlineSeconds: 60
+      activeDeadlineSeconds: 600
+      backoffLimit: 2
+      successfulJobsHistoryLimit: 5
+      failedJobsHistoryLimit: 4
   services:
     - {<<: *least, name: least-service, replicas: 1}
-    - {<<: *command, name: command-service, suspend: true}
+    - {<<: *command, name: command-service, replicas: 1, suspend: true}
     - <<: *common
       name: most-service
       replicas: 3
@@ -51,12 +74,14 @@ workloads:
       healthCheckPort: 81
       readinessTimeout: 7m
       updateStrategy: RollingUpdate
+    - {<<: *template, name: template-service, replicas: 1, guard: {standbys: 2}, ports: [{name: http, containerPort: 80}]}
   persistentSets:
     - {<<: *least, name: least-set, replicas: 1}
-    - {<<: *command, name: command-set, suspend: true}
+    - {<<: *command, name: command-set, replicas: 1, suspend: true}
     - <<: *common
       name: most-set
       replicas: 3
       healthCheckPath: /health
       serviceName: other
       persistentVolumes: [{name: data, mountPath: /data, storageClassName: fast, size: 1Gi}]
+    - {<<: *template, name: template-set, replicas: 2, guard: {}}
