@@ -115,14 +115,14 @@ groups:
           description: It has failed too often, or cannot be run as it is written. Change it, or delete its pod to have it tried again.
       - alert: HighlanderGuardFailover
         expr: >-
-          increase(k8_highlander_guard_failovers_total{cause=~"expired|vanished"}[10m]) > 0
-          or k8_highlander_guard_failovers_total{cause=~"expired|vanished"}
+          increase(k8_highlander_guard_failovers_total{cause=~"expired|vanished|renewal-failed"}[10m]) > 0
+          or k8_highlander_guard_failovers_total{cause=~"expired|vanished|renewal-failed"}
           unless k8_highlander_guard_failovers_total offset 10m
         labels:
           severity: warning
         annotations:
-          summary: "The lease of {{ $labels.type }} {{ $labels.namespace }}/{{ $labels.name }} has {{ $labels.cause }}"
-          description: Another pod has taken over. The event Failover names both pods and the gap.
+          summary: "{{ $labels.type }} {{ $labels.namespace }}/{{ $labels.name }} lost its lease ({{ $labels.cause }})"
+          description: The program was stopped and started again. The event Failover names the pods and the gap.
       - alert: HighlanderConfigurationRefused
         expr: k8_highlander_config_last_reload_successful == 0
         for: 5m

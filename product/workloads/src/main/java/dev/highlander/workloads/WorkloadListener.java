@@ -46,7 +46,7 @@ public interface WorkloadListener {
     /**
     * The lease of a guarded workload has a new holder.
     *
-    * @param cause {@code released}, {@code switchover}, {@code expired} or {@code vanished}
+    * @param cause {@code released}, {@code switchover}, {@code expired}, {@code vanished}, {@code renewal-failed} or {@code crashed}
     * @param gap since the old holder's release or last renewal
     */
     default void failedOver(WorkloadKey key, String cause, Duration gap) {}

@@ -18,6 +18,8 @@ const TYPES = {
   overlap: { tone: 'bad', label: 'Overlap' },
   unknown: { tone: '', label: 'Unknown' },
 };
+/** Reasons for which a lease ends although nobody asked for that. */
+const FAILURES = ['expired', 'renewal-failed', 'crashed'];
 /** The share of the chart that a period takes if one of its ends was not observed. */
 const OPEN_END = 0.04;
 /** Pixels, for a guess whether a label fits its bar. */
@@ -52,7 +54,8 @@ function periodTable(periods) {
   return table([
     { title: 'Period', cell: (p) => h('div', { class: 'period' }, badge(typeOf(p).tone, typeOf(p).label),
       h('div', {}, h('span', { class: 'name' }, pods(p)), p.slot && !p.pod ? h('span', { class: 'name' }, p.slot) : '',
-        p.message || p.reason ? h('span', { class: 'note' }, p.message || p.reason) : '')) },
+        p.message || p.reason ? h('span', { class: 'note' }, p.message || p.reason) : ''),
+      FAILURES.includes(p.reason) ? badge('care', 'Warning') : '') },
     { title: 'Node', cell: (p) => p.node },
     ...(clusters.size > 1 ? [{ title: 'Cluster', cell: (p) => p.cluster }] : []),
     { title: 'Epoch', style: 'num', cell: (p) => (p.epoch === null ? '' : String(p.epoch)) },

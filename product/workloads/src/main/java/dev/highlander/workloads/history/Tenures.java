@@ -186,6 +186,8 @@ final class Tenures {
                         "", "")));
         entry.tenure = entry.tenure.ended(to, State.ENDED, cause.isEmpty() ? "released" : cause, switch (cause) {
             case "expired" -> "the lease expired; the end shown is its last renewal";
+            case "renewal-failed" -> "the gate stopped the program because the lease could not be renewed";
+            case "crashed" -> "the container was killed";
             case "switchover" -> "handed over on request";
             default -> "the program stopped, and the lease was released";
         });

@@ -24,6 +24,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class HolderHistoryTest {
     private static final Instant START = Instant.parse("2026-03-14T12:00:00Z");
@@ -77,6 +79,16 @@ class HolderHistoryTest {
     void aNewControllerLearnsThePreviousHolderButNeitherItsStartNorItsEpoch() {
         tenures.lease(after(held("b", 9, 26, 40), "a", "switchover", 1), "", at(40));
         assertThat(lines(41)).containsExactly("a@0 ?..25 ENDED UNRELATED switchover", "b@9 26..? ONGOING DIRECT");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"renewal-failed, could not be renewed", "crashed, was killed"})
+    void aFailureIsNotShownAsARelease(String cause, String message) {
+        tenures.lease(held("a", 1, 0, 10), "", at(10));
+        tenures.lease(after(held("b", 2, 26, 26), "a", cause, 1), "", at(26));
+        Tenure ended = tenures.list(at(27)).getFirst();
+        assertThat(ended.reason()).isEqualTo(cause);
+        assertThat(ended.message()).contains(message);
     }
 
     @Test
