@@ -3750,13 +3750,24 @@ spec:
                     lastFailoverCause:
                       type: string
                       maxLength: 65536
-                      description: 'Why: released, switchover, expired or vanished.'
+                      description: 'Why: released, switchover, expired, vanished, renewal-failed (the gate stopped the program
+                        because the lease could not be renewed) or crashed (the container was killed).'
                     lastFailoverGapMillis:
                       type: integer
                       format: int64
                       minimum: 0
                       description: From the old holder's release or last renewal to the new holder's grant, by the two nodes'
                         clocks.
+                    outdatedPods:
+                      type: array
+                      items:
+                        type: string
+                        maxLength: 65536
+                      description: The pods that still have the Bash gate of version 0.2.0.
+                    remedy:
+                      type: string
+                      maxLength: 65536
+                      description: How to give those pods the current gate.
                   description: 'For a guarded workload: the state of its lease.'
               description: The observed state.
       subresources:

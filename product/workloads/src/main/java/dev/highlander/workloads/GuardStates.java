@@ -91,7 +91,7 @@ final class GuardStates {
         GuardStatus seen = state.status;
         GuardStatus failover = seen.lastFailoverTime().isEmpty() ? previous.guard() : seen;
         GuardStatus guard = new GuardStatus(seen.holder(), seen.epoch(), seen.standbys(), failover.lastFailoverTime(),
-                failover.lastFailoverCause(), failover.lastFailoverGapMillis());
+                failover.lastFailoverCause(), failover.lastFailoverGapMillis(), seen.outdatedPods(), seen.remedy());
         if (!state.vacant || !status.active() || key.kind() == WorkloadKind.CRON_JOB || status.phase() == Phase.Refused
                 || status.phase() == Phase.Stopping) {
             return status.with(guard);

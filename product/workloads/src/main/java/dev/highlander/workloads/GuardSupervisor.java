@@ -12,6 +12,7 @@ import dev.highlander.workloads.guard.ClientApi;
 import dev.highlander.workloads.guard.GuardedPod;
 import dev.highlander.workloads.guard.LeaseWatch;
 import dev.highlander.workloads.guard.Switchover;
+import dev.highlander.workloads.guard.internal.GateVersion;
 import dev.highlander.workloads.report.PodFacts;
 import dev.highlander.workloads.report.Timestamps;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -273,11 +274,14 @@ final class GuardSupervisor implements LeaseWatch.Listener {
         Optional<LeaseRecord> failover = records.stream()
                 .filter(record -> !record.get(Field.CLAIM).isEmpty() && isFailover(key, record))
                 .max(Comparator.comparing(record -> record.time(Field.ACQUIRED)));
+        List<String> outdated = pods.stream().filter(GateVersion::isBash).map(pod -> pod.getMetadata().getName())
+                .sorted().toList();
         GuardStatus status = new GuardStatus(String.join(",", holders),
                 records.stream().mapToLong(LeaseRecord::epoch).max().orElse(0), standbys,
                 failover.map(record -> record.get(Field.ACQUIRED)).orElse(""),
                 failover.map(record -> record.get(Field.CAUSE)).orElse(""),
-                failover.map(record -> record.number(Field.GAP_MILLIS)).orElse(0L));
+                failover.map(record -> record.number(Field.GAP_MILLIS)).orElse(0L), outdated,
+                outdated.isEmpty() ? "" : GateVersion.remedy(key));
         return new GuardStates.State(status, holders.size() < records.size() || records.isEmpty(),
                 records.stream().filter(this::isRecent).map(record -> record.get(Field.LOST_NODE))
                         .filter(node -> !node.isEmpty()).collect(Collectors.toSet()));

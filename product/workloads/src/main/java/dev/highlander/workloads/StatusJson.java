@@ -24,6 +24,8 @@ final class StatusJson {
         }
         if (status.guard().equals(GuardStatus.NONE)) {
             written.putNull("guard");
+        } else if (status.guard().outdatedPods().isEmpty()) {
+            written.withObjectProperty("guard").putNull("outdatedPods").putNull("remedy");
         }
         return written;
     }

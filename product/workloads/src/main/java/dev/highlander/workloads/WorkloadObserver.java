@@ -109,6 +109,10 @@ final class WorkloadObserver {
             details.put("lastFailoverCause", shown.guard().lastFailoverCause());
             details.put("lastFailoverGapMillis", shown.guard().lastFailoverGapMillis());
         }
+        if (!shown.guard().outdatedPods().isEmpty()) {
+            details.put("outdatedPods", shown.guard().outdatedPods());
+            details.put("remedy", shown.guard().remedy());
+        }
         return new WorkloadReport(key, snapshot.origin(), shown, details);
     }
 

@@ -78,6 +78,7 @@ public final class DoctorCommand implements Callable<Integer> {
         report.run("permissions", new PermissionCheck(client, config));
         report.run("crds", new CrdCheck(client));
         report.run("fencing", new FencingCheck(client, config.namespace(), config.tenant()));
+        report.run("gates", new GateCheck(client, config.namespace()));
         return Optional.of(client);
     }
 

@@ -10,6 +10,7 @@ import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.Function;
 
 /** Prints a workload's detail in the style of {@code kubectl describe}. */
@@ -35,6 +36,7 @@ final class Description {
             field("Last error", text(detail, "lastError"));
         }
         field("Restarts", text(detail, "restarts"));
+        outdatedPods(detail).ifPresent(text -> field("Old gate", text));
         field("Times in", ZoneId.systemDefault().getId());
         if (detail.hasNonNull("lastExit")) {
             lastExit(detail.path("lastExit"));
@@ -52,6 +54,14 @@ final class Description {
         }
         timeline(detail.path("timeline"));
         section("Events", EventsCommand.HEAD, EventsCommand.oldestFirst(detail.path("events")), EventsCommand::row);
+    }
+
+    /** The pods of a workload that have the gate of version 0.2.0, with the remedy. */
+    static Optional<String> outdatedPods(JsonNode workload) {
+        List<String> pods = workload.at("/details/outdatedPods").valueStream().map(JsonNode::asText).toList();
+        return pods.isEmpty()
+                ? Optional.empty()
+                : Optional.of(String.join(", ", pods) + "; " + workload.at("/details/remedy").asText());
     }
 
     private void lastExit(JsonNode exit) {

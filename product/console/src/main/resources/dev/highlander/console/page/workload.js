@@ -67,6 +67,7 @@ function status(w) {
       w.cause.reason && w.cause.reason !== w.phase ? h('b', {}, w.cause.reason, w.cause.message ? ': ' : '') : '',
       w.cause.message || (w.healthy && HEALTHY[w.phase]) || ''),
     w.lastError && !w.cause.message.includes(w.lastError) ? h('p', { class: 'error past' }, `Last error: ${w.lastError}`) : '',
+    w.details.outdatedPods ? h('p', { class: 'cause care' }, `The gate of version 0.2.0 is still in ${w.details.outdatedPods.join(', ')}: ${w.details.remedy}.`) : '',
     w.lastExit?.exitCode && !w.healthy ? lastExit(w.lastExit) : '',
     h('dl', { class: 'facts' },
       fact('Last change', sinceText(w.lastTransition, 'ago')),

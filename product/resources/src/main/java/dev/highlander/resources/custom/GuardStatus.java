@@ -3,7 +3,9 @@ package dev.highlander.resources.custom;
 import static java.util.Objects.requireNonNullElse;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.highlander.resources.schema.Field;
+import java.util.List;
 
 /** Who holds the lease of a guarded workload, and how it last changed hands. */
 @JsonIgnoreProperties(ignoreUnknown = true)
@@ -12,8 +14,10 @@ public record GuardStatus(
         @Field(doc = "The fencing token that the holder sees as HIGHLANDER_EPOCH; of a persistent set the highest.", min = 0, max = Long.MAX_VALUE) long epoch,
         @Field(doc = "The number of standby pods.", min = 0) int standbys,
         @Field(doc = "When the lease last changed hands.") String lastFailoverTime,
-        @Field(doc = "Why: released, switchover, expired or vanished.") String lastFailoverCause,
-        @Field(doc = "From the old holder's release or last renewal to the new holder's grant, by the two nodes' clocks.", min = 0, max = Long.MAX_VALUE) long lastFailoverGapMillis) {
+        @Field(doc = "Why: released, switchover, expired, vanished, renewal-failed (the gate stopped the program because the lease could not be renewed) or crashed (the container was killed).") String lastFailoverCause,
+        @Field(doc = "From the old holder's release or last renewal to the new holder's grant, by the two nodes' clocks.", min = 0, max = Long.MAX_VALUE) long lastFailoverGapMillis,
+        @Field(doc = "The pods that still have the Bash gate of version 0.2.0.") @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> outdatedPods,
+        @Field(doc = "How to give those pods the current gate.") @JsonInclude(JsonInclude.Include.NON_EMPTY) String remedy) {
     /** Of a workload without a guard. */
     public static final GuardStatus NONE = new GuardStatus("", 0, 0, "", "", 0);
 
@@ -22,5 +26,13 @@ public record GuardStatus(
         holder = requireNonNullElse(holder, "");
         lastFailoverTime = requireNonNullElse(lastFailoverTime, "");
         lastFailoverCause = requireNonNullElse(lastFailoverCause, "");
+        outdatedPods = List.copyOf(requireNonNullElse(outdatedPods, List.of()));
+        remedy = requireNonNullElse(remedy, "");
+    }
+
+    /** Without outdated pods. */
+    public GuardStatus(String holder, long epoch, int standbys, String lastFailoverTime, String lastFailoverCause,
+            long lastFailoverGapMillis) {
+        this(holder, epoch, standbys, lastFailoverTime, lastFailoverCause, lastFailoverGapMillis, List.of(), "");
     }
 }

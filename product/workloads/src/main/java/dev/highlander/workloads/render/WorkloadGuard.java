@@ -10,6 +10,7 @@ import dev.highlander.resources.WorkloadSpec;
 import dev.highlander.workloads.guard.GuardSettings;
 import dev.highlander.workloads.guard.GuardedPod;
 import dev.highlander.workloads.guard.SharedStore;
+import dev.highlander.workloads.guard.internal.BashGateTemplate;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.IntOrString;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -54,10 +55,14 @@ public final class WorkloadGuard {
         }
     }
 
-    /** Keeps the agent's image that an object has, unless its pods are replaced anyway. */
+    /** Keeps the agent's image that an object has, and a guard of version 0.2.0 as a whole, unless its pods are replaced anyway. */
     public static void keepImage(HasMetadata present, HasMetadata wanted) {
         if (!(present instanceof CronJob) && new MarkedObject(present).annotation(Marks.TEMPLATE)
                 .equals(new MarkedObject(wanted).annotation(Marks.TEMPLATE))) {
+            if (BashGateTemplate.isIn(present)) {
+                BashGateTemplate.keep(present, wanted);
+                return;
+            }
             PodTemplates.of(present).flatMap(pod -> GuardedPod.image(pod.getSpec()))
                     .ifPresent(image -> GuardedPod.setImage(PodTemplates.of(wanted).orElseThrow().getSpec(), image));
         }

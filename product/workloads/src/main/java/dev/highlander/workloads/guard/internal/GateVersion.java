@@ -1,5 +1,7 @@
 package dev.highlander.workloads.guard.internal;
 
+import dev.highlander.resources.WorkloadKey;
+import dev.highlander.resources.WorkloadKind;
 import dev.highlander.workloads.guard.GuardedPod;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -26,6 +28,16 @@ public final class GateVersion {
     public static boolean hasBashCommand(PodSpec pod) {
         return GuardedPod.isGuarded(pod)
                 && pod.getContainers().stream().anyMatch(container -> container.getCommand().contains(SCRIPT));
+    }
+
+    /** How to replace a workload's Bash gates. They hang on SIGINT and SIGQUIT, so the next pod must not start before the old ones have been killed. */
+    public static String remedy(WorkloadKey key) {
+        if (key.kind() == WorkloadKind.CRON_JOB) {
+            return "let the active run finish; the next run gets the current gate";
+        }
+        String workload = key.namespace() + "/" + key.name() + " --kind " + key.kind().type();
+        return "run `highlander suspend " + workload + "`, wait until the pods are gone and their grace period has"
+                + " passed, then run `highlander resume " + workload + "`";
     }
 
     private static boolean installedNativeGate(ContainerStatus status) {

@@ -1,0 +1,172 @@
+package dev.highlander.release;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.highlander.workloads.guard.internal.BashGateTemplate;
+import dev.highlander.workloads.guard.internal.GateVersion;
+import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.dsl.Resource;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Version 0.2.0 runs a guarded workload of every kind behind its Bash gate, and the working tree takes over. */
+class GuardUpgradeTest {
+    /** The lease outlasts the change of the API server. Each script notes the epoch with which it starts. */
+    private static final String CONFIG = """
+            storageType: memory
+            workloads:
+              processes:
+                - name: process
+                  <<: &common {image: busybox, gracePeriod: 2s, guard: {leaseDuration: 5m}}
+                  script: {commands: ["echo $HIGHLANDER_EPOCH >> '@DIRECTORY@/process'", "exec sleep 1800"]}
+              cronJobs:
+                - name: cron
+                  <<: *common
+                  schedule: "0 0 29 2 *"
+                  script: {commands: ["echo $HIGHLANDER_EPOCH >> '@DIRECTORY@/cron'", "exec sleep 1800"]}
+              persistentSets:
+                - name: set
+                  <<: *common
+                  replicas: 1
+                  env: {A: b}
+                  persistentVolumes: [{name: data, mountPath: /var/data, size: 1Mi}]
+                  script: {commands: ["echo $HIGHLANDER_EPOCH >> '@DIRECTORY@/set'", "exec sleep 1800"]}
+            """;
+    /** A custom resource, with everything that the guard rewrites. */
+    private static final String SERVICE = """
+            apiVersion: highlander.plexobject.io/v1
+            kind: WorkloadService
+            metadata: {name: service, namespace: default}
+            spec:
+              replicas: 1
+              guard: {leaseDuration: 5m, standbys: 1}
+              template:
+                spec:
+                  terminationGracePeriodSeconds: 2
+                  initContainers: [{name: prepare, image: busybox, command: ["true"]}]
+                  volumes: [{name: scratch, emptyDir: {}}]
+                  containers:
+                    - name: main
+                      image: busybox
+                      command: [sh, -c, "echo $HIGHLANDER_EPOCH >> '@DIRECTORY@/service'; exec sleep 1800"]
+                      volumeMounts: [{name: scratch, mountPath: /var/scratch}]
+                      readinessProbe: {exec: {command: ["true"]}, periodSeconds: 2}
+                      livenessProbe: {exec: {command: ["true"]}}
+                      lifecycle: {postStart: {exec: {command: ["true"]}}, preStop: {exec: {command: ["true"]}}}
+            """;
+    private static final List<String> ALL = List.of("process", "cron", "service", "set");
+    private static final List<String> RESTARTED = List.of("process", "service", "set");
+    private static final Duration OBSERVATION = Duration.ofSeconds(3);
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void oldGatesKeepRunningAndAreNamedUntilTheRemedyReplacesThem() throws Exception {
+        Cluster cluster = new Cluster(directory);
+        Files.writeString(cluster.config(), CONFIG.replace("@DIRECTORY@", directory.toString()));
+        Map<String, Object> before;
+        try (Child old = cluster.up(Release.V0_2_0.build()); KubernetesClient client = cluster.client()) {
+            ConsoleClient console = new ConsoleClient(old);
+            client.resource(SERVICE.replace("@DIRECTORY@", directory.toString())).create();
+            eventually().untilAsserted(() -> console.post("cron", "run"));
+            eventually().untilAsserted(() -> assertRunning(console, ALL, "1"));
+            before = podsAndTemplates(client);
+            old.kill();
+        }
+
+        try (Child up = cluster.up(Build.current()); KubernetesClient client = cluster.client()) {
+            ConsoleClient console = new ConsoleClient(up);
+            eventually().during(OBSERVATION).untilAsserted(() -> {
+                assertRunning(console, ALL, "1");
+                for (String name : ALL) {
+                    assertThat(outdatedPods(console, name)).isNotEmpty().isEqualTo(names(pods(client, name)));
+                }
+            });
+            assertThat(podsAndTemplates(client)).isEqualTo(before);
+            assertThat(guardStatus(client).path("remedy").asText()).contains("highlander suspend default/service");
+            assertThat(cluster.run(Build.current(), "status", "--url", console.url())).contains("old gate",
+                    "set-0; run `highlander suspend default/set --kind persistent`");
+
+            for (String name : RESTARTED) {
+                console.post(name, "suspend");
+            }
+            eventually().until(() -> RESTARTED.stream().allMatch(name -> pods(client, name).isEmpty()));
+            for (String name : RESTARTED) {
+                console.post(name, "resume");
+            }
+            eventually().untilAsserted(() -> assertRunning(console, RESTARTED, "1", "2"));
+            for (String name : RESTARTED) {
+                assertThat(pods(client, name)).noneMatch(pod -> GateVersion.hasBashCommand(pod.getSpec()));
+                assertThat(outdatedPods(console, name)).isEmpty();
+            }
+            eventually().untilAsserted(() -> assertThat(guardStatus(client).fieldNames()).toIterable()
+                    .contains("holder").doesNotContain("outdatedPods", "remedy"));
+            assertThat(
+                    BashGateTemplate.isIn(client.batch().v1().cronjobs().inNamespace("default").withName("cron").get()))
+                    .as("the next run has the Bash gate").isFalse();
+        }
+    }
+
+    /** Each has started once with each of these epochs, and runs with the last. */
+    private void assertRunning(ConsoleClient console, List<String> names, String... epochs)
+            throws IOException, InterruptedException {
+        Map<String, JsonNode> workloads = console.workloads();
+        assertThat(names).allSatisfy(name -> {
+            assertThat(directory.resolve(name)).hasContent(String.join("\n", epochs));
+            assertThat(workloads).hasEntrySatisfying(name, status -> {
+                assertThat(status.path("healthy").asBoolean()).as("%s", status).isTrue();
+                assertThat(status.at("/details/epoch").asText()).isEqualTo(epochs[epochs.length - 1]);
+                assertThat(status.at("/details/standbys").asInt()).isEqualTo(name.equals("service") ? 1 : 0);
+            });
+        });
+    }
+
+    private static Map<String, Object> podsAndTemplates(KubernetesClient client) {
+        Map<String, Object> all = new TreeMap<>();
+        ALL.forEach(name -> pods(client, name).forEach(pod -> all.put(pod.getMetadata().getName(),
+                List.of(pod.getMetadata().getUid(), pod.isMarkedForDeletion()))));
+        all.put("Deployment",
+                client.apps().deployments().inNamespace("default").withName("service").get().getSpec().getTemplate());
+        all.put("StatefulSet",
+                client.apps().statefulSets().inNamespace("default").withName("set").get().getSpec().getTemplate());
+        return all;
+    }
+
+    private static JsonNode guardStatus(KubernetesClient client) {
+        Resource<GenericKubernetesResource> service = client
+                .genericKubernetesResources("highlander.plexobject.io/v1", "WorkloadService").inNamespace("default")
+                .withName("service");
+        return Inventory.JSON.valueToTree(service.get()).at("/status/guard");
+    }
+
+    private static List<String> outdatedPods(ConsoleClient console, String workload)
+            throws IOException, InterruptedException {
+        return console.json("/api/workloads/" + workload).at("/data/details/outdatedPods").valueStream()
+                .map(JsonNode::asText).toList();
+    }
+
+    private static List<Pod> pods(KubernetesClient client, String workload) {
+        return client.pods().inNamespace("default").withLabel("app", workload).list().getItems();
+    }
+
+    private static List<String> names(List<Pod> pods) {
+        return pods.stream().map(pod -> pod.getMetadata().getName()).sorted().toList();
+    }
+
+    private static ConditionFactory eventually() {
+        return await().atMost(Child.TIMEOUT).pollInterval(Duration.ofMillis(500));
+    }
+}
