@@ -43,7 +43,13 @@ final class StatusDocuments {
         status.put("dbConnected", c.store().connected());
         status.put("storageType", c.store().type());
         status.put("controllerState", c.state());
-        status.put("workloadStatus", workloadStatus());
+        List<WorkloadStatusView> workloads = source.workloads();
+        status.put("workloadStatus", workloadStatus(workloads));
+        List<Map<String, Object>> outdated = workloads.stream()
+                .filter(workload -> workload.details().containsKey("outdatedPods")).map(this::workload).toList();
+        if (!outdated.isEmpty()) {
+            status.put("outdatedWorkloads", outdated);
+        }
         status.put("readyForTraffic", source.readiness().ready());
         status.put("version", c.version());
         status.put("buildInfo", c.buildInfo());
@@ -71,9 +77,9 @@ final class StatusDocuments {
         return document;
     }
 
-    private Map<String, Map<String, Object>> workloadStatus() {
+    private Map<String, Map<String, Object>> workloadStatus(List<WorkloadStatusView> workloads) {
         Map<String, Map<String, Object>> kinds = new LinkedHashMap<>();
-        for (WorkloadStatusView workload : source.workloads()) {
+        for (WorkloadStatusView workload : workloads) {
             put(kinds.computeIfAbsent(workload.kind().type(), _ -> new LinkedHashMap<>()), workload,
                     new ActiveIn(workload.active(), workload.namespace()));
         }

@@ -81,8 +81,7 @@ public final class StatusCommand extends ConsoleCommand {
         line("cluster", status.path("clusterName").asText()
                 + (status.path("clusterHealth").asBoolean() ? ", reachable" : ", unreachable"));
         line("workloads", workloads(status));
-        status.path("workloadStatus").valueStream().flatMap(JsonNode::valueStream)
-                .flatMap(workload -> Description.outdatedPods(workload).stream())
+        status.path("outdatedWorkloads").valueStream().flatMap(workload -> Description.outdatedPods(workload).stream())
                 .forEach(text -> line("old gate", text));
         JsonNode configuration = status.path("configuration");
         if (configuration.isObject()) {
