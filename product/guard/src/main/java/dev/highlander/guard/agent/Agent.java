@@ -2,8 +2,12 @@ package dev.highlander.guard.agent;
 
 import dev.highlander.guard.gate.Gate;
 import dev.highlander.guard.gate.GateStatus;
+import dev.highlander.guard.gate.GateStatus.Flag;
+import dev.highlander.guard.gate.GateStatus.Liveness;
+import dev.highlander.guard.gate.GateStatus.State;
 import dev.highlander.guard.gate.Grant;
 import dev.highlander.guard.lease.GuardLease;
+import dev.highlander.guard.lease.GuardLease.Outcome;
 import dev.highlander.guard.lease.GuardLease.Result;
 import dev.highlander.ownership.time.TimeSource;
 import java.io.IOException;
@@ -16,8 +20,9 @@ import java.util.Optional;
  * <ol>
  * <li>It reads the gate's clock, then acquires or renews the lease, then grants the gate that reading plus a little less than the lease's duration. So the
  * deadline passes before the lease can expire elsewhere, however long any of the three steps took.
- * <li>It acquires only for a gate that waits, and renews as long as the gate reports, also during a shutdown.
- * <li>It releases only when the gate confirms that no process is left. The lease of a gate that has just gone silent expires.
+ * <li>It acquires only for a gate that waits, and renews as long as the gate lives, also during a shutdown and while the gate gets no CPU.
+ * <li>It releases when the gate confirms that no process is left, or when the gate has died, which kills them. The lease of a gate that has just gone silent
+ * expires.
  * </ol>
  *
  * <p>The claim is the gate's id, so an agent that is restarted goes on with it. Call {@link #step} from one thread.
@@ -25,6 +30,7 @@ import java.util.Optional;
 public final class Agent {
     /** The part of the lease that the gate gets. The rest is for clocks that differ by 1 %, and for the time that a kill takes. */
     private static final double USABLE = 0.95;
+    private static final long NANOS_PER_HUNDREDTH = 10_000_000;
     private static final Duration GATE_POLL = Duration.ofMillis(100);
     private static final Duration GATE_POLL_IN_TRANSITION = Duration.ofMillis(10);
     private static final Duration SHORTEST_RETRY = Duration.ofMillis(20);
@@ -36,7 +42,14 @@ public final class Agent {
     private final TimeSource time;
     private final Listener listener;
     private Optional<GateStatus> last = Optional.empty();
+    /** A gate that was replaced before its lease was released. */
+    private Optional<GateStatus> predecessor = Optional.empty();
     private long reportedAt;
+    private long seenAliveAt;
+    private long diedAt;
+    /** The gate's clock is at least this many nanoseconds ahead of this agent's; both run at the rate of one kernel. */
+    private long clockOffset;
+    private boolean starved;
     private long dueAt;
     private long heldEpoch;
     private long heldSince;
@@ -57,6 +70,9 @@ public final class Agent {
 
         /** A request has failed after one that had not; it is tried again. */
         default void failed(IOException failure) {}
+
+        /** The gate lives but has not run for this long, as under a CPU limit that its program uses up. The lease is still renewed. */
+        default void starved(Duration silence) {}
     }
 
     /**
@@ -83,7 +99,7 @@ public final class Agent {
                 return GATE_POLL;
             }
             GateStatus status = last.get();
-            if (time.nanos() - dueAt >= 0 || (!failing && (status.ended() || lease.changed()))) {
+            if (time.nanos() - dueAt >= 0 || (!failing && (isOver(status) || lease.changed()))) {
                 act(status);
                 failing = false;
             }
@@ -95,7 +111,7 @@ public final class Agent {
             dueAt = time.nanos() + duration.toNanos() / 60;
         }
         boolean inTransition = heldEpoch > 0
-                && last.filter(status -> status.state() != GateStatus.State.RUNNING).isPresent() && isFresh();
+                && last.filter(status -> status.state() != State.RUNNING).isPresent() && isFresh();
         return inTransition ? GATE_POLL_IN_TRANSITION : GATE_POLL;
     }
 
@@ -106,41 +122,80 @@ public final class Agent {
 
     /** Whether nothing is left to do for the present gate: its lease is released, or it has gone silent, or there is none. */
     public boolean idle() {
-        return last.isEmpty() || released || (last.get().ended() ? failing : !isFresh());
+        if (last.isEmpty() || released) {
+            return true;
+        }
+        GateStatus status = last.get();
+        if (status.ended() || isCrashed(status)) {
+            // A completion that is not recorded would be repeated.
+            return failing && status.state() != State.COMPLETED;
+        }
+        return !isPresent(status);
     }
 
     private void note(GateStatus status) {
-        if (last.filter(before -> before.id().equals(status.id())).isEmpty()) {
+        long now = time.nanos();
+        long offset = status.clock() * NANOS_PER_HUNDREDTH - now;
+        boolean same = last.filter(before -> before.id().equals(status.id())).isPresent();
+        if (same) {
+            clockOffset = Math.max(clockOffset, offset);
+            if (last.get().clock() != status.clock() || last.get().state() != status.state()) {
+                reportedAt = now;
+            }
+        } else {
+            if (heldEpoch > 0 && !released) {
+                predecessor = last.filter(before -> before.ended() || diesWithItsProgram(before));
+            }
             end("its gate was replaced");
             released = false;
-            // The file may be what a dead gate has left: only a change shows life.
-            reportedAt = time.nanos() - duration.toNanos();
-            dueAt = time.nanos();
-        } else if (!last.get().equals(status)) {
-            reportedAt = time.nanos();
+            clockOffset = offset;
+            // Without a lock, the file may be what a dead gate has left: only a change shows life.
+            reportedAt = status.liveness() == Liveness.ALIVE ? now : now - duration.toNanos();
+            dueAt = now;
+        }
+        if (status.liveness() == Liveness.ALIVE) {
+            seenAliveAt = now;
+        } else if (!same || last.get().liveness() == Liveness.ALIVE) {
+            diedAt = now;
         }
         last = Optional.of(status);
     }
 
     private void act(GateStatus status) throws IOException {
-        if (status.ended()) {
+        if (predecessor.isPresent()) {
+            lease.release(predecessor.get().id(), outcome(predecessor.get()), Duration.ZERO);
+            predecessor = Optional.empty();
+        }
+        if (isOver(status)) {
             Duration reserved = heldEpoch > 0 && status.epoch() > 0
                     ? holdAtLeast.minus(time.since(heldSince))
                     : Duration.ZERO;
-            lease.release(status.id(), status.state() == GateStatus.State.COMPLETED, reserved);
+            Outcome outcome = outcome(status);
+            lease.release(status.id(), outcome, reserved);
             released = true;
-            end("released");
+            end(switch (outcome) {
+                case STOPPED, COMPLETED -> "released";
+                case CRASHED -> "the program has failed or was killed";
+                case RENEWAL_FAILED -> "the gate stopped the program, because the lease was not renewed in time";
+            });
             return;
         }
-        if (!isFresh()) {
+        if (isCrashed(status)) {
+            return;
+        }
+        if (!isPresent(status)) {
             end("its gate is silent");
             return;
         }
+        if (!isFresh() && !starved) {
+            listener.starved(time.since(reportedAt));
+        }
+        starved = !isFresh();
         long sent = time.nanos();
-        switch (lease.hold(status.id(), status.state() == GateStatus.State.WAITING && !retired)) {
+        long deadline = (sent + clockOffset) / NANOS_PER_HUNDREDTH + (long) (duration.toMillis() * USABLE / 10);
+        switch (lease.hold(status.id(), status.state() == State.WAITING && !retired)) {
             case Result.Held(long epoch, boolean stop) -> {
-                gate.grant(new Grant(status.id(), epoch, status.clock() + (long) (duration.toMillis() * USABLE / 10),
-                        stop || retired));
+                gate.grant(new Grant(status.id(), epoch, deadline, stop || retired));
                 dueAt = sent + renewal().toNanos();
                 if (epoch != heldEpoch) {
                     heldEpoch = epoch;
@@ -166,6 +221,41 @@ public final class Agent {
             listener.ended(heldEpoch, reason);
             heldEpoch = 0;
         }
+    }
+
+    /** Whether no process of the gate's program is left. After a crash the kernel gets as much time for that as after a deadline. */
+    private boolean isOver(GateStatus status) {
+        return status.ended() || (isCrashed(status)
+                && time.since(diedAt).toMillis() >= Math.min(1000, duration.toMillis() * (1 - USABLE)));
+    }
+
+    /** A gate that runs a program counts as present without a report: the watchdog enforces its deadline. */
+    private boolean isPresent(GateStatus status) {
+        return switch (status.liveness()) {
+            case ALIVE -> isFresh()
+                    || (status.state() != State.WAITING && time.since(seenAliveAt).compareTo(renewal()) < 0);
+            case DEAD -> false;
+            case UNKNOWN -> isFresh();
+        };
+    }
+
+    private static boolean isCrashed(GateStatus status) {
+        return status.liveness() == Liveness.DEAD && !status.ended() && diesWithItsProgram(status);
+    }
+
+    private static boolean diesWithItsProgram(GateStatus status) {
+        return status.liveness() != Liveness.UNKNOWN && !status.flags().contains(Flag.UNKILLABLE);
+    }
+
+    private static Outcome outcome(GateStatus status) {
+        if (status.state() == State.COMPLETED) {
+            return Outcome.COMPLETED;
+        }
+        if (status.flags().contains(Flag.NOT_RENEWED)) {
+            return Outcome.RENEWAL_FAILED;
+        }
+        boolean killed = status.state() == State.RUNNING && !status.flags().contains(Flag.TERMINATING);
+        return killed || status.flags().contains(Flag.FAILED) ? Outcome.CRASHED : Outcome.STOPPED;
     }
 
     private boolean isFresh() {

@@ -3,7 +3,6 @@ package dev.highlander.guard.agent;
 import dev.highlander.guard.gate.Gate;
 import dev.highlander.guard.gate.GateFiles;
 import dev.highlander.guard.gate.GateTools;
-import dev.highlander.guard.gate.Subreaper;
 import dev.highlander.guard.lease.GuardLease;
 import dev.highlander.ownership.time.TimeSource;
 import java.io.IOException;
@@ -59,14 +58,13 @@ public final class LockedCommand implements Agent.Listener, AutoCloseable {
                 : Files.createTempDirectory("highlander-lock");
         this.files = new GateFiles(folder.resolve("grant"), folder.resolve("status"));
         GateTools tools = new GateTools(folder);
-        tools.installScripts();
+        tools.install();
         List<String> line = new ArrayList<>(tools.localGate());
         line.addAll(files.arguments(settings.leaseDuration, Duration.ZERO));
         if (Files.isExecutable(SETPRIV)) {
             line.addAll(List.of(SETPRIV.toString(), "--pdeathsig", "KILL", "--"));
         }
         line.addAll(command);
-        Subreaper.adoptOrphans();
         this.gate = new ProcessBuilder(line).inheritIO().start();
         this.agent = new Agent(files, lease, settings.leaseDuration, settings.holdAtLeast, time, this);
     }

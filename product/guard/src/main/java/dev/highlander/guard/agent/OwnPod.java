@@ -8,10 +8,11 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.OptionalLong;
 
-/** The agent's own pod: whether the cluster still wants it, and its role label. Not thread-safe. */
-final class OwnPod {
+/** The agent's own pod: whether the cluster still wants it, and its role label. Only the methods of {@link PodLease.Pod} are thread-safe. */
+final class OwnPod implements PodLease.Pod {
     /** A ReplicaSet removes the pod with the higher cost last, so an update hands over once. */
     private static final String DELETION_COST = "controller.kubernetes.io/pod-deletion-cost";
+    private static final String PRE_STOP = "/lifecycle/preStop/";
 
     private final KubernetesApi api;
     private final String pods;
@@ -19,6 +20,7 @@ final class OwnPod {
     private final String uid;
     private final TimeSource time;
     private OptionalLong terminatingSince = OptionalLong.empty();
+    private volatile boolean hasOtherPreStopHook;
     private boolean labelled;
     private String demoted = "";
 
@@ -30,6 +32,21 @@ final class OwnPod {
         this.time = time;
     }
 
+    @Override
+    public boolean isDeleted() throws IOException {
+        KubernetesApi.Response response = api.send("GET", pods + name, "");
+        if (response.status() == 404) {
+            return true;
+        }
+        Map<String, String> pod = Json.flatten(response.succeeded());
+        return !uid.equals(pod.get("/metadata/uid")) || pod.containsKey("/metadata/deletionTimestamp");
+    }
+
+    @Override
+    public boolean hasOtherPreStopHook() {
+        return hasOtherPreStopHook;
+    }
+
     /** Whether the pod was deleted, and no kubelet has stopped it in its grace period. */
     boolean abandoned() throws IOException {
         KubernetesApi.Response response = api.send("GET", pods + name, "");
@@ -38,6 +55,9 @@ final class OwnPod {
         }
         Map<String, String> pod = Json.flatten(response.succeeded());
         labelled = pod.containsKey("/metadata/labels/" + PodLayout.ROLE_LABEL.replace("/", "~1"));
+        hasOtherPreStopHook = pod.keySet().stream().filter(path -> path.contains(PRE_STOP))
+                .map(path -> path.substring(0, path.indexOf(PRE_STOP)) + PRE_STOP + "exec/command/0")
+                .anyMatch(program -> !PodLayout.TOOLS.program().toString().equals(pod.get(program)));
         String grace = pod.get("/metadata/deletionGracePeriodSeconds");
         if (grace != null && terminatingSince.isEmpty()) {
             terminatingSince = OptionalLong.of(time.nanos());

@@ -1,8 +1,12 @@
 package dev.highlander.guard.agent;
 
 import dev.highlander.guard.agent.PodLayout.Variable;
+import dev.highlander.guard.gate.GateStatus;
+import dev.highlander.guard.internal.GateEvents;
+import dev.highlander.guard.internal.probe.ProbeServer;
 import dev.highlander.guard.lease.CrossClusterLease;
 import dev.highlander.guard.lease.GuardLease;
+import dev.highlander.guard.lease.Json;
 import dev.highlander.guard.lease.KubernetesGuardLease;
 import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.guard.lease.RemoteLeaseObject;
@@ -11,6 +15,7 @@ import dev.highlander.ownership.LeaseStore;
 import dev.highlander.ownership.time.SystemTime;
 import dev.highlander.ownership.time.TimeSource;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -32,16 +37,19 @@ public final class PodAgent implements Agent.Listener {
     private final InstantSource clock;
     private final Duration duration;
     private final boolean labelsHolder;
+    private final boolean belongsToJob;
     private final InClusterApi api;
     private final RemoteLeaseObject object;
     private final KubernetesGuardLease lease;
     private final OwnPod pod;
     private final Agent agent;
-    private final Semaphore leaseChanged = new Semaphore(0);
+    private final ProbeServer probes;
+    private final Semaphore changed = new Semaphore(0);
     private final Semaphore roleChanged = new Semaphore(0);
     private final CountDownLatch finished = new CountDownLatch(1);
     private volatile boolean holder;
     private volatile boolean terminating;
+    private volatile String kubernetesVersion = "";
     private String waitsFor = "?";
 
     private PodAgent(Map<String, String> environment, Optional<LeaseStore> shared, TimeSource time, InstantSource clock)
@@ -56,17 +64,20 @@ public final class PodAgent implements Agent.Listener {
         this.api = new InClusterApi(required(environment, "KUBERNETES_SERVICE_HOST"),
                 required(environment, "KUBERNETES_SERVICE_PORT"), PodLayout.CREDENTIALS, duration.dividedBy(5));
         this.object = new RemoteLeaseObject(api, namespace, PodLayout.leaseName(leaseName, name));
+        this.pod = new OwnPod(api, namespace, name, uid, time);
+        String job = environment.getOrDefault(Variable.GUARD_JOB.name(), "");
+        this.belongsToJob = !job.isEmpty();
         this.lease = new KubernetesGuardLease(object,
                 new LeaseRecord.Candidate(name, uid, required(environment, Variable.NODE_NAME.name()), duration),
-                environment.getOrDefault(Variable.GUARD_WORK.name(), ""), time, clock);
-        this.pod = new OwnPod(api, namespace, name, uid, time);
+                environment.getOrDefault(Variable.GUARD_WORK.name(), job), () -> !pod.isDeleted(), time, clock);
         GuardLease all = shared.isEmpty()
                 ? lease
                 : new CrossClusterLease(lease, new StoreGuardLease(shared.get(),
                         PodLayout.sharedLease(required(environment, Variable.GUARD_TENANT.name()), namespace,
                                 PodLayout.leaseName(leaseName, name)),
                         required(environment, Variable.GUARD_CLUSTER.name()) + "/" + name, duration, time, clock));
-        this.agent = new Agent(PodLayout.FILES, all, duration, Duration.ZERO, time, this);
+        this.agent = new Agent(PodLayout.FILES, new PodLease(all, pod, time), duration, Duration.ZERO, time, this);
+        this.probes = new ProbeServer(PodLayout.GRANT_VOLUME.resolve("probes"), () -> kubernetesVersion, time);
     }
 
     /** Runs the agent of a pod that must also hold a lease in a store that clusters share. The store stays the caller's. */
@@ -79,8 +90,7 @@ public final class PodAgent implements Agent.Listener {
     public static void main(String[] arguments) throws IOException, InterruptedException {
         List<String> words = List.of(arguments);
         if (words.contains("install")) {
-            PodLayout.TOOLS.installScripts();
-            PodLayout.TOOLS.installBash();
+            PodLayout.TOOLS.install();
             if (words.contains("--local")) {
                 PodLayout.TOOLS.installSubreaper();
             }
@@ -106,6 +116,10 @@ public final class PodAgent implements Agent.Listener {
 
     @Override
     public void denied(GuardLease.Result.Denied denial) {
+        if (denial.completed() && belongsToJob) {
+            skipProgram(denial.holder());
+            return;
+        }
         if (!denial.holder().equals(waitsFor)) {
             waitsFor = denial.holder();
             log(waitsFor.isEmpty()
@@ -126,11 +140,33 @@ public final class PodAgent implements Agent.Listener {
         log("cannot reach the lease; trying again error=\"" + failure.getMessage() + "\"");
     }
 
+    @Override
+    public void starved(Duration silence) {
+        log("the gate is not getting CPU, probably because the program uses up its limit; the lease is still renewed, and the watchdog enforces the deadline silentMillis="
+                + silence.toMillis());
+    }
+
+    private void skipProgram(String completedBy) {
+        try {
+            Optional<GateStatus> status = PodLayout.FILES.status();
+            if (status.isPresent()) {
+                log("the Job's work has been done; the program is not started completedBy=" + completedBy);
+                PodLayout.FILES.skip(status.get().id());
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     private void run() throws InterruptedException {
+        Thread.ofPlatform().daemon().name("gate-events").start(() -> repeat("follow the gate", new Semaphore(0),
+                WATCH_RETRY, () -> GateEvents.follow(PodLayout.FILES, changed::release)));
+        Thread.ofPlatform().daemon().name("probes")
+                .start(() -> repeat("serve probes", new Semaphore(0), WATCH_RETRY, probes::serve));
         Thread.ofPlatform().daemon().name("lease-watch").start(() -> repeat("watch the lease", new Semaphore(0),
                 WATCH_RETRY, () -> api.watch(object.watchPath(), event -> {
                     object.announce(event);
-                    leaseChanged.release();
+                    changed.release();
                 })));
         Thread.ofPlatform().daemon().name("own-pod")
                 .start(() -> repeat("read or label the pod", roleChanged, duration.dividedBy(3), this::keepPod));
@@ -143,7 +179,7 @@ public final class PodAgent implements Agent.Listener {
                 if (last && (agent.idle() || !holder)) {
                     return;
                 }
-                sleep(leaseChanged, pause);
+                sleep(changed, pause);
             }
         } finally {
             finished.countDown();
@@ -161,11 +197,16 @@ public final class PodAgent implements Agent.Listener {
         if (!Files.exists(PodLayout.AGENT_STARTED)) {
             Files.createFile(PodLayout.AGENT_STARTED);
         }
+        if (kubernetesVersion.isEmpty()) {
+            // For the User-Agent of probes.
+            Map<String, String> version = Json.flatten(api.send("GET", "/version", "").succeeded());
+            kubernetesVersion = version.get("/major") + "." + version.get("/minor");
+        }
     }
 
     private void awaitEnd() {
         terminating = true;
-        leaseChanged.release();
+        changed.release();
         try {
             finished.await();
         } catch (InterruptedException _) {

@@ -50,6 +50,8 @@ public final class PodLayout {
         GUARD_LEASE_MILLIS,
         /** Names work that is done once; empty for a program that always runs. */
         GUARD_WORK,
+        /** The uid of the pod's Job, if that is to succeed once. A pod that replaces one which has completed then exits with 0 at once. */
+        GUARD_JOB,
         /** {@code true} if the agent keeps {@link #ROLE_LABEL}. */
         GUARD_LABELS_HOLDER,
         /** The URL, without credentials, of the store that clusters share; not set if the Lease alone counts. */

@@ -13,4 +13,7 @@ public interface Gate {
 
     /** Replaces the grant that it sees. */
     void grant(Grant grant) throws IOException;
+
+    /** Tells the waiting gate with this id to exit with 0 without starting its program. */
+    default void skip(String id) throws IOException {}
 }

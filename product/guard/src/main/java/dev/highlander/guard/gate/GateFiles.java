@@ -1,45 +1,89 @@
 package dev.highlander.guard.gate;
 
+import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
+import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.WRITE;
+
 import java.io.IOException;
-import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** The two files through which agent and gate talk. In a pod they are on two memory volumes, each writable by one side. */
+/**
+ * The two files through which agent and gate talk; {@code protocol.c} has their format. In a pod they are on two memory volumes, each writable by one side.
+ */
 public record GateFiles(Path grantFile, Path statusFile) implements Gate {
-    private static final int LONGEST_STATUS = 256;
+    private static final int LONGEST_STATUS = 512;
+    /** File locks belong to the whole JVM, which rejects two that overlap. */
+    private static final Object LOCK_TEST = new Object();
 
     @Override
     public Optional<GateStatus> status() throws IOException {
         // The guarded program can write there: it must not make the agent read another file, or block on a pipe.
-        if (!Files.isRegularFile(statusFile, LinkOption.NOFOLLOW_LINKS)) {
+        if (!Files.isRegularFile(statusFile, NOFOLLOW_LINKS)) {
             return Optional.empty();
         }
-        try (InputStream in = Files.newInputStream(statusFile, LinkOption.NOFOLLOW_LINKS)) {
-            return GateStatus.parse(new String(in.readNBytes(LONGEST_STATUS), StandardCharsets.ISO_8859_1));
+        try (FileChannel file = FileChannel.open(statusFile, READ, NOFOLLOW_LINKS)) {
+            // The lock first: what is read after the gate's death is its last report.
+            boolean locked = isLocked(file);
+            ByteBuffer text = ByteBuffer.allocate(LONGEST_STATUS);
+            file.read(text);
+            return GateStatus.parse(StandardCharsets.ISO_8859_1.decode(text.flip()).toString(), locked);
         }
     }
 
     @Override
     public void grant(Grant grant) throws IOException {
-        Path next = grantFile.resolveSibling(grantFile.getFileName() + ".next");
-        Files.writeString(next, grant.line());
-        Files.move(next, grantFile, StandardCopyOption.ATOMIC_MOVE);
+        tell(grant.line());
+    }
+
+    @Override
+    public void skip(String id) throws IOException {
+        tell(id + " 0 0 skip\n");
     }
 
     /**
-     * The arguments of {@code gate.sh} before the command.
+     * The options of {@code highlander-gate run} for these files.
      *
-     * @param grace how long the program has after SIGTERM while the lease holds; zero for no limit
+     * @param grace how long the program has when the gate itself stops it while the lease holds; zero for no limit
      */
+    public List<String> options(Duration leaseDuration, Duration grace) {
+        List<String> values = arguments(leaseDuration, grace);
+        return List.of("--grant", values.get(0), "--status", values.get(1), "--warning", values.get(2), "--grace",
+                values.get(3));
+    }
+
+    /** The values of {@link #options} alone, as {@link GateTools#gate} and {@link GateTools#localGate} take them. */
     public List<String> arguments(Duration leaseDuration, Duration grace) {
         return List.of(grantFile.toString(), statusFile.toString(), Long.toString(leaseDuration.toMillis() / 100),
                 Long.toString(grace.toMillis() / 10));
+    }
+
+    private static boolean isLocked(FileChannel file) throws IOException {
+        synchronized (LOCK_TEST) {
+            try (FileLock lock = file.tryLock(0, 1, true)) {
+                return lock == null;
+            }
+        }
+    }
+
+    private void tell(String line) throws IOException {
+        Path next = grantFile.resolveSibling(grantFile.getFileName() + ".next");
+        Files.writeString(next, line);
+        Files.move(next, grantFile, StandardCopyOption.ATOMIC_MOVE);
+        Path wake = statusFile.resolveSibling("wake");
+        if (Files.exists(wake, NOFOLLOW_LINKS)) {
+            // Opened for reading too, a FIFO does not wait for a reader.
+            try (FileChannel fifo = FileChannel.open(wake, READ, WRITE, NOFOLLOW_LINKS)) {
+                fifo.write(ByteBuffer.allocate(1));
+            }
+        }
     }
 }

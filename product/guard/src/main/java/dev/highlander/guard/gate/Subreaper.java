@@ -10,7 +10,6 @@ import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
-import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -19,7 +18,10 @@ import java.util.List;
 /**
  * Runs a command as a child subreaper ({@code man 2 PR_SET_CHILD_SUBREAPER}): every orphan among its descendants becomes its child, so that none can hide
  * from it. That needs no privilege, and the attribute survives {@code execve}, by which this JVM becomes the command.
+ *
+ * @deprecated the gate makes itself a subreaper
  */
+@Deprecated
 public final class Subreaper {
     private static final long PR_SET_CHILD_SUBREAPER = 36;
     private static final long SIG_SETMASK = 2;
@@ -51,19 +53,6 @@ public final class Subreaper {
     /** Makes this process a subreaper. */
     public static void adoptOrphans() throws IOException {
         call("prctl", PR_SET_CHILD_SUBREAPER, 1, 0);
-    }
-
-    /** The command that runs this class on the present JDK. */
-    static List<String> command() throws IOException {
-        try {
-            return List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xmx16m",
-                    "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1",
-                    "-XX:-UsePerfData", "--enable-native-access=ALL-UNNAMED", "-cp",
-                    Path.of(Subreaper.class.getProtectionDomain().getCodeSource().getLocation().toURI()).toString(),
-                    Subreaper.class.getName());
-        } catch (URISyntaxException e) {
-            throw new IOException("cannot find the jar of " + Subreaper.class, e);
-        }
     }
 
     /** On 64-bit Linux, integers and pointers are passed alike, also to a variadic function. */

@@ -1,5 +1,5 @@
 /**
- * The gate, a Bash script that runs a program only until the deadline that it was granted, and the files through which it talks to the agent.
+ * The agent's side of the gate, the C program in {@code src/main/c} that runs a program only until the deadline that it was granted.
  */
 @NullMarked
 package dev.highlander.guard.gate;

@@ -31,13 +31,18 @@ public final class CrossClusterLease implements GuardLease {
         return result;
     }
 
-    /** The shared lease goes first, as the next pod starts when it sees the Lease free. If the store fails, the Lease is still released. */
     @Override
     public void release(String claim, boolean completed, Duration reserved) throws IOException {
+        release(claim, completed ? Outcome.COMPLETED : Outcome.STOPPED, reserved);
+    }
+
+    /** The shared lease goes first, as the next pod starts when it sees the Lease free. If the store fails, the Lease is still released. */
+    @Override
+    public void release(String claim, Outcome outcome, Duration reserved) throws IOException {
         try {
-            shared.release(claim, completed, reserved);
+            shared.release(claim, outcome, reserved);
         } finally {
-            local.release(claim, completed, reserved);
+            local.release(claim, outcome, reserved);
         }
     }
 

@@ -31,8 +31,25 @@ public interface GuardLease {
      */
     void release(String claim, boolean completed, Duration reserved) throws IOException;
 
+    /** The same, and records why the program has ended if the store has a place for that. */
+    default void release(String claim, Outcome outcome, Duration reserved) throws IOException {
+        release(claim, outcome == Outcome.COMPLETED, reserved);
+    }
+
     /** Whether somebody else has written since the last call, as far as is known without a request. A hint. */
     boolean changed();
+
+    /** Why a program has ended. */
+    enum Outcome {
+        /** It was asked to stop. */
+        STOPPED,
+        /** It has done its work. */
+        COMPLETED,
+        /** It has failed, or its container was killed. */
+        CRASHED,
+        /** The gate stopped it because the lease was not renewed in time. */
+        RENEWAL_FAILED
+    }
 
     /** What came of an attempt. */
     sealed interface Result {
@@ -48,7 +65,13 @@ public interface GuardLease {
          *
          * @param holder who is at work; empty if only an unknown or silent holder is being waited out
          * @param retry when it may be granted at the earliest, unless it is released before
+         * @param completed whether that is because the work has been done
          */
-        record Denied(String holder, Duration retry) implements Result {}
+        record Denied(String holder, Duration retry, boolean completed) implements Result {
+            /** For work that is yet to be done. */
+            public Denied(String holder, Duration retry) {
+                this(holder, retry, false);
+            }
+        }
     }
 }

@@ -16,6 +16,7 @@ public final class KubernetesGuardLease implements GuardLease {
     private final LeaseObject object;
     private final Candidate me;
     private final String work;
+    private final Eligibility eligibility;
     private final TimeSource time;
     private final InstantSource clock;
     private final LeaseObserver observer;
@@ -29,12 +30,25 @@ public final class KubernetesGuardLease implements GuardLease {
         Result hold(long lowestEpoch) throws IOException;
     }
 
+    /** Asked just before the lease is taken. */
+    public interface Eligibility {
+        /** Whether the candidate may start its program. */
+        boolean check() throws IOException;
+    }
+
     /**
      * A lease for one agent.
      *
      * @param work names what is to be done once, so that nobody with the same starts after a completion; empty for a program that always runs
      */
     public KubernetesGuardLease(LeaseObject object, Candidate me, String work, TimeSource time, InstantSource clock) {
+        this(object, me, work, () -> true, time, clock);
+    }
+
+    /** The same for a candidate that can cease to be one. */
+    public KubernetesGuardLease(LeaseObject object, Candidate me, String work, Eligibility eligibility, TimeSource time,
+            InstantSource clock) {
+        this.eligibility = eligibility;
         this.object = object;
         this.me = me;
         this.work = work;
@@ -69,6 +83,9 @@ public final class KubernetesGuardLease implements GuardLease {
                 if (denial.isPresent()) {
                     return denial.get();
                 }
+                if (!eligibility.check()) {
+                    return new Result.Denied("", me.duration());
+                }
             }
             Result outer = precondition.hold(held ? record.epoch() : observer.highestEpoch() + 1);
             if (!(outer instanceof Result.Held(long epoch, boolean _))) {
@@ -87,12 +104,20 @@ public final class KubernetesGuardLease implements GuardLease {
 
     @Override
     public void release(String claim, boolean completed, Duration reserved) throws IOException {
+        release(claim, completed ? Outcome.COMPLETED : Outcome.STOPPED, reserved);
+    }
+
+    @Override
+    public void release(String claim, Outcome outcome, Duration reserved) throws IOException {
         for (int i = 0; i < TRIES; i++) {
-            Optional<LeaseRecord> held = (i == 0 && last.filter(record -> isHeldBy(record, claim)).isPresent()
+            Optional<LeaseRecord> found = i == 0 && last.filter(record -> isHeldBy(record, claim)).isPresent()
                     ? last
-                    : object.read()).filter(record -> isHeldBy(record, claim));
-            if (held.isEmpty()
-                    || write(held.get().released(completed ? work : "", reserved, clock.instant())).isPresent()) {
+                    : object.read();
+            Optional<LeaseRecord> next = found.filter(record -> isHeldBy(record, claim))
+                    .map(record -> record.released(outcome, work, reserved, clock.instant()))
+                    .or(() -> found.filter(record -> outcome == Outcome.COMPLETED && hasExpiredHere(record))
+                            .map(record -> record.completedLate(work)));
+            if (next.isEmpty() || write(next.get()).isPresent()) {
                 return;
             }
         }
@@ -113,7 +138,7 @@ public final class KubernetesGuardLease implements GuardLease {
     /** Reasons not to take a lease that could safely be taken. */
     private Optional<Result> deferral(LeaseRecord record, Instant now) {
         if (!work.isEmpty() && work.equals(record.get(Field.COMPLETED))) {
-            return Optional.of(new Result.Denied(record.get(Field.PREVIOUS_HOLDER), me.duration()));
+            return Optional.of(new Result.Denied(record.get(Field.PREVIOUS_HOLDER), me.duration(), true));
         }
         if (now.isBefore(record.time(Field.RESERVED_UNTIL))) {
             return Optional.of(new Result.Denied(record.get(Field.PREVIOUS_HOLDER),
@@ -147,6 +172,12 @@ public final class KubernetesGuardLease implements GuardLease {
     private Optional<LeaseRecord> write(LeaseRecord record) throws IOException {
         last = object.write(record);
         return last;
+    }
+
+    /** Whether this pod was the last holder, and nobody has taken the lease since it expired. */
+    private boolean hasExpiredHere(LeaseRecord record) {
+        return record.isFree() && !me.podUid().isEmpty() && record.get(Field.LOST_POD_UID).equals(me.podUid())
+                && record.get(Field.PREVIOUS_HOLDER).equals(me.name());
     }
 
     private boolean isHeldBy(LeaseRecord record, String claim) {

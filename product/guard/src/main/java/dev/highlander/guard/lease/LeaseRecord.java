@@ -56,7 +56,7 @@ public record LeaseRecord(String version, Map<Field, String> fields) {
         COMPLETED,
         /** Who held the lease before. */
         PREVIOUS_HOLDER,
-        /** Why it changed hands: {@code released}, {@code switchover}, {@code expired} or {@code vanished}. */
+        /** Why it changed hands: {@code released}, {@code switchover}, {@code crashed}, {@code renewal-failed}, {@code expired} or {@code vanished}. */
         CAUSE,
         /** From the previous holder's last sign of life to the present holder's grant. */
         GAP_MILLIS,
@@ -196,10 +196,21 @@ public record LeaseRecord(String version, Map<Field, String> fields) {
                         .with(Field.LOST_AT, MICRO_TIME.format(now));
     }
 
-    LeaseRecord released(String completed, Duration reserved, Instant now) {
-        return freed(get(Field.SWITCHOVER).isEmpty() ? "released" : "switchover").with(Field.COMPLETED, completed)
+    LeaseRecord released(GuardLease.Outcome outcome, String work, Duration reserved, Instant now) {
+        String cause = switch (outcome) {
+            case STOPPED, COMPLETED -> get(Field.SWITCHOVER).isEmpty() ? "released" : "switchover";
+            case CRASHED -> "crashed";
+            case RENEWAL_FAILED -> "renewal-failed";
+        };
+        return freed(cause).with(Field.COMPLETED, outcome == GuardLease.Outcome.COMPLETED ? work : "")
                 .with(Field.RESERVED_UNTIL, reserved.isPositive() ? MICRO_TIME.format(now.plus(reserved)) : "")
                 .renewed(now);
+    }
+
+    /** For a record that expired after its holder had done its work, but before the holder could say so. */
+    LeaseRecord completedLate(String work) {
+        return with(Field.COMPLETED, work).with(Field.CAUSE, "released").with(Field.LOST_POD_UID, "")
+                .with(Field.LOST_NODE, "").with(Field.LOST_AT, "");
     }
 
     /** Taken, from a free record. */

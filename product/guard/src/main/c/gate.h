@@ -1,0 +1,163 @@
+// highlander-gate: runs a program only until the deadline that the guard's agent has granted. docs/gate.md describes the design.
+#pragma once
+
+#include <signal.h>
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <sys/types.h>
+
+enum {
+    EXIT_GATE_FAILED = 125,
+    EXIT_LEASE_LOST = 213,
+    ID_LENGTH = 36,
+};
+
+// Hundredths of a second. As a point in time, on CLOCK_BOOTTIME, which goes on while the machine is suspended.
+typedef int64_t centis;
+#define NEVER INT64_MAX
+
+// The subcommands. Each gets the arguments after its name.
+int run_main(int argc, char **argv);
+int watchdog_main(int argc, char **argv);
+int probe_main(int argc, char **argv);
+int install_main(int argc, char **argv);
+int legacy_main(int argc, char **argv);
+
+// system.c
+
+centis now(void);
+centis earlier(centis one, centis other);
+void sleep_for(centis duration);
+int timer_open(void);
+void timer_set(int timer, centis when);
+// Blocks every signal, and returns a signalfd for them.
+int signals_open(void);
+// In a child: restores the signal mask and dispositions that this process was started with.
+void signals_restore(void);
+// The exit code as a shell reports it.
+int exit_code(int wait_status);
+// Replaces this process. If that fails, exits with 126 or 127 as a shell does.
+_Noreturn void execute(char **command);
+// Erases arguments from this process's command line, so that `pgrep -f` finds only the command itself.
+void hide_arguments(char **arguments);
+// Makes sure that none of this program's code has to be read from a disk again. May execute the program anew.
+void stay_in_memory(char **argv);
+int64_t parse_number(const char *name, const char *text);
+int parse_signal(const char *name, const char *text);
+ssize_t read_file(int directory, const char *name, char *buffer, size_t size);
+bool write_file(const char *path, const char *text);
+// Writes a line to stderr. That can block, so a gate does not call it while its program lives.
+__attribute__((format(printf, 1, 2))) void say(const char *format, ...);
+__attribute__((format(printf, 1, 2))) _Noreturn void fail(const char *format, ...);
+
+// protocol.c: the files that gate, agent, watchdog and probes share. GateFiles.java is the other side.
+
+// A file whose directory is open, so that no later lookup of a path can wait for a disk.
+struct location {
+    int directory;
+    const char *name;
+};
+struct location locate(const char *path);
+
+enum order { ORDER_RUN, ORDER_STOP, ORDER_SKIP };
+struct grant {
+    char gate[ID_LENGTH + 1];
+    int64_t epoch;
+    centis deadline;
+    enum order order;
+};
+bool grant_read(struct location file, struct grant *grant);
+
+enum state { WAITING, RUNNING, STOPPING, DONE, COMPLETED };
+enum flag {
+    FLAG_TERMINATING = 1 << 0, // the container runtime has begun to stop the container
+    FLAG_NOT_RENEWED = 1 << 1, // the program is stopped because the deadline has come
+    FLAG_FAILED = 1 << 2,      // it has ended by itself, and not with 0
+    FLAG_UNKILLABLE = 1 << 3,  // the gate may not signal one of its processes
+    FLAG_LINGERING = 1 << 4,   // it has exited, and the gate waits for its other processes
+    FLAG_LEFTOVERS = 1 << 5,   // those had to be killed
+};
+struct status {
+    char id[ID_LENGTH + 1];
+    enum state state;
+    int64_t epoch;
+    centis started;
+    unsigned flags;
+};
+
+// Bytes of the status file that serve as locks. The kernel releases them however their owner ends.
+enum status_lock {
+    LOCK_ALIVE,      // the gate, as long as it lives
+    LOCK_WAITING,    // the gate, until it starts its program or gives up
+    LOCK_PROBE,      // startup probes that wait for that
+    LOCK_POST_START, // a postStart hook that has not finished
+};
+// Replaces the status file by a new one, which this process has locked. Returns its descriptor.
+int status_create(struct location file, const struct status *status);
+void status_write(int file, const struct status *status);
+bool status_read(int file, struct status *status);
+// Opens and reads the status of a gate that lives; -1 if there is none.
+int status_open_live(struct location file, struct status *status);
+// type is F_RDLCK, F_WRLCK or F_UNLCK. Waits until the lock is free.
+void status_lock(int file, enum status_lock lock, short type);
+bool status_is_locked(int file, enum status_lock lock);
+
+// FIFOs beside the status file. The gate reads the first and the agent the second; a byte makes them look at the files at once.
+#define WAKE_FIFO "wake"
+#define NOTIFY_FIFO "notify"
+// Bytes with a meaning of their own on WAKE_FIFO.
+enum { WAKE_PRE_STOP = 'T', WAKE_CHECK_FAILED = 'F' };
+int fifo_create(int directory, const char *name, mode_t mode, int access);
+bool fifo_send(int directory, const char *name, char byte);
+
+// fuse.c: a FIFO that makes the kernel kill the program when a byte is written to it, or when the gate dies.
+
+// Returns a descriptor that is readable once the fuse has blown.
+int fuse_open(int directory, const char *gate);
+// Connects a process, or with a negative number a process group.
+void fuse_connect(pid_t target);
+// Connects every process of the program. Returns false if the gate may not signal one of them.
+bool fuse_connect_all(void);
+// Forgets that it has blown, before a program starts.
+void fuse_reset(void);
+bool fuse_blow(int directory, const char *gate);
+void fuse_remove(int directory, const char *gate);
+// In a child: restores the limit on open files.
+void fuse_restore_limit(void);
+
+// tree.c: the processes of the program.
+
+void tree_open(void);
+// As PID 1 visits every other process, otherwise every descendant.
+void tree_visit(void (*visit)(pid_t pid));
+// The real user of a process; -1 if it is gone.
+uid_t tree_user(pid_t pid);
+// The name of a process, which may be a zombie.
+bool tree_name(pid_t pid, char *name, size_t size);
+// Changes the effective user, for a root without CAP_KILL.
+bool tree_become(uid_t user);
+// Like kill, but also reaches another user's process if the gate can become that user.
+bool tree_signal(pid_t pid, int signal);
+// Sends SIGKILL to all of them.
+void tree_kill(void);
+
+// program.c
+
+struct program {
+    char **command;
+    bool container;     // it gets a session of its own, as from a container runtime
+    bool pid_namespace; // it is PID 1 of a namespace of its own
+    pid_t group;        // the process group that it joins; 0 for the gate's
+    bool no_new_privileges;
+};
+// Forks a child that executes the command after program_release. Returns -1 with errno if that is not possible.
+pid_t program_fork(const struct program *program, int64_t epoch);
+void program_release(void);
+
+// init.c: inits that refuse to run unless they are PID 1.
+
+bool init_needs_namespace(int directory);
+// Whether a program that has just failed is such an init. Call it before the process is reaped.
+bool init_recognize(pid_t pid);
+void init_report(int directory, int namespace_error);

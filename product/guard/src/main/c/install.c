@@ -1,0 +1,40 @@
+// The init container of a guarded pod: install DIRECTORY [--local]
+//
+// Copies this program to a volume, from which the guarded container runs it. --local: containers are process trees, so the gate will not be PID 1.
+#include "gate.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/sendfile.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+// Under another name first: init containers run again after a reboot, and a file that is being executed cannot be written.
+static bool copy_self(int directory) {
+    int self = open("/proc/self/exe", O_RDONLY | O_CLOEXEC);
+    int copy = openat(directory, "next", O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0755);
+    ssize_t copied = -1;
+    while (self >= 0 && copy >= 0 && (copied = sendfile(copy, self, NULL, 1 << 20)) > 0) {
+    }
+    return copied == 0 && fchmod(copy, 0755) == 0 && close(copy) == 0 && renameat(directory, "next", directory, "highlander-gate") == 0;
+}
+
+static bool link_to_copy(int directory, const char *name) {
+    return (unlinkat(directory, name, 0) == 0 || errno == ENOENT) && symlinkat("highlander-gate", directory, name) == 0;
+}
+
+int install_main(int argc, char **argv) {
+    bool local = argc == 2 && strcmp(argv[1], "--local") == 0;
+    if (argc != 1 && !local) {
+        fail("usage: highlander-gate install DIRECTORY [--local]");
+    }
+    int directory = open(argv[0], O_PATH | O_DIRECTORY | O_CLOEXEC);
+    if (directory < 0 || !copy_self(directory) || !link_to_copy(directory, "ld.so") || (local && !link_to_copy(directory, "subreaper"))) {
+        fail("cannot install the gate in %s: %m", argv[0]);
+    }
+    // Shown in the pod's status, where it tells this gate from the script that the same manifest got from an older image.
+    write_file("/dev/termination-log", "native gate");
+    return 0;
+}
