@@ -1,6 +1,7 @@
 package dev.highlander.image;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
 
@@ -32,6 +33,16 @@ record Checkout(Path home) {
 
     private Path jars(String role) {
         return home.resolve(role).resolve("app/target/highlander/lib");
+    }
+
+    /** The guard's gate, which the build leaves out where it finds no C compiler. */
+    Path gate() throws IOException {
+        Path gate = home.resolve("product/guard/target/classes/dev/highlander/guard/internal/highlander-gate");
+        if (!Files.isExecutable(gate)) {
+            throw new IOException("the gate was not built; install a C compiler and the static C library"
+                    + " (Debian: gcc libc6-dev; Fedora: gcc glibc-static), run `mvn clean`, and try again");
+        }
+        return gate;
     }
 
     /** Where intermediate results are kept. */

@@ -92,6 +92,7 @@ final class ImageContents {
                 add(layer, file, place, command ? PROGRAM : FILE);
             }
         }
+        add(layer, checkout.gate(), "/opt/highlander/highlander-gate", PROGRAM);
         add(layer, edition.options(checkout), "/opt/highlander/options", FILE);
         for (String name : List.of("LICENSE", "NOTICE")) {
             add(layer, checkout.home().resolve(name), "/opt/highlander/" + name, FILE);

@@ -31,6 +31,7 @@ final class Installation {
         Installation installation = new Installation(home);
         installation.copyAll(checkout.home().resolve("deploy/archive"), "");
         installation.copyAll(checkout.clusterJars(), "lib");
+        copy(checkout.gate(), home.resolve("lib/highlander-gate"));
         installation.copyAll(java, "runtime");
         installation.copyAll(checkout.home().resolve("examples"), "examples");
         for (String file : List.of("LICENSE", "NOTICE")) {

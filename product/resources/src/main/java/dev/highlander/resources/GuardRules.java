@@ -4,11 +4,9 @@ import dev.highlander.resources.schema.Spans;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
-import io.fabric8.kubernetes.api.model.Probe;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /** Finds what cannot be guarded. */
 public final class GuardRules {
@@ -23,11 +21,18 @@ public final class GuardRules {
     public record Obstacle(String field, String found, String expected) {}
 
     /**
-     * What is wrong with a pod; paths begin below its spec.
+     * What is wrong with a pod.
      *
-     * @param readyStandbys whether its liveness and readiness probes will be wrapped, as they are for the standbys of a Deployment or StatefulSet
+     * @deprecated every probe and hook can be guarded, so only the pod counts; use {@link #of(PodSpec)}
      */
+    @Deprecated
+    @SuppressWarnings("InlineMeSuggester")
     public static List<Obstacle> of(PodSpec pod, Optional<Container> main, boolean readyStandbys) {
+        return of(pod);
+    }
+
+    /** What is wrong with a pod; paths begin below its spec. */
+    public static List<Obstacle> of(PodSpec pod) {
         List<Obstacle> obstacles = new ArrayList<>();
         if (Boolean.TRUE.equals(pod.getShareProcessNamespace())) {
             obstacles.add(new Obstacle("shareProcessNamespace", "true",
@@ -37,19 +42,6 @@ public final class GuardRules {
             obstacles.add(new Obstacle("hostPID", "true",
                     "expected it to be left out: the guard's gate must be PID 1 to stop every process"));
         }
-        main.ifPresent(container -> {
-            String path = "containers[" + pod.getContainers().indexOf(container) + "].";
-            if (readyStandbys) {
-                checkProbe(container.getLivenessProbe(), path + "livenessProbe", obstacles);
-                checkProbe(container.getReadinessProbe(), path + "readinessProbe", obstacles);
-            }
-            if (container.getLifecycle() != null && container.getLifecycle().getPostStart() != null
-                    && container.getLifecycle().getPostStart().getHttpGet() != null
-                    && "HTTPS".equals(container.getLifecycle().getPostStart().getHttpGet().getScheme())) {
-                obstacles.add(new Obstacle(path + "lifecycle.postStart", "HTTPS",
-                        "expected `exec` or plain HTTP with a guard"));
-            }
-        });
         return obstacles;
     }
 
@@ -83,18 +75,9 @@ public final class GuardRules {
                     "expected `command` or `script` with a guard, which cannot see the image's entry point"));
         }
         template.template().map(PodTemplateSpec::getSpec).stream()
-                .flatMap(pod -> of(pod, template.mainContainer(), spec instanceof ServiceSpec && guard.standbys() > 0)
-                        .stream())
+                .flatMap(pod -> of(pod).stream())
                 .forEach(found -> obstacles
                         .add(new Obstacle("template.spec." + found.field(), found.found(), found.expected())));
         return obstacles;
-    }
-
-    private static void checkProbe(@Nullable Probe probe, String path, List<Obstacle> obstacles) {
-        if (probe != null && (probe.getGrpc() != null
-                || (probe.getHttpGet() != null && "HTTPS".equals(probe.getHttpGet().getScheme())))) {
-            obstacles.add(new Obstacle(path, probe.getGrpc() != null ? "grpc" : "HTTPS",
-                    "expected `exec`, `tcpSocket` or plain HTTP in a pod that may be a standby"));
-        }
     }
 }

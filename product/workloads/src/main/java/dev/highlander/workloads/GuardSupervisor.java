@@ -71,6 +71,7 @@ final class GuardSupervisor implements LeaseWatch.Listener {
     private final class Followed {
         private final LeaseObserver observer = new LeaseObserver(time);
         private long toldEpoch = -1;
+        private boolean unreachable;
     }
 
     /**
@@ -108,12 +109,11 @@ final class GuardSupervisor implements LeaseWatch.Listener {
         Duration again = AVOIDANCE;
         for (Map.Entry<String, List<Pod>> entry : pods.entrySet()) {
             Duration duration = GuardedPod.leaseDuration(entry.getValue().getFirst()).orElse(LONGEST_POLL);
+            Followed known = leases.computeIfAbsent(entry.getKey(), _ -> new Followed());
             try {
-                Duration next = follow(snapshot, entry.getKey(),
-                        leases.computeIfAbsent(entry.getKey(), _ -> new Followed()), duration, entry.getValue(),
-                        records);
-                again = shorter(next, again);
+                again = shorter(follow(snapshot, entry.getKey(), known, duration, entry.getValue(), records), again);
             } catch (IOException e) {
+                known.unreachable = true;
                 throw ClientApi.unchecked(key.namespace() + "/" + entry.getKey(), e);
             }
         }
@@ -152,6 +152,11 @@ final class GuardSupervisor implements LeaseWatch.Listener {
         Optional<LeaseRecord> read = watched.isPresent() ? watched.map(LeaseWatch.Seen::record) : lease.read();
         if (read.isEmpty()) {
             read = lease.write(known.observer.placeholder(duration, clock.instant()));
+        }
+        // The holder could not renew either. Its run may have completed meanwhile, which only its agent and its kubelet know.
+        if (known.unreachable) {
+            known.unreachable = false;
+            known.observer.restart();
         }
         Duration left = read.map(record -> watched.isPresent()
                 ? known.observer.observe(record, duration, watched.get().at())
@@ -245,7 +250,10 @@ final class GuardSupervisor implements LeaseWatch.Listener {
             known.toldEpoch = Math.max(known.toldEpoch, 0);
             return;
         }
-        boolean witnessed = known.toldEpoch >= 0;
+        // An outage of the API server can end a program and the leader's term at once, so a new term tells what the status lacks.
+        GuardStatus reported = snapshot.previous().guard();
+        boolean witnessed = known.toldEpoch >= 0 || (reported.epoch() > 0
+                && record.time(Field.ACQUIRED).isAfter(Timestamps.orEpoch(reported.lastFailoverTime())));
         known.toldEpoch = record.epoch();
         String cause = record.get(Field.CAUSE);
         if (witnessed && isFailover(snapshot.key(), record)) {
@@ -257,7 +265,10 @@ final class GuardSupervisor implements LeaseWatch.Listener {
                     + "; cause " + cause + ", gap " + gap.toMillis() + " ms";
             log.info("lease changed hands workload=\"{}\" message=\"{}\"", snapshot.key(), message);
             listener.failedOver(snapshot.key(), cause, gap);
-            if (cause.equals("expired") || cause.equals("vanished")) {
+            if (cause.equals("renewal-failed")) {
+                reporter.warn(snapshot, "RenewalFailed",
+                        "the guard stopped the program because its lease could not be renewed in time; " + message);
+            } else if (cause.equals("expired") || cause.equals("vanished") || cause.equals("crashed")) {
                 reporter.warn(snapshot, "Failover", message);
             } else {
                 snapshot.plan().main().ifPresent(main -> reporter.tell(snapshot, main, "HandedOver", message));
@@ -283,10 +294,16 @@ final class GuardSupervisor implements LeaseWatch.Listener {
                         .filter(node -> !node.isEmpty()).collect(Collectors.toSet()));
     }
 
-    /** Neither a lease's first grant nor the next run of a cron job is one. */
+    /** A lease's first grant is none, nor is the next run of a cron job, or a restart in the same pod after a crash. */
     private static boolean isFailover(WorkloadKey key, LeaseRecord record) {
         String cause = record.get(Field.CAUSE);
-        return !cause.isEmpty() && !(key.kind() == WorkloadKind.CRON_JOB && cause.equals("released"));
+        boolean cron = key.kind() == WorkloadKind.CRON_JOB;
+        return switch (cause) {
+            case "" -> false;
+            case "released" -> !cron;
+            case "crashed" -> !cron && !record.get(Field.HOLDER).equals(record.get(Field.PREVIOUS_HOLDER));
+            default -> true;
+        };
     }
 
     private boolean isRecent(LeaseRecord record) {

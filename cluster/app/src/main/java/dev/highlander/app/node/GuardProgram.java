@@ -3,7 +3,9 @@ package dev.highlander.app.node;
 import dev.highlander.app.guard.CrossClusterAgent;
 import dev.highlander.controlplane.node.runtime.process.ProcessRuntime;
 import dev.highlander.guard.agent.PodAgent;
+import dev.highlander.guard.agent.PodLayout;
 import dev.highlander.guard.gate.GateTools;
+import dev.highlander.guard.internal.NativeGate;
 import java.io.File;
 import java.io.IOException;
 import java.net.URI;
@@ -42,15 +44,23 @@ final class GuardProgram {
         String java = GateTools.quote(Path.of(System.getProperty("java.home"), "bin", "java").toString()) + " "
                 + JVM_OPTIONS;
         Path folder = Files.createDirectories(ProcessRuntime.programs(nodeDirectory));
-        Path next = Files.writeString(folder.resolve("next"), """
+        Path gate = folder.toAbsolutePath().resolve("highlander-gate");
+        String script = """
                 #!/bin/sh
                 export MALLOC_ARENA_MAX=1%7$s
-                [ -z "$GUARD_STORE" ] || exec %1$s %2$s -cp %3$s %4$s
-                exec %1$s -cp %5$s %6$s --local "$@"
+                [ "$1" != install ] || exec %8$s install %9$s --local
+                [ -z "$GUARD_STORE" ] || exec %8$s watchdog -- %1$s %2$s -cp %3$s %4$s
+                exec %8$s watchdog -- %1$s -cp %5$s %6$s "$@"
                 """.formatted(java, WITH_STORE, classPath(_ -> true), CrossClusterAgent.class.getName(),
                 classPath(entry -> Files.isDirectory(entry)
                         || NEEDED.matcher(String.valueOf(entry.getFileName())).find()),
-                PodAgent.class.getName(), direct));
+                PodAgent.class.getName(), direct, GateTools.quote(gate.toString()), PodLayout.TOOLS.folder());
+        if (NativeGate.isBuilt()) {
+            NativeGate.install(gate);
+        } else {
+            script = "#!/bin/sh\necho " + GateTools.quote(NativeGate.NOT_BUILT) + " >&2\nexit 1\n";
+        }
+        Path next = Files.writeString(folder.resolve("next"), script);
         Files.move(Files.setPosixFilePermissions(next, PosixFilePermissions.fromString("rwxr-xr-x")),
                 folder.resolve("highlander-guard"), StandardCopyOption.ATOMIC_MOVE);
     }

@@ -76,13 +76,17 @@ final class Injector {
         }
         boolean standbys = object.at("/spec/replicas").asInt(1) > 1;
         Container main = main(pod, subject);
-        check(pod, main, standbys, subject + ": " + path.substring(1).replace('/', '.') + ".spec.");
+        check(pod, main, subject + ": " + path.substring(1).replace('/', '.') + ".spec.");
         GuardSettings settings = new GuardSettings(
                 GuardSettings.name(kind.toLowerCase(Locale.ROOT), object.at("/metadata/name").asText()),
                 options.leaseDuration, false, standbys, "", options.image, Optional.empty());
         Map<String, String> labels = texts(object.at(path + "/metadata/labels"));
         GuardedPod.applyTo(pod, main, settings,
                 kind.equals("CronJob") ? Map.of() : texts(object.at("/spec/selector/matchLabels")));
+        JsonNode job = object.at("/spec/jobTemplate/spec");
+        if (kind.equals("CronJob") && job.path("completions").asInt(1) == 1 && job.path("parallelism").asInt(1) == 1) {
+            GuardedPod.completeOnce(pod);
+        }
         tolerateBriefly(pod);
         object.withObject(path).set("spec", JSON.valueToTree(pod));
         switch (kind) {
@@ -113,8 +117,8 @@ final class Injector {
                                 + ". Name one with --container, or choose objects with --only"));
     }
 
-    private void check(PodSpec pod, Container main, boolean standbys, String where) {
-        List<GuardRules.Obstacle> obstacles = new ArrayList<>(GuardRules.of(pod, Optional.of(main), standbys));
+    private void check(PodSpec pod, Container main, String where) {
+        List<GuardRules.Obstacle> obstacles = new ArrayList<>(GuardRules.of(pod));
         if (main.getCommand().isEmpty() && options.entrypoint.isEmpty()) {
             obstacles.add(new GuardRules.Obstacle("containers[" + pod.getContainers().indexOf(main) + "].command",
                     "nothing",

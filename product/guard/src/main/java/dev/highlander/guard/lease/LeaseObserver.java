@@ -52,6 +52,11 @@ public final class LeaseObserver {
         return longer(longest.minus(time.since(seenAt)), Duration.ZERO);
     }
 
+    /** Counts the time for which the Lease is unchanged from now on. After an outage of the API server, that lets its holder speak first. */
+    public void restart() {
+        seenAt = time.nanos();
+    }
+
     /** The highest epoch seen. */
     public long highestEpoch() {
         return highestEpoch;

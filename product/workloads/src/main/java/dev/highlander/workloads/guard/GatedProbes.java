@@ -9,6 +9,7 @@ import io.fabric8.kubernetes.api.model.ContainerPort;
 import io.fabric8.kubernetes.api.model.ExecAction;
 import io.fabric8.kubernetes.api.model.HTTPGetAction;
 import io.fabric8.kubernetes.api.model.IntOrString;
+import io.fabric8.kubernetes.api.model.Lifecycle;
 import io.fabric8.kubernetes.api.model.LifecycleHandler;
 import io.fabric8.kubernetes.api.model.LifecycleHandlerBuilder;
 import io.fabric8.kubernetes.api.model.Probe;
@@ -19,94 +20,109 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a container's probes and {@code postStart} hook from firing while it waits at the gate. Usually a startup probe does that, which passes when the
- * program runs and holds the other two back until then. A standby that must be ready has none, and its other two are wrapped instead.
+ * Keeps a container's probes and hooks from running while it waits at the gate, by wrapping them in {@code highlander-gate probe}.
+ *
+ * <p>Usually a startup probe blocks until the program runs, which holds the other two probes back, and those stay the kubelet's own. A standby that must be
+ * ready has no startup probe, and its other two are wrapped instead.
  */
 final class GatedProbes {
-    /** For starting the wrapper in the container. */
+    /** For starting the wrapper in the container, and asking the agent. */
     private static final int EXEC_SECONDS = 2;
-    /** How long one startup probe waits for the program, so that a standby is not probed each second and yet is ready at once. */
-    private static final int WAIT_SECONDS = 60;
+    /** Ten years. A startup probe that returned while the standby waits would be a Warning. */
+    private static final int STANDBY_SECONDS = 315_360_000;
+    private static final int AGENT_WAIT_SECONDS = 60;
 
     private GatedProbes() {}
 
     static void applyTo(Container main, boolean readyStandbys) {
         Optional<Probe> startup = Optional.ofNullable(main.getStartupProbe());
-        int startupLimit = startup.map(probe -> delay(probe)
-                + requireNonNullElse(probe.getFailureThreshold(), 3) * requireNonNullElse(probe.getPeriodSeconds(), 10))
-                .orElse(0);
+        Optional<Probe> liveness = Optional.ofNullable(main.getLivenessProbe());
+        Optional<Probe> readiness = Optional.ofNullable(main.getReadinessProbe());
         if (readyStandbys) {
+            int startupLimit = startup.map(probe -> delay(probe) + requireNonNullElse(probe.getFailureThreshold(), 3)
+                    * requireNonNullElse(probe.getPeriodSeconds(), 10)).orElse(0);
             main.setStartupProbe(null);
-            Optional.ofNullable(main.getLivenessProbe()).ifPresent(
-                    probe -> main.setLivenessProbe(wrapped(probe, main, Math.max(startupLimit, delay(probe)))));
-            Optional.ofNullable(main.getReadinessProbe())
-                    .ifPresent(probe -> main.setReadinessProbe(wrapped(probe, main, 0)));
+            liveness.ifPresent(probe -> main
+                    .setLivenessProbe(wrapped("liveness", probe, main, Math.max(startupLimit, delay(probe)))));
+            readiness.ifPresent(probe -> main.setReadinessProbe(wrapped("readiness", probe, main, 0)));
         } else {
-            // The kubelet counts a liveness probe's delay from the start of the container, which may be long ago.
-            int delay = startup.or(() -> Optional.ofNullable(main.getLivenessProbe())).map(GatedProbes::delay)
-                    .orElse(0);
-            main.setStartupProbe(new ProbeBuilder()
-                    .withExec(script("startup", WAIT_SECONDS, delay, startupLimit,
-                            startup.map(probe -> action(probe, main)).orElse(List.of())))
-                    .withPeriodSeconds(1)
-                    .withTimeoutSeconds(WAIT_SECONDS + startup.map(GatedProbes::timeout).orElse(1) + EXEC_SECONDS)
-                    .withFailureThreshold(Integer.MAX_VALUE).build());
+            // The kubelet counts initial delays from the start of the container, which may be long before that of the program.
+            int delay = Math.max(startup.map(GatedProbes::delay).orElse(0), readiness.map(GatedProbes::delay).orElse(0));
+            Probe given = startup.orElseGet(
+                    () -> new ProbeBuilder().withPeriodSeconds(1).withFailureThreshold(Integer.MAX_VALUE).build());
+            main.setStartupProbe(new ProbeBuilder(wrapped("startup", given, main, delay)).withInitialDelaySeconds(null)
+                    .withTimeoutSeconds(STANDBY_SECONDS).build());
+            liveness.filter(probe -> delay(probe) > delay)
+                    .ifPresent(probe -> main.setLivenessProbe(wrapped("liveness", probe, main, delay(probe))));
         }
-        LifecycleHandler hook = main.getLifecycle() == null ? null : main.getLifecycle().getPostStart();
-        if (hook != null && hook.getSleep() == null) {
-            main.getLifecycle().setPostStart(new LifecycleHandlerBuilder().withExec(script("post-start", 0, 0, 0,
-                    action(new ProbeBuilder().withExec(hook.getExec()).withHttpGet(hook.getHttpGet())
-                            .withTcpSocket(hook.getTcpSocket()).build(), main)))
-                    .build());
+        Lifecycle hooks = main.getLifecycle();
+        if (hooks != null) {
+            hooks.setPostStart(wrapped("post-start", hooks.getPostStart(), main));
+            hooks.setPreStop(wrapped("pre-stop", hooks.getPreStop(), main));
         }
     }
 
     /** Holds the pod's other containers back until the agent has reached the API server, so that a standby that runs can take over at once. */
     static Probe ofAgent() {
         return new ProbeBuilder()
-                .withExec(new ExecAction(List.of(GateTools.BASH.toString(), "-pc",
-                        "exec 4<> <(:); until [ -e " + PodLayout.AGENT_STARTED + " ]; do ((SECONDS < " + WAIT_SECONDS
-                                + ")) || { echo 'the agent has not reached the API server yet'; exit 1; }; read -t 0.1 -u 4; done; exit 0")))
-                .withPeriodSeconds(1).withTimeoutSeconds(WAIT_SECONDS + EXEC_SECONDS)
+                .withExec(new ExecAction(List.of(GateTools.BASH.toString(), "-pc", "exec 4<> <(:); until [ -e "
+                        + PodLayout.AGENT_STARTED + " ]; do ((SECONDS < " + AGENT_WAIT_SECONDS
+                        + ")) || { echo 'the agent has not reached the API server yet'; exit 1; }; read -t 0.1 -u 4; done; exit 0")))
+                .withPeriodSeconds(1).withTimeoutSeconds(AGENT_WAIT_SECONDS + EXEC_SECONDS)
                 .withFailureThreshold(Integer.MAX_VALUE).build();
     }
 
-    private static Probe wrapped(Probe probe, Container main, int delay) {
-        return new ProbeBuilder(probe).withHttpGet(null).withTcpSocket(null)
-                .withExec(script("standby", 0, delay, 0, action(probe, main)))
-                .withTimeoutSeconds(timeout(probe) + EXEC_SECONDS).build();
+    private static Probe wrapped(String kind, Probe probe, Container main, int delay) {
+        int timeout = requireNonNullElse(probe.getTimeoutSeconds(), 1);
+        boolean isCommand = probe.getExec() != null;
+        // The kubelet expands $(VARIABLE) in a probe's command, but not in the fields of a network probe.
+        List<String> action = isCommand
+                ? command(probe.getExec())
+                : request(probe, main).stream().map(word -> word.replaceAll("\\$(?=[$(])", "\\$\\$")).toList();
+        return new ProbeBuilder(probe).withHttpGet(null).withTcpSocket(null).withGrpc(null)
+                .withExec(wrapper(kind, delay, timeout, action))
+                .withTimeoutSeconds(isCommand ? timeout : timeout + EXEC_SECONDS).build();
     }
 
-    private static ExecAction script(String kind, int wait, int delay, int limit, List<String> action) {
-        return new ExecAction(Stream
-                .of(PodLayout.TOOLS.probe(),
-                        List.of(PodLayout.FILES.statusFile().toString(), kind, Integer.toString(wait),
-                                Integer.toString(delay),
-                                Integer.toString(limit)),
-                        action)
-                .flatMap(List::stream).toList());
-    }
-
-    /** Of HTTPS and gRPC only the port is tried. */
-    private static List<String> action(Probe probe, Container main) {
-        HTTPGetAction get = probe.getHttpGet();
-        if (probe.getExec() != null) {
-            return Stream.concat(Stream.of("exec"), probe.getExec().getCommand().stream()).toList();
+    /** The kubelet rejects a hook with {@code tcpSocket} when it is due, so that is left as it is. */
+    private static @Nullable LifecycleHandler wrapped(String kind, @Nullable LifecycleHandler hook, Container main) {
+        if (hook == null || hook.getTcpSocket() != null) {
+            return hook;
         }
+        List<String> action = hook.getExec() != null
+                ? command(hook.getExec())
+                : hook.getSleep() != null
+                        ? List.of("sleep", String.valueOf(requireNonNullElse(hook.getSleep().getSeconds(), 0L)))
+                        : request(new ProbeBuilder().withHttpGet(hook.getHttpGet()).build(), main);
+        return new LifecycleHandlerBuilder().withExec(wrapper(kind, 0, 0, action)).build();
+    }
+
+    private static ExecAction wrapper(String kind, int delay, int timeout, List<String> action) {
+        return new ExecAction(Stream.concat(Stream.of(PodLayout.TOOLS.program().toString(), "probe",
+                PodLayout.FILES.statusFile().toString(), kind, Integer.toString(delay), Integer.toString(timeout)),
+                action.stream()).toList());
+    }
+
+    private static List<String> command(ExecAction exec) {
+        return Stream.concat(Stream.of("exec"), exec.getCommand().stream()).toList();
+    }
+
+    private static List<String> request(Probe probe, Container main) {
         if (probe.getGrpc() != null) {
-            return List.of("tcp", "", String.valueOf(probe.getGrpc().getPort()));
+            return List.of("grpc", "", String.valueOf(probe.getGrpc().getPort()), text(probe.getGrpc().getService()));
         }
         if (probe.getTcpSocket() != null) {
             return List.of("tcp", text(probe.getTcpSocket().getHost()), port(probe.getTcpSocket().getPort(), main));
         }
-        if (get == null || "HTTPS".equals(get.getScheme())) {
-            return get == null ? List.of() : List.of("tcp", text(get.getHost()), port(get.getPort(), main));
+        HTTPGetAction get = probe.getHttpGet();
+        if (get == null) {
+            return List.of();
         }
-        String path = text(get.getPath());
         return Stream.concat(
-                Stream.of("http", text(get.getHost()), port(get.getPort(), main),
-                        path.startsWith("/") ? path : "/" + path),
-                get.getHttpHeaders().stream().map(header -> header.getName() + ": " + header.getValue())).toList();
+                Stream.of("HTTPS".equals(get.getScheme()) ? "https" : "http", text(get.getHost()),
+                        port(get.getPort(), main), text(get.getPath())),
+                get.getHttpHeaders().stream().map(header -> header.getName() + ": " + text(header.getValue())))
+                .toList();
     }
 
     private static String port(@Nullable IntOrString port, Container main) {
@@ -117,10 +133,6 @@ final class GatedProbes {
 
     private static int delay(Probe probe) {
         return requireNonNullElse(probe.getInitialDelaySeconds(), 0);
-    }
-
-    private static int timeout(Probe probe) {
-        return requireNonNullElse(probe.getTimeoutSeconds(), 1);
     }
 
     private static String text(@Nullable String text) {

@@ -9,6 +9,7 @@ import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerBuilder;
 import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.EnvVarBuilder;
+import io.fabric8.kubernetes.api.model.Lifecycle;
 import io.fabric8.kubernetes.api.model.NodeSelectorRequirement;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpec;
@@ -23,6 +24,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -38,8 +40,6 @@ public final class GuardedPod {
     private static final String CREDENTIALS = "highlander-credentials";
     private static final String STORE = "highlander-store";
     private static final long DEFAULT_GRACE_SECONDS = 30;
-    /** The gate kills the program this long before the kubelet would kill the gate, so that the lease can still be released. */
-    private static final Duration BEFORE_KUBELET = Duration.ofMillis(500);
 
     private GuardedPod() {}
 
@@ -50,21 +50,22 @@ public final class GuardedPod {
      * @param peers the labels of the pods that share its lease, which should run on other nodes; empty if it has no standbys
      */
     public static void applyTo(PodSpec pod, Container main, GuardSettings settings, Map<String, String> peers) {
-        Duration grace = Duration
-                .ofSeconds(
-                        Math.max(1, requireNonNullElse(pod.getTerminationGracePeriodSeconds(), DEFAULT_GRACE_SECONDS)))
-                .minus(BEFORE_KUBELET);
-        main.setCommand(Stream.of(PodLayout.TOOLS.gate(), PodLayout.FILES.arguments(settings.leaseDuration(), grace),
-                main.getCommand()).flatMap(List::stream).toList());
+        Duration grace = Duration.ofSeconds(
+                Math.max(1, requireNonNullElse(pod.getTerminationGracePeriodSeconds(), DEFAULT_GRACE_SECONDS)));
+        List<String> stopSignal = Stream.ofNullable(main.getLifecycle()).map(Lifecycle::getStopSignal)
+                .filter(Objects::nonNull).flatMap(signal -> Stream.of("--stop-signal", signal)).toList();
+        main.setCommand(Stream.of(List.of(PodLayout.TOOLS.program().toString(), "run", "--container"),
+                PodLayout.FILES.options(settings.leaseDuration(), grace), stopSignal, List.of("--"), main.getCommand())
+                .flatMap(List::stream).toList());
         main.setVolumeMounts(concat(main.getVolumeMounts(), List.of(tools(true), grant(true), status(false))));
         main.setEnv(concat(main.getEnv(), List.of(field("HIGHLANDER_POD_IP", "status.podIP"))));
         GatedProbes.applyTo(main, settings.readyStandbys());
         pod.setInitContainers(
-                concat(List.of(container(INSTALLER, "install", main, settings).withVolumeMounts(tools(false)).build(),
+                concat(List.of(container(INSTALLER, "install", main, settings).withVolumeMounts(tools(false))
+                        .withTerminationMessagePolicy("FallbackToLogsOnError").build(),
                         agent(main, settings)), pod.getInitContainers()));
         pod.setVolumes(concat(pod.getVolumes(),
-                List.of(new VolumeBuilder().withName(TOOLS).withNewEmptyDir().endEmptyDir().build(), memory(GRANT),
-                        memory(STATUS),
+                List.of(memory(TOOLS), memory(GRANT), memory(STATUS),
                         // With the keys named, the pod waits until Kubernetes has issued the token.
                         new VolumeBuilder().withName(CREDENTIALS).withNewSecret().withSecretName(settings.name())
                                 .addNewItem("token", null, "token")
@@ -80,6 +81,12 @@ public final class GuardedPod {
                     .withMatchLabels(peers).endLabelSelector().endPodAffinityTerm()
                     .endPreferredDuringSchedulingIgnoredDuringExecution().endPodAntiAffinity().build());
         }
+    }
+
+    /** Keeps the guarded pods of a Job that is to succeed once from repeating a run whose pod was lost after it had completed. */
+    public static void completeOnce(PodSpec pod) {
+        agentOf(pod).ifPresent(agent -> agent.setEnv(concat(agent.getEnv(), List
+                .of(field(Variable.GUARD_JOB.name(), "metadata.labels['batch.kubernetes.io/controller-uid']")))));
     }
 
     /** Whether a pod has an agent. */

@@ -4,16 +4,22 @@ import dev.highlander.guard.lease.LeaseObject;
 import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.guard.lease.LeaseRecord.Field;
 import dev.highlander.guard.lease.RemoteLeaseObject;
+import dev.highlander.workloads.guard.internal.GateVersion;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Asks the holder of a guard's lease to hand over to a standby. Its agent does the rest, so this needs no controller. */
+/**
+ * Asks the holder of a guard's lease to hand over to a standby. It names the successor in the Lease and deletes the holder's pod, so that the
+ * kubelet stops the program with its preStop hook, stop signal and grace period. This needs no controller.
+ */
 public final class Switchover {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final int TRIES = 5;
@@ -61,11 +67,28 @@ public final class Switchover {
             }
             if (lease.write(record.with(Field.SWITCHOVER, successor.orElse(LeaseRecord.ANYBODY))).isPresent()) {
                 return holder + " stops its program and hands over to "
-                        + successor.orElse(String.join(" or ", standbys));
+                        + successor.orElse(String.join(" or ", standbys)) + deleteHolder(client, pods, record);
             }
         }
         throw new IOException(
                 "the Lease " + leases.getFirst() + " has changed " + TRIES + " times between a read and a write");
+    }
+
+    /** Without the deletion the gate stops the program by itself. Returns what the user should know, as the end of a sentence. */
+    private static String deleteHolder(KubernetesClient client, List<Pod> pods, LeaseRecord record) {
+        String uid = record.get(Field.POD_UID);
+        // The gate of version 0.2.0 hangs on some stop signals.
+        Optional<Pod> holder = pods.stream()
+                .filter(pod -> uid.equals(pod.getMetadata().getUid()) && !GateVersion.isBash(pod)).findFirst();
+        try {
+            holder.ifPresent(pod -> client.raw(
+                    "/api/v1/namespaces/" + pod.getMetadata().getNamespace() + "/pods/" + pod.getMetadata().getName(),
+                    "DELETE", Map.of("apiVersion", "v1", "kind", "DeleteOptions", "preconditions", Map.of("uid", uid))));
+            return "";
+        } catch (KubernetesClientException e) {
+            return "; its pod could not be deleted (" + e.getMessage()
+                    + "), so the program gets SIGTERM, and no preStop hook runs";
+        }
     }
 
     /** Whether a guarded pod's agent and containers run, so that it holds the lease or could take it. */

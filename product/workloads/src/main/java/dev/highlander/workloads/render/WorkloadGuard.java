@@ -47,6 +47,9 @@ public final class WorkloadGuard {
         PodTemplateSpec pod = PodTemplates.of(main).orElseThrow();
         GuardedPod.applyTo(pod.getSpec(), PodTemplates.main(pod), settings,
                 standbys(workload.spec().orElseThrow()) > 0 ? PodOwners.selector(workload.key()) : Map.of());
+        if (main instanceof CronJob) {
+            GuardedPod.completeOnce(pod.getSpec());
+        }
         // At the gate the leader steers a pod away from a node that has just lost a lease.
         if (!(main instanceof Pod)
                 && pod.getSpec().getSchedulingGates().stream().noneMatch(gate -> Marks.GATE.equals(gate.getName()))) {
