@@ -122,7 +122,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.type }} {{ $labels.namespace }}/{{ $labels.name }} lost its lease ({{ $labels.cause }})"
-          description: The program was stopped and started again. The event Failover names the pods and the gap.
+          description: The program was stopped and started again. The event Failover or RenewalFailed names the pods and the gap.
       - alert: HighlanderConfigurationRefused
         expr: k8_highlander_config_last_reload_successful == 0
         for: 5m
