@@ -5,10 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.guard.agent.SimulatedWorld.Mistake;
 import dev.highlander.guard.agent.SimulatedWorld.Store;
+import dev.highlander.guard.lease.LeaseRecord;
+import dev.highlander.guard.lease.LeaseRecord.Field;
 import java.time.Duration;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The contract of all kinds of lease, with agents and gates around them. More seeds: {@code scripts/it AgentSimulationTest -Dhighlander.seeds=10000}. */
 class AgentSimulationTest {
@@ -67,6 +71,41 @@ class AgentSimulationTest {
         world.pass(LEASE.multipliedBy(5));
         assertThat(world.violations).isEmpty();
         assertThat(world.starts.getLast()).isBetween(stopped, stopped + LEASE.toMillis() / 5);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aGateThatGetsNoCpuKeepsItsLease(Store store) {
+        SimulatedWorld world = settled(store);
+        world.running().orElseThrow().starved = true;
+        world.pass(LEASE.multipliedBy(10));
+        assertThat(world.starts).hasSize(1);
+        assertThat(world.running()).isPresent();
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {200, 60_000})
+    void aCrashReleasesTheLeaseAndIsNoLostNode(long restartsInMillis) {
+        SimulatedWorld world = settled(Store.KUBERNETES);
+        long crashed = world.millis();
+        world.running().orElseThrow().crash(restartsInMillis);
+        world.pass(LEASE);
+        assertThat(world.starts.getLast()).isBetween(crashed, crashed + 1500);
+        LeaseRecord record = world.running().orElseThrow().record();
+        assertThat(record.get(Field.CAUSE)).isEqualTo("crashed");
+        assertThat(record.get(Field.LOST_NODE)).isEmpty();
+    }
+
+    @Test
+    void aStopForAFailedRenewalIsRecordedAsThat() {
+        SimulatedWorld world = settled(Store.KUBERNETES);
+        SimulatedWorld.Node holder = world.running().orElseThrow();
+        world.nodes.forEach(node -> node.cutOff = true);
+        world.pass(LEASE.multipliedBy(2));
+        holder.cutOff = false;
+        world.pass(LEASE);
+        assertThat(world.running()).contains(holder);
+        assertThat(holder.record().get(Field.CAUSE)).isEqualTo("renewal-failed");
     }
 
     private static SimulatedWorld settled(Store store) {

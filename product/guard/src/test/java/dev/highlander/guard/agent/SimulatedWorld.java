@@ -2,6 +2,8 @@ package dev.highlander.guard.agent;
 
 import dev.highlander.guard.gate.Gate;
 import dev.highlander.guard.gate.GateStatus;
+import dev.highlander.guard.gate.GateStatus.Flag;
+import dev.highlander.guard.gate.GateStatus.Liveness;
 import dev.highlander.guard.gate.GateStatus.State;
 import dev.highlander.guard.gate.Grant;
 import dev.highlander.guard.lease.CrossClusterLease;
@@ -26,13 +28,14 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Three nodes in virtual time, each with the real agent and lease code and a model of {@code gate.sh}. A request takes time before and after its effect,
+ * Three nodes in virtual time, each with the real agent and lease code and a model of gate and watchdog. A request takes time before and after its effect,
  * during which everything else goes on.
  */
 final class SimulatedWorld {
@@ -67,7 +70,7 @@ final class SimulatedWorld {
     /** A trap of the design, planted to show that the simulation finds it. */
     enum Mistake {
         NONE, RELEASES_WHILE_STOPPING, TAKES_OVER_FROM_A_DEAD_AGENT, VANISHED_IS_FREE, TRUSTS_A_SHORTENED_DURATION,
-        GATE_TAKES_ANY_GRANT, DEADLINE_COUNTS_FROM_THE_RESPONSE, IGNORES_THE_SHARED_STORE
+        GATE_TAKES_ANY_GRANT, DEADLINE_COUNTS_FROM_THE_RESPONSE, IGNORES_THE_SHARED_STORE, NO_WATCHDOG, SLOW_GATE_COUNTS_AS_DEAD
     }
 
     SimulatedWorld(Store kind, Mistake mistake, long seed) {
@@ -97,7 +100,7 @@ final class SimulatedWorld {
         Node node = running().filter(_ -> random.nextBoolean())
                 .orElseGet(() -> nodes.get(random.nextInt(nodes.size())));
         Cluster cluster = node.cluster();
-        switch (random.nextInt(11)) {
+        switch (random.nextInt(13)) {
             case 0 -> node.cutOff = !node.cutOff;
             case 1 -> node.frozen = !node.frozen;
             case 2 -> node.slow = !node.slow;
@@ -116,6 +119,8 @@ final class SimulatedWorld {
                             : old);
                 }
             }
+            case 10 -> node.starved = !node.starved;
+            case 11 -> node.crash(random.nextInt(20_000));
             default -> heal();
         }
         pass(Duration.ofMillis(random.nextInt(12_000)));
@@ -126,6 +131,7 @@ final class SimulatedWorld {
             node.cutOff = false;
             node.frozen = false;
             node.slow = false;
+            node.starved = false;
         });
     }
 
@@ -163,6 +169,8 @@ final class SimulatedWorld {
     /** A pod: its agent, its gate and the program, and their way to the store. */
     final class Node implements Gate, LeaseObject, LeaseStore {
         boolean cutOff;
+        /** The gate gets no CPU while its program runs. */
+        boolean starved;
         private final String name;
         private final TimeSource time;
         private boolean frozen;
@@ -173,6 +181,9 @@ final class SimulatedWorld {
         private String id = "";
         private State state = State.DONE;
         private boolean alive;
+        private boolean crashed;
+        private Set<Flag> flags = Set.of();
+        private long reportedClock;
         private long epoch;
         private long deadline;
         /** When the program will have stopped, or the container is restarted. */
@@ -190,10 +201,26 @@ final class SimulatedWorld {
             }
         }
 
+        /** Kills the whole container, which the kubelet restarts later. */
+        void crash(long restartsInMillis) {
+            crashed = true;
+            alive = false;
+            dueAt = millis + restartsInMillis;
+        }
+
+        LeaseRecord record() {
+            return cluster().record.orElseThrow();
+        }
+
         @Override
         public Optional<GateStatus> status() {
             State told = state == State.STOPPING && mistake == Mistake.RELEASES_WHILE_STOPPING ? State.DONE : state;
-            return Optional.of(new GateStatus(id, told, epoch, now())).filter(_ -> !id.isEmpty());
+            boolean dead = crashed || (starved && mistake == Mistake.SLOW_GATE_COUNTS_AS_DEAD);
+            // One node has the gate of version 0.2.0.
+            GateStatus status = hasBashGate()
+                    ? new GateStatus(id, told, epoch, reportedClock)
+                    : new GateStatus(id, told, epoch, reportedClock, flags, dead ? Liveness.DEAD : Liveness.ALIVE);
+            return Optional.of(status).filter(_ -> !id.isEmpty());
         }
 
         @Override
@@ -288,22 +315,40 @@ final class SimulatedWorld {
             id = "gate-" + ++gates;
             state = State.WAITING;
             alive = false;
+            crashed = false;
+            flags = Set.of();
             epoch = 0;
+            reportedClock = now();
+        }
+
+        private boolean hasBashGate() {
+            return name.equals("c");
         }
 
         private void tickGate() {
             Optional<Grant> mine = grant
                     .filter(given -> given.gate().equals(id) || mistake == Mistake.GATE_TAKES_ANY_GRANT);
             long warning = LEASE.toMillis() / 100;
-            if (state == State.DONE && millis >= dueAt) {
+            if (crashed && millis < dueAt) {
+                return;
+            }
+            mine.filter(given -> alive && given.epoch() == epoch)
+                    .ifPresent(given -> deadline = Math.max(deadline, given.deadline()));
+            // Only the watchdog acts.
+            if (starved && alive && !hasBashGate() && (now() < deadline || mistake == Mistake.NO_WATCHDOG)) {
+                return;
+            }
+            reportedClock = now();
+            if (alive && now() >= deadline - warning) {
+                flags = Set.of(Flag.NOT_RENEWED);
+            }
+            if (crashed || (state == State.DONE && millis >= dueAt)) {
                 restartGate();
             } else if (alive && (now() >= deadline || (state == State.STOPPING && millis >= dueAt))) {
                 alive = false;
                 state = State.DONE;
                 dueAt = millis + 1000;
             } else if (alive) {
-                mine.filter(given -> given.epoch() == epoch)
-                        .ifPresent(given -> deadline = Math.max(deadline, given.deadline()));
                 if (now() >= deadline - warning
                         || mine.filter(given -> given.stop() || given.epoch() != epoch).isPresent()) {
                     stop(30_000);

@@ -1,0 +1,318 @@
+package dev.highlander.guard.gate;
+
+import static dev.highlander.guard.gate.GateRig.HOUR;
+import static dev.highlander.guard.gate.GateRig.LEASE;
+import static dev.highlander.guard.gate.GateRig.eventually;
+import static dev.highlander.guard.gate.GateRig.signal;
+import static dev.highlander.guard.gate.GateRig.words;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.highlander.guard.gate.GateStatus.Flag;
+import dev.highlander.guard.gate.GateStatus.Liveness;
+import dev.highlander.guard.gate.GateStatus.State;
+import dev.highlander.guard.internal.probe.ProbeServer;
+import dev.highlander.ownership.time.SystemTime;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What every build of the gate does, with real processes. */
+@Timeout(120)
+abstract class GateContract {
+    /** Ignores SIGTERM, and leaves a child that has a session and an environment of its own. */
+    static final String STUBBORN = "trap '' TERM; echo $$ >main; (env -i setsid sh -c 'echo $$ >next; mv next orphan; exec sleep 1000' &); while :; do sleep 1; done";
+    static final String IDLE = ": >started; while :; do sleep 0.05; done";
+
+    final GateRig rig;
+
+    GateContract(Path folder) throws IOException {
+        this.rig = new GateRig(folder);
+    }
+
+    @AfterEach
+    void stop() {
+        rig.close();
+    }
+
+    @Test
+    void theProgramSeesWhatItsUnguardedTwinSeesAndItsEpoch() throws Exception {
+        String report = "read -r word; { echo $word; grep -E '^Sig(Blk|Ign)' /proc/self/status; ls /proc/self/fd; cat <&7; ulimit -n; umask; env | sort; } >$0; exit 7";
+        List<String> caller = List.of("sh", "-c",
+                "echo seven >seven; trap '' USR1; ulimit -Sn 200; umask 27; exec env 'odd.name=a b' \"$@\" 7<seven",
+                "sh");
+        Process plain = rig.start(words(caller, List.of("sh", "-c", report, "plain")));
+        Process guarded = rig.start(words(caller, rig.container(report), List.of("guarded")));
+        for (Process process : List.of(plain, guarded)) {
+            process.getOutputStream().write("hello\n".getBytes(UTF_8));
+            process.getOutputStream().flush();
+        }
+        rig.grant(42, HOUR);
+
+        assertThat(List.of(plain.waitFor(), guarded.waitFor())).containsOnly(7);
+        assertThat(rig.read("guarded")).contains("HIGHLANDER_EPOCH=42\n");
+        assertThat(rig.read("guarded").replace("HIGHLANDER_EPOCH=42\n", "")).startsWith("hello\n")
+                .isEqualTo(rig.read("plain"));
+        assertThat(rig.status(State.DONE).flags()).containsExactly(Flag.FAILED);
+    }
+
+    @Test
+    void everyCatchableSignalReachesTheProgramOnceAndTheGateGoesOn() throws Exception {
+        // Not SIGKILL and SIGSTOP, nor the two of the C library, nor SIGCHLD, which the script's own children send.
+        List<Integer> signals = IntStream.rangeClosed(1, 64).filter(number -> !List.of(9, 17, 19, 32, 33).contains(number))
+                .boxed().toList();
+        StringBuilder traps = new StringBuilder(": >got; mkfifo idle; ");
+        signals.forEach(number -> traps.append("trap 'echo " + number + " >>got' " + number + "; "));
+        Process gate = rig.start(words(List.of("env", "--default-signal"),
+                rig.container(traps + ": >started; while :; do read x <>idle; done")));
+        rig.grant(1, HOUR);
+        rig.awaitFile("started");
+        for (int number : signals) {
+            signal(gate.pid(), Integer.toString(number));
+            eventually().until(() -> rig.read("got").endsWith(Integer.toString(number)));
+        }
+
+        assertThat(rig.read("got").lines().map(Integer::valueOf)).isEqualTo(signals);
+        assertThat(rig.statusAfter(10).state()).isEqualTo(State.RUNNING);
+    }
+
+    @Test
+    void atTheDeadlineEveryProcessIsGoneBeforeTheGateConfirmsIt() throws Exception {
+        Process gate = rig.start(rig.container(STUBBORN));
+        long deadline = rig.holdUntil("orphan");
+
+        assertThat(gate.waitFor()).isEqualTo(Gate.LEASE_LOST);
+        GateStatus done = rig.status(State.DONE);
+        assertThat(done.clock()).isGreaterThanOrEqualTo(deadline);
+        assertThat(done.flags()).contains(Flag.NOT_RENEWED);
+        assertThat(Path.of("/proc", rig.read("orphan"))).doesNotExist();
+    }
+
+    @Test
+    void theWatchdogKillsEveryProcessWhileTheGateGetsNoTurn() throws Exception {
+        Process gate = rig.start(rig.container(STUBBORN));
+        rig.holdUntil("orphan");
+        long seen = rig.status(_ -> true).clock();
+        eventually().until(() -> rig.grant(1, 300) > seen + 300 + 40);
+        rig.watchdog("exec sleep 1000");
+        signal(gate.pid(), "STOP");
+
+        eventually().until(() -> rig.hasEnded("main") && rig.hasEnded("orphan"));
+        rig.grant(1, HOUR);
+        signal(gate.pid(), "CONT");
+        assertThat(gate.waitFor()).isEqualTo(Gate.LEASE_LOST);
+        assertThat(rig.status(State.DONE).flags()).contains(Flag.NOT_RENEWED);
+    }
+
+    @Test
+    void aGateThatGetsNoTurnCostsAProgramNothingWhileItsLeaseIsRenewed() throws Exception {
+        Process gate = rig.start(rig.container(IDLE));
+        long deadline = rig.holdUntil("started");
+        signal(gate.pid(), "STOP");
+        rig.grant(1, HOUR);
+        rig.watchdog("exec sleep 1000");
+        eventually().until(() -> Double.parseDouble(Files.readString(Path.of("/proc/uptime")).split(" ", -1)[0])
+                * 100 > deadline + 10);
+
+        assertThat(rig.status(State.RUNNING).liveness()).isEqualTo(Liveness.ALIVE);
+        signal(gate.pid(), "CONT");
+        assertThat(rig.status(later -> later.clock() > deadline + 30).state()).isEqualTo(State.RUNNING);
+    }
+
+    @Test
+    void aGateThatIsKilledTakesItsProgramWithItAndIsSeenDead() throws Exception {
+        Process gate = rig.start(rig.container(STUBBORN));
+        rig.grant(1, HOUR);
+        rig.awaitFile("orphan");
+        rig.statusAfter(40);
+        gate.destroyForcibly().waitFor();
+
+        eventually().until(() -> rig.hasEnded("main") && rig.hasEnded("orphan"));
+        assertThat(rig.status(State.RUNNING).liveness()).isEqualTo(Liveness.DEAD);
+    }
+
+    @Test
+    void theWatchdogRestartsAnAgentOnlyWhileAProgramRuns() throws Exception {
+        assertThat(rig.watchdog("exit 3").waitFor()).isEqualTo(3);
+
+        Process gate = rig.running(IDLE);
+        Process watchdog = rig.watchdog("[ -e first ] && : >second; : >first; exit 4");
+        rig.awaitFile("second");
+        gate.toHandle().destroy();
+        assertThat(watchdog.waitFor()).isEqualTo(4);
+    }
+
+    @Test
+    void aGrantForAnotherGateOrInThePastStartsNothing() throws Exception {
+        Process gate = rig.start(rig.container(IDLE));
+        GateStatus waiting = rig.status(State.WAITING);
+        for (Grant grant : List.of(new Grant("00000000-0000-0000-0000-000000000000", 1, waiting.clock() + HOUR, false),
+                new Grant(waiting.id(), 1, waiting.clock(), false))) {
+            rig.files.grant(grant);
+            assertThat(rig.statusAfter(30).state()).isEqualTo(State.WAITING);
+        }
+        Files.writeString(rig.files.grantFile(), waiting.id() + " 1 99999999999999999999999 run\n");
+        assertThat(rig.statusAfter(30).state()).isEqualTo(State.WAITING);
+        gate.toHandle().destroy();
+        assertThat(gate.waitFor()).isEqualTo(143);
+        assertThat(rig.folder.resolve("started")).doesNotExist();
+    }
+
+    @Test
+    void itDoesNotGoOnUnderAnotherEpochAndAnExitWithZeroIsThenNoCompletion() throws Exception {
+        Process gate = rig.running("trap 'exit 0' TERM; " + IDLE);
+        rig.grant(2, HOUR);
+        assertThat(gate.waitFor()).isEqualTo(Gate.LEASE_LOST);
+        assertThat(rig.status(State.DONE).epoch()).isEqualTo(1);
+    }
+
+    @Test
+    void aStopByTheGateUsesTheConfiguredSignal() throws Exception {
+        Process gate = rig.start(words(List.of("env", "HIGHLANDER_STOP_SIGNAL=SIGUSR2"),
+                rig.container("trap ': >clean; exit 0' USR2; " + IDLE)));
+        rig.grant(1, HOUR);
+        rig.awaitFile("started");
+        rig.files.grant(new Grant(rig.status(State.RUNNING).id(), 1, 0, true));
+        assertThat(gate.waitFor()).isEqualTo(Gate.LEASE_LOST);
+        assertThat(rig.folder.resolve("clean")).exists();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"HIGHLANDER_STOP_SIGNAL=SIGNONE", "HIGHLANDER_STOP_SIGNAL=99", "HIGHLANDER_PID_NAMESPACE=yes"})
+    void aBadSettingIsNamedAndStartsNothing(String setting) throws Exception {
+        assertThat(rig.start(words(List.of("env", setting), rig.container(IDLE))).waitFor()).isEqualTo(125);
+        assertThat(rig.read("log")).contains(setting.replace("=", ": found `") + "`, expected");
+    }
+
+    @Test
+    void aContainerWhoseGateIsNotPid1IsRefused() throws Exception {
+        Files.delete(rig.tools.folder().resolve("subreaper"));
+        assertThat(rig.start(rig.container(IDLE)).waitFor()).isEqualTo(125);
+        assertThat(rig.read("log")).contains("remove shareProcessNamespace");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"TERM", "WINCH", "USR1"})
+    void aStopTakesAsLongAsItNeedsAndIsNoCompletion(String stopSignal) throws Exception {
+        Process gate = rig.running("trap 'until [ -e finish ]; do sleep 0.05; done; exit 0' " + stopSignal + "; " + IDLE);
+        signal(gate.pid(), stopSignal);
+        rig.status(status -> status.flags().contains(Flag.TERMINATING));
+        assertThat(rig.statusAfter(30).ended()).isFalse();
+        Files.createFile(rig.folder.resolve("finish"));
+        assertThat(gate.waitFor()).isZero();
+        assertThat(rig.status(GateStatus::ended).state()).isEqualTo(State.DONE);
+    }
+
+    @Test
+    void anExitWithZeroIsACompletionUnlessAPreStopHookCausedIt() throws Exception {
+        String script = ": >started; until [ -e quit ]; do sleep 0.05; done";
+        Process hooked = rig.running(script);
+        assertThat(rig.probe("pre-stop", "exec", "touch", "quit").waitFor()).isZero();
+        assertThat(hooked.waitFor()).isZero();
+        assertThat(rig.status(GateStatus::ended).state()).isEqualTo(State.DONE);
+
+        assertThat(rig.running(script).waitFor()).isZero();
+        assertThat(rig.status(GateStatus::ended).state()).isEqualTo(State.COMPLETED);
+    }
+
+    @Test
+    void aTerminatingStandbyRunsNoHookAndStartsNothing() throws Exception {
+        Process gate = rig.start(rig.container(IDLE));
+        assertThat(rig.probe("pre-stop", "exec", "touch", "hooked").waitFor()).isZero();
+        rig.grant(1, HOUR);
+        assertThat(rig.statusAfter(30).state()).isEqualTo(State.DONE);
+        signal(gate.pid(), "WINCH");
+        assertThat(gate.waitFor()).isNotZero();
+        assertThat(rig.folder).isDirectoryNotContaining("glob:**/{started,hooked}");
+    }
+
+    @Test
+    void workThatIsDoneIsSkipped() throws Exception {
+        Process gate = rig.start(rig.container(IDLE));
+        rig.files.skip(rig.status(State.WAITING).id());
+        assertThat(gate.waitFor()).isZero();
+        assertThat(rig.folder.resolve("started")).doesNotExist();
+    }
+
+    @Test
+    void probesAndThePostStartHookWaitForTheProgram() throws Exception {
+        rig.start(rig.container(IDLE));
+        assertThat(rig.probe("post-start", "exec", "sh", "-c", "sleep 0.2; echo $HIGHLANDER_EPOCH >hooked").waitFor())
+                .isZero();
+        Process startup = rig.probe("startup", "exec", "cp", "hooked", "probed");
+        assertThat(rig.probe("liveness", "exec", "false").waitFor()).isZero();
+        assertThat(rig.probe("readiness", "exec", "false").waitFor()).isZero();
+        rig.statusAfter(30);
+        assertThat(rig.folder).isDirectoryNotContaining("glob:**/{probed,hooked}");
+
+        rig.grant(5, HOUR);
+        assertThat(startup.waitFor()).isZero();
+        assertThat(rig.read("probed")).isEqualTo("5");
+        assertThat(rig.probe("readiness", "exec", "false").waitFor()).isOne();
+    }
+
+    @Test
+    void aPostStartHookThatFailsStopsTheProgram() throws Exception {
+        Process gate = rig.start(rig.container(IDLE));
+        assertThat(rig.probe("post-start", "exec", "false").waitFor()).isZero();
+        rig.grant(1, HOUR);
+        assertThat(gate.waitFor()).isEqualTo(143);
+        assertThat(rig.read("log")).contains("postStart hook");
+    }
+
+    @Test
+    void networkProbesGoThroughTheAgent() throws Exception {
+        rig.running(IDLE);
+        try (SystemTime time = new SystemTime("timer"); ExecutorService agent = Executors.newSingleThreadExecutor()) {
+            Future<?> _ = agent.submit(() -> {
+                new ProbeServer(rig.folder.resolve("agent/probes"), () -> "1.34", time).serve();
+                return null;
+            });
+            try {
+                String port;
+                try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+                    port = Integer.toString(server.getLocalPort());
+                    assertThat(rig.probe("liveness", "tcp", "localhost", port).waitFor()).isZero();
+                }
+                assertThat(rig.probe("liveness", "tcp", "localhost", port).waitFor()).isOne();
+                assertThat(rig.read("log")).contains("Connection refused");
+            } finally {
+                agent.shutdownNow();
+            }
+        }
+    }
+
+    @Test
+    void theCommandsOfVersion020StillWork() throws Exception {
+        Process gate = rig.start(words(rig.tools.gate(), rig.files.arguments(LEASE, Duration.ofSeconds(30)),
+                List.of("sh", "-c", IDLE)));
+        rig.status(State.WAITING);
+        assertThat(oldProbe("startup", "1", "exec", "true")).isOne();
+        assertThat(oldProbe("standby", "0", "exec", "false")).isZero();
+        assertThat(oldProbe("post-start", "0", "exec", "touch", "hooked")).isZero();
+
+        rig.grant(1, HOUR);
+        assertThat(oldProbe("startup", "60", "exec", "test", "-e", "hooked")).isZero();
+        assertThat(oldProbe("standby", "0", "exec", "false")).isOne();
+        gate.toHandle().destroy();
+        assertThat(gate.waitFor()).isEqualTo(143);
+    }
+
+    private int oldProbe(String kind, String wait, String... action) throws Exception {
+        return rig.start(words(rig.tools.probe(), List.of(rig.files.statusFile().toString(), kind, wait, "0", "0"),
+                List.of(action))).waitFor();
+    }
+}
