@@ -48,9 +48,11 @@ class StoredDataTest {
     private static final HolderId NEXT = HolderId.of("new", "2");
 
     private final Deque<AutoCloseable> open = new ArrayDeque<>();
+    @SuppressWarnings("NullAway.Init") // set before each invocation of the class
     private Stores stores;
 
     @Parameter
+    @SuppressWarnings("NullAway.Init") // filled by JUnit
     Release release;
 
     @BeforeParameterizedClassInvocation(injectArguments = false)
