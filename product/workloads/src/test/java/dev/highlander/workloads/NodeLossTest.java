@@ -3,6 +3,8 @@ package dev.highlander.workloads;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.highlander.guard.lease.GuardLease;
+import dev.highlander.guard.lease.GuardLease.Outcome;
 import dev.highlander.guard.lease.KubernetesGuardLease;
 import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.guard.lease.RemoteLeaseObject;
@@ -15,6 +17,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The leader's part in a loss of nodes. The test plays the agents. */
 class NodeLossTest {
@@ -48,6 +52,29 @@ class NodeLossTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"RENEWAL_FAILED, renewal-failed, Warning RenewalFailed", "STOPPED, released, Normal HandedOver"})
+    void theEventSaysWhyTheProgramWasStopped(Outcome outcome, String cause, String event) throws Exception {
+        try (WorkloadCluster cluster = new WorkloadCluster()) {
+            cluster.configure(guarded("job"));
+            cluster.lead();
+            cluster.until("the pod runs", () -> pod(cluster, "job")
+                    .filter(pod -> "Running".equals(pod.getStatus().getPhase())).isPresent());
+            hold(cluster, "job", "node-1").release("claim", outcome, Duration.ZERO);
+            hold(cluster, "job", "node-1");
+
+            cluster.until("it is told", () -> cluster.status("job").guard().lastFailoverCause().equals(cause)
+                    && !leaseEvents(cluster).isEmpty());
+            assertThat(leaseEvents(cluster)).containsExactly(event);
+        }
+    }
+
+    private static List<String> leaseEvents(WorkloadCluster cluster) {
+        return cluster.client.v1().events().inNamespace("default").list().getItems().stream()
+                .filter(event -> event.getMessage().contains("holds the lease"))
+                .map(event -> event.getType() + " " + event.getReason()).toList();
+    }
+
     private static Workload guarded(String name) {
         return Workloads.process(
                 "{name: %s, image: busybox, command: [run], args: [%s], guard: {leaseDuration: 1h}}".formatted(name,
@@ -55,14 +82,16 @@ class NodeLossTest {
     }
 
     /** Takes the lease for the workload's pod, and waits until the leader and its watch have seen it. */
-    private static void hold(WorkloadCluster cluster, String name, String node) throws IOException {
+    private static GuardLease hold(WorkloadCluster cluster, String name, String node) throws IOException {
         Pod pod = pod(cluster, name).orElseThrow();
-        new KubernetesGuardLease(lease(cluster, name),
+        GuardLease lease = new KubernetesGuardLease(lease(cluster, name),
                 new LeaseRecord.Candidate(pod.getMetadata().getName(), pod.getMetadata().getUid(), node, LEASE), "",
-                cluster.time, cluster.clock).hold("claim", true);
+                cluster.time, cluster.clock);
+        lease.hold("claim", true);
         cluster.until(name + " holds",
                 () -> holder(cluster, name).equals(pod.getMetadata().getName()) && !cluster.leader()
                         .inspect(guarded(name).key()).holders().tenures().isEmpty());
+        return lease;
     }
 
     private static RemoteLeaseObject lease(WorkloadCluster cluster, String name) {

@@ -76,11 +76,9 @@ class InjectTest {
     void theProgramRunsBehindTheGateAndTheServiceSelectsTheHolder() {
         String injected = inject(CHART);
         JsonNode pod = object(injected, "Deployment").at("/spec/template/spec");
-        assertThat(texts(pod.at("/containers/0/command"))).startsWith("/.highlander/bin/ld.so").endsWith("serve");
+        assertThat(texts(pod.at("/containers/0/command"))).startsWith("/.highlander/bin/highlander-gate").endsWith("serve");
         assertThat(texts(pod.at("/containers/0/args"))).containsExactly("on", "010");
-        assertThat(texts(pod.at("/containers/0/livenessProbe/exec/command"))).endsWith("standby", "0", "20", "0", "tcp",
-                "",
-                "6379");
+        assertThat(texts(pod.at("/containers/0/livenessProbe/exec/command"))).endsWith("liveness", "20", "1", "tcp", "", "6379");
         assertThat(texts(pod.at("/containers/0/readinessProbe/exec/command"))).endsWith("http", "", "8080", "/ready");
         assertThat(pod.at("/containers/0/volumeMounts").findValuesAsText("name"))
                 .doesNotContain("highlander-credentials");
@@ -88,6 +86,13 @@ class InjectTest {
         assertThat(object(injected, "Service").at("/spec/selector/highlander.plexobject.io~1role").asText())
                 .isEqualTo("holder");
         assertThat(texts(object(injected, "Role").at("/rules/0/resourceNames"))).containsExactly("guard.deployment.db");
+    }
+
+    @Test
+    void aJobThatSucceedsOnceIsNotRepeatedButOneWithSeveralCompletionsIs() {
+        assertThat(inject(CHART)).contains("GUARD_JOB");
+        assertThat(inject(CHART.replace("jobTemplate: {spec: {", "jobTemplate: {spec: {completions: 3, ")))
+                .doesNotContain("GUARD_JOB");
     }
 
     @Test

@@ -17,7 +17,6 @@ class GuardRulesTest {
             SERVICE    | command: [a], guard: {}, replicas: 2                                 | entry.replicas                    | `guard.standbys`
             PERSISTENT | command: [a], guard: {standbys: 1}                                   | entry.guard.standbys              | processes and services
             CRON_JOB   | command: [a], guard: {}, schedule: 0 0 * * *, concurrencyPolicy: Allow | entry.concurrencyPolicy         | `Forbid` or `Replace`
-            SERVICE    | command: [a], guard: {standbys: 1}, template: {spec: {containers: [{name: main, livenessProbe: {grpc: {port: 1}}}]}} | containers[0].livenessProbe | `tcpSocket`
             """)
     void whatCannotBeGuardedIsRejectedWithFieldAndRemedy(WorkloadKind kind, String fields, String field,
             String remedy) {
