@@ -76,9 +76,11 @@ class InjectTest {
     void theProgramRunsBehindTheGateAndTheServiceSelectsTheHolder() {
         String injected = inject(CHART);
         JsonNode pod = object(injected, "Deployment").at("/spec/template/spec");
-        assertThat(texts(pod.at("/containers/0/command"))).startsWith("/.highlander/bin/highlander-gate").endsWith("serve");
+        assertThat(texts(pod.at("/containers/0/command"))).startsWith("/.highlander/bin/highlander-gate")
+                .endsWith("serve");
         assertThat(texts(pod.at("/containers/0/args"))).containsExactly("on", "010");
-        assertThat(texts(pod.at("/containers/0/livenessProbe/exec/command"))).endsWith("liveness", "20", "1", "tcp", "", "6379");
+        assertThat(texts(pod.at("/containers/0/livenessProbe/exec/command"))).endsWith("liveness", "20", "1", "tcp", "",
+                "6379");
         assertThat(texts(pod.at("/containers/0/readinessProbe/exec/command"))).endsWith("http", "", "8080", "/ready");
         assertThat(pod.at("/containers/0/volumeMounts").findValuesAsText("name"))
                 .doesNotContain("highlander-credentials");

@@ -70,7 +70,8 @@ final class SimulatedWorld {
     /** A trap of the design, planted to show that the simulation finds it. */
     enum Mistake {
         NONE, RELEASES_WHILE_STOPPING, TAKES_OVER_FROM_A_DEAD_AGENT, VANISHED_IS_FREE, TRUSTS_A_SHORTENED_DURATION,
-        GATE_TAKES_ANY_GRANT, DEADLINE_COUNTS_FROM_THE_RESPONSE, IGNORES_THE_SHARED_STORE, NO_WATCHDOG, SLOW_GATE_COUNTS_AS_DEAD
+        GATE_TAKES_ANY_GRANT, DEADLINE_COUNTS_FROM_THE_RESPONSE, IGNORES_THE_SHARED_STORE, NO_WATCHDOG,
+        SLOW_GATE_COUNTS_AS_DEAD
     }
 
     SimulatedWorld(Store kind, Mistake mistake, long seed) {

@@ -72,7 +72,8 @@ abstract class GateContract {
     @Test
     void everyCatchableSignalReachesTheProgramOnceAndTheGateGoesOn() throws Exception {
         // Not SIGKILL and SIGSTOP, nor the two of the C library, nor SIGCHLD, which the script's own children send.
-        List<Integer> signals = IntStream.rangeClosed(1, 64).filter(number -> !List.of(9, 17, 19, 32, 33).contains(number))
+        List<Integer> signals = IntStream.rangeClosed(1, 64)
+                .filter(number -> !List.of(9, 17, 19, 32, 33).contains(number))
                 .boxed().toList();
         StringBuilder traps = new StringBuilder(": >got; mkfifo idle; ");
         signals.forEach(number -> traps.append("trap 'echo " + number + " >>got' " + number + "; "));
@@ -191,7 +192,8 @@ abstract class GateContract {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"HIGHLANDER_STOP_SIGNAL=SIGNONE", "HIGHLANDER_STOP_SIGNAL=99", "HIGHLANDER_PID_NAMESPACE=yes"})
+    @ValueSource(strings = {"HIGHLANDER_STOP_SIGNAL=SIGNONE", "HIGHLANDER_STOP_SIGNAL=99",
+        "HIGHLANDER_PID_NAMESPACE=yes"})
     void aBadSettingIsNamedAndStartsNothing(String setting) throws Exception {
         assertThat(rig.start(words(List.of("env", setting), rig.container(IDLE))).waitFor()).isEqualTo(125);
         assertThat(rig.read("log")).contains(setting.replace("=", ": found `") + "`, expected");
@@ -207,7 +209,8 @@ abstract class GateContract {
     @ParameterizedTest
     @ValueSource(strings = {"TERM", "WINCH", "USR1"})
     void aStopTakesAsLongAsItNeedsAndIsNoCompletion(String stopSignal) throws Exception {
-        Process gate = rig.running("trap 'until [ -e finish ]; do sleep 0.05; done; exit 0' " + stopSignal + "; " + IDLE);
+        Process gate = rig
+                .running("trap 'until [ -e finish ]; do sleep 0.05; done; exit 0' " + stopSignal + "; " + IDLE);
         signal(gate.pid(), stopSignal);
         rig.status(status -> status.flags().contains(Flag.TERMINATING));
         assertThat(rig.statusAfter(30).ended()).isFalse();

@@ -45,7 +45,8 @@ class StaticGateTest extends GateContract {
         assumeRoot();
         assumeTrue(!Files.getFileStore(rig.folder).type().equals("tmpfs"), "needs a temporary folder on a disk");
         Process gate = rig.start(
-                words(List.of("prlimit", "--memlock=0", "setpriv", "--bounding-set", "-ipc_lock"), rig.container(IDLE)));
+                words(List.of("prlimit", "--memlock=0", "setpriv", "--bounding-set", "-ipc_lock"),
+                        rig.container(IDLE)));
         rig.status(State.WAITING);
         assertThat(Files.readSymbolicLink(Path.of("/proc/" + gate.pid() + "/exe")).toString()).startsWith("/memfd:");
     }
@@ -64,7 +65,8 @@ class StaticGateTest extends GateContract {
     @Test
     void withoutCapKillTheFuseKillsAProgramOfAnotherUser() throws Exception {
         assumeRoot();
-        Process gate = rig.start(words(WITHOUT_CAP_KILL, rig.container(AS_ANOTHER_USER), List.of("echo $$ >main; " + IDLE)));
+        Process gate = rig
+                .start(words(WITHOUT_CAP_KILL, rig.container(AS_ANOTHER_USER), List.of("echo $$ >main; " + IDLE)));
         rig.holdUntil("started");
         signal(gate.pid(), "STOP");
         rig.watchdog("exec sleep 1000");

@@ -47,7 +47,8 @@ final class GatedProbes {
             readiness.ifPresent(probe -> main.setReadinessProbe(wrapped("readiness", probe, main, 0)));
         } else {
             // The kubelet counts initial delays from the start of the container, which may be long before that of the program.
-            int delay = Math.max(startup.map(GatedProbes::delay).orElse(0), readiness.map(GatedProbes::delay).orElse(0));
+            int delay = Math.max(startup.map(GatedProbes::delay).orElse(0),
+                    readiness.map(GatedProbes::delay).orElse(0));
             Probe given = startup.orElseGet(
                     () -> new ProbeBuilder().withPeriodSeconds(1).withFailureThreshold(Integer.MAX_VALUE).build());
             main.setStartupProbe(new ProbeBuilder(wrapped("startup", given, main, delay)).withInitialDelaySeconds(null)

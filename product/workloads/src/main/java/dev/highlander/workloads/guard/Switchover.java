@@ -83,7 +83,8 @@ public final class Switchover {
         try {
             holder.ifPresent(pod -> client.raw(
                     "/api/v1/namespaces/" + pod.getMetadata().getNamespace() + "/pods/" + pod.getMetadata().getName(),
-                    "DELETE", Map.of("apiVersion", "v1", "kind", "DeleteOptions", "preconditions", Map.of("uid", uid))));
+                    "DELETE",
+                    Map.of("apiVersion", "v1", "kind", "DeleteOptions", "preconditions", Map.of("uid", uid))));
             return "";
         } catch (KubernetesClientException e) {
             return "; its pod could not be deleted (" + e.getMessage()

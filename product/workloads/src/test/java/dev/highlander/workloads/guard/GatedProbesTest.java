@@ -14,7 +14,8 @@ class GatedProbesTest {
     void theStartupProbeBlocksInAStandbyAndKeepsItsPeriodAndThreshold() {
         Container main = gated(false,
                 "startupProbe: {grpc: {port: 9, service: q}, initialDelaySeconds: 4, periodSeconds: 7, failureThreshold: 5, timeoutSeconds: 3}");
-        assertThat(arguments(main.getStartupProbe().getExec())).containsExactly("startup", "4", "3", "grpc", "", "9", "q");
+        assertThat(arguments(main.getStartupProbe().getExec())).containsExactly("startup", "4", "3", "grpc", "", "9",
+                "q");
         assertThat(main.getStartupProbe().getGrpc()).isNull();
         assertThat(main.getStartupProbe().getPeriodSeconds()).isEqualTo(7);
         assertThat(main.getStartupProbe().getFailureThreshold()).isEqualTo(5);

@@ -94,7 +94,8 @@ final class GrpcProbe {
             in.readFully(payload);
             if ((type == SETTINGS || type == PING) && (flags & ACK) == 0) {
                 writeFrame(out, type, ACK, 0, type == PING ? payload : new byte[0]);
-            } else if (type == RST_STREAM || (type == GOAWAY && length >= 4 && ByteBuffer.wrap(payload).getInt() == 0)) {
+            } else if (type == RST_STREAM
+                    || (type == GOAWAY && length >= 4 && ByteBuffer.wrap(payload).getInt() == 0)) {
                 throw new IOException("the server rejected the call");
             } else if (type == DATA && length > 0) {
                 int start = (flags & PADDED) == 0 ? 0 : 1;

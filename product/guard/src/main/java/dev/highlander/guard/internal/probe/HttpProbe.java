@@ -140,7 +140,8 @@ final class HttpProbe {
         ByteArrayOutputStream line = new ByteArrayOutputStream();
         for (int next = in.read(); next != '\n'; next = in.read()) {
             if (next < 0 || line.size() == LONGEST_LINE) {
-                throw new EOFException("the response is incomplete, or has a line of more than " + LONGEST_LINE + " bytes");
+                throw new EOFException(
+                        "the response is incomplete, or has a line of more than " + LONGEST_LINE + " bytes");
             }
             line.write(next);
         }
@@ -156,7 +157,8 @@ final class HttpProbe {
         StringBuilder result = new StringBuilder();
         for (int i = 0; i < name.length(); i++) {
             char next = name.charAt(i);
-            result.append(i == 0 || name.charAt(i - 1) == '-' ? Character.toUpperCase(next) : Character.toLowerCase(next));
+            result.append(
+                    i == 0 || name.charAt(i - 1) == '-' ? Character.toUpperCase(next) : Character.toLowerCase(next));
         }
         return result.toString();
     }

@@ -17,7 +17,7 @@ final class UnverifiedTls extends X509ExtendedTrustManager {
     static Socket over(Socket plain, Endpoint endpoint) throws IOException {
         try {
             SSLContext context = SSLContext.getInstance("TLS");
-            context.init(new KeyManager[0], new TrustManager[] {new UnverifiedTls()}, null);
+            context.init(new KeyManager[0], new TrustManager[]{new UnverifiedTls()}, null);
             return context.getSocketFactory().createSocket(plain, endpoint.host(), endpoint.port(), true);
         } catch (GeneralSecurityException e) {
             throw new IOException("cannot set up TLS: " + e.getMessage(), e);

@@ -38,7 +38,7 @@ class ProbeServerTest {
     private final SystemTime time = new SystemTime("timer");
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final Path socket;
-    private ServerSocket program = new ServerSocket(0, 8, InetAddress.getByName("127.0.0.1"));
+    private ServerSocket program = new ServerSocket(0, 8, InetAddress.ofLiteral("127.0.0.1"));
 
     ProbeServerTest(@TempDir Path folder) throws IOException {
         this.socket = folder.resolve("probes");
@@ -70,7 +70,7 @@ class ProbeServerTest {
 
     @Test
     void anIpv6AddressHasBracketsInTheHostHeader() throws Exception {
-        InetAddress loopback = InetAddress.getByName("::1");
+        InetAddress loopback = InetAddress.ofLiteral("::1");
         assumeTrue(NetworkInterface.getByInetAddress(loopback) != null, "needs IPv6");
         program.close();
         program = new ServerSocket(0, 8, loopback);
