@@ -103,6 +103,10 @@ int status_open_live(struct location file, struct status *status);
 void status_lock(int file, enum status_lock lock, short type);
 bool status_is_locked(int file, enum status_lock lock);
 
+// The watchdog locks a file beside the grant for as long as it lives.
+void watchdog_announce(struct location grant);
+bool watchdog_is_alive(struct location grant);
+
 // FIFOs beside the status file. The gate reads the first and the agent the second; a byte makes them look at the files at once.
 #define WAKE_FIFO "wake"
 #define NOTIFY_FIFO "notify"

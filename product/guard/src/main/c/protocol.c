@@ -18,6 +18,7 @@
 
 enum { LINE = 256 };
 
+static const char WATCHDOG_FILE[] = "watchdog";
 static const char *const STATES[] = {"waiting", "running", "stopping", "done", "completed"};
 static const char *const ORDERS[] = {"run", "stop", "skip"};
 
@@ -161,6 +162,24 @@ bool status_is_locked(int file, enum status_lock lock) {
     // The agent's own test of LOCK_ALIVE is a read lock, which must not count.
     struct flock range = {.l_type = lock == LOCK_ALIVE ? F_RDLCK : F_WRLCK, .l_whence = SEEK_SET, .l_start = lock, .l_len = 1};
     return fcntl(file, F_OFD_GETLK, &range) == 0 && range.l_type != F_UNLCK;
+}
+
+void watchdog_announce(struct location grant) {
+    int file = openat(grant.directory, WATCHDOG_FILE, O_RDWR | O_CREAT | O_CLOEXEC, 0644);
+    struct flock range = {.l_type = F_WRLCK, .l_whence = SEEK_SET, .l_start = LOCK_ALIVE, .l_len = 1};
+    if (file < 0 || fchmod(file, 0644) != 0 || fcntl(file, F_SETLK, &range) != 0) {
+        fail("cannot lock the watchdog's file: %m");
+    }
+}
+
+bool watchdog_is_alive(struct location grant) {
+    int file = openat(grant.directory, WATCHDOG_FILE, O_RDONLY | O_CLOEXEC);
+    if (file < 0) {
+        return false;
+    }
+    bool alive = status_is_locked(file, LOCK_ALIVE);
+    close(file);
+    return alive;
 }
 
 int fifo_create(int directory, const char *name, mode_t mode, int access) {

@@ -28,6 +28,7 @@ enum {
     OVERDUE_TICK = 10, // for new process groups, once half of the lease has passed without a renewal
     LINGER_AFTER_SIGNAL = 100,
     KILL_TIMEOUT = 100,
+    DELAY_FACTOR = 8,  // how much longer than the longest wait for CPU so far the next one may be
     PROBE_EXIT_TIMEOUT = 30,
     KUBELET_EXTRA_GRACE = 200, // the kubelet allows this much even after a hook has used up the grace period
 };
@@ -55,6 +56,7 @@ static const char *lease_lost; // why, as the end of a sentence
 static bool finished;          // nothing is to run any more
 static bool stop_signal_sent, pre_stop_seen, check_failed, skipped;
 static centis signalled_at = -1; // from outside the container
+static centis longest_delay;     // from a timer to the gate's turn; decays
 static bool is_init;
 static int namespace_error;
 
@@ -176,10 +178,15 @@ static void follow_grant(void) {
     }
 }
 
+// While the agent's container is down, a gate that has to wait for CPU must not count on a turn at the deadline.
+static bool may_miss_deadline(centis time) {
+    return options.program.container && time + DELAY_FACTOR * longest_delay >= deadline && !watchdog_is_alive(options.grant);
+}
+
 static void enforce_deadlines(void) {
     struct pollfd fuse = {.fd = sources[FUSE].fd, .events = POLLIN};
     centis time = now();
-    if (time >= deadline || (poll(&fuse, 1, 0) > 0 && (fuse.revents & POLLIN))) {
+    if (time >= deadline || may_miss_deadline(time) || (poll(&fuse, 1, 0) > 0 && (fuse.revents & POLLIN))) {
         lose_lease(true);
         finished = true;
     } else if (time >= kill_at || (child_ended && (no_children || options.linger == 0))) {
@@ -303,7 +310,12 @@ static void supervise(void) {
         set_flag(FLAG_LINGERING, child_ended);
         report();
         centis warning_at = lease_lost == NULL ? deadline - options.warning : deadline;
-        wait_for_event(earlier(earlier(tick_at, kill_at), warning_at));
+        centis wake_at = earlier(earlier(tick_at, kill_at), warning_at);
+        wait_for_event(wake_at);
+        centis delay = now() - wake_at;
+        if (child != 0 && delay >= 0) {
+            longest_delay = delay >= longest_delay ? delay : longest_delay - 1;
+        }
     }
 }
 

@@ -83,6 +83,7 @@ int watchdog_main(int argc, char **argv) {
     }
     grant_file = locate(has_files ? argv[1] : "/.highlander/agent/grant");
     status_file = locate(has_files ? argv[3] : "/.highlander/gate/status");
+    watchdog_announce(grant_file);
     struct pollfd sources[] = {{.fd = signals_open(), .events = POLLIN}, {.fd = timer_open(), .events = POLLIN}};
     start_agent(argv + dashes + 1);
     for (;;) {

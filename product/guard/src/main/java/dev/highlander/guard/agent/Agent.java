@@ -71,7 +71,7 @@ public final class Agent {
         /** A request has failed after one that had not; it is tried again. */
         default void failed(IOException failure) {}
 
-        /** The gate lives but has not run for this long, as under a CPU limit that its program uses up. The lease is still renewed. */
+        /** The gate lives but has not run for this long, as under a CPU limit that its program uses up. The lease is still renewed. Told once. */
         default void starved(Duration silence) {}
     }
 
@@ -148,6 +148,7 @@ public final class Agent {
             }
             end("its gate was replaced");
             released = false;
+            starved = false;
             clockOffset = offset;
             // Without a lock, the file may be what a dead gate has left: only a change shows life.
             reportedAt = status.liveness() == Liveness.ALIVE ? now : now - duration.toNanos();
@@ -188,9 +189,9 @@ public final class Agent {
             return;
         }
         if (!isFresh() && !starved) {
+            starved = true;
             listener.starved(time.since(reportedAt));
         }
-        starved = !isFresh();
         long sent = time.nanos();
         long deadline = (sent + clockOffset) / NANOS_PER_HUNDREDTH + (long) (duration.toMillis() * USABLE / 10);
         switch (lease.hold(status.id(), status.state() == State.WAITING && !retired)) {

@@ -93,6 +93,7 @@ abstract class GateContract {
     @Test
     void atTheDeadlineEveryProcessIsGoneBeforeTheGateConfirmsIt() throws Exception {
         Process gate = rig.start(rig.container(STUBBORN));
+        rig.watchdog("exec sleep 1000");
         long deadline = rig.holdUntil("orphan");
 
         assertThat(gate.waitFor()).isEqualTo(Gate.LEASE_LOST);
@@ -121,16 +122,29 @@ abstract class GateContract {
     @Test
     void aGateThatGetsNoTurnCostsAProgramNothingWhileItsLeaseIsRenewed() throws Exception {
         Process gate = rig.start(rig.container(IDLE));
+        rig.watchdog("exec sleep 1000");
         long deadline = rig.holdUntil("started");
         signal(gate.pid(), "STOP");
         rig.grant(1, HOUR);
-        rig.watchdog("exec sleep 1000");
-        eventually().until(() -> Double.parseDouble(Files.readString(Path.of("/proc/uptime")).split(" ", -1)[0])
-                * 100 > deadline + 10);
+        eventually().until(() -> bootClock() > deadline + 10);
 
         assertThat(rig.status(State.RUNNING).liveness()).isEqualTo(Liveness.ALIVE);
         signal(gate.pid(), "CONT");
         assertThat(rig.status(later -> later.clock() > deadline + 30).state()).isEqualTo(State.RUNNING);
+    }
+
+    @Test
+    void withoutAWatchdogAGateThatHasWaitedForItsTurnKillsEarly() throws Exception {
+        Process gate = rig.start(rig.container(IDLE));
+        long deadline = rig.grant(1, 1000);
+        rig.awaitFile("started");
+        signal(gate.pid(), "STOP");
+        long stopped = bootClock();
+        eventually().until(() -> bootClock() > stopped + 150);
+        signal(gate.pid(), "CONT");
+
+        assertThat(gate.waitFor()).isEqualTo(Gate.LEASE_LOST);
+        assertThat(rig.status(State.DONE).clock()).isLessThan(deadline - 100);
     }
 
     @Test
@@ -312,6 +326,10 @@ abstract class GateContract {
         assertThat(oldProbe("standby", "0", "exec", "false")).isOne();
         gate.toHandle().destroy();
         assertThat(gate.waitFor()).isEqualTo(143);
+    }
+
+    private static long bootClock() throws IOException {
+        return Long.parseLong(Files.readString(Path.of("/proc/uptime")).split(" ", -1)[0].replace(".", ""));
     }
 
     private int oldProbe(String kind, String wait, String... action) throws Exception {
