@@ -17,16 +17,20 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import javax.net.ssl.SSLSocket;
 
 /**
  * A GET with the kubelet's headers, which follows redirects to the same host. Written on sockets, because the JDK's client refuses a Host or Connection header
  * and adds headers of its own.
  */
 final class HttpProbe {
+    /** How much of a body the kubelet reads. */
+    static final int BODY_LIMIT = 10 * 1024;
     private static final int MOST_REQUESTS = 10;
     private static final int LONGEST_LINE = 16 * 1024;
-    private static final int BODY_LIMIT = 10 * 1024;
     private static final Set<Integer> REDIRECTS = Set.of(301, 302, 303, 307, 308);
+    private static final Set<String> HTTP_1_ONLY = Set.of("Connection", "Keep-Alive", "Proxy-Connection",
+            "Transfer-Encoding", "Upgrade");
 
     private final Connections connections;
     /** Sorted, as Go writes them. */
@@ -81,17 +85,48 @@ final class HttpProbe {
     private Response send(URI url, String address, String hostHeader) throws IOException {
         boolean tls = "https".equals(url.getScheme());
         Endpoint endpoint = new Endpoint(address, url.getPort() >= 0 ? url.getPort() : tls ? 443 : 80);
-        Socket plain = connections.open(endpoint);
-        try (Socket socket = tls ? UnverifiedTls.over(plain, endpoint) : plain) {
-            StringBuilder request = new StringBuilder("GET ")
-                    .append(url.getRawPath().isEmpty() ? "/" : url.getRawPath())
-                    .append(url.getRawQuery() == null ? "" : "?" + url.getRawQuery())
-                    .append(" HTTP/1.1\r\nHost: " + hostHeader + "\r\n")
-                    .append(userAgent.isEmpty() ? "" : "User-Agent: " + userAgent + "\r\n");
-            headers.forEach((name, values) -> values.forEach(value -> request.append(name + ": " + value + "\r\n")));
-            socket.getOutputStream().write(request.append("Connection: close\r\n\r\n").toString().getBytes(UTF_8));
-            return read(new BufferedInputStream(socket.getInputStream()));
+        String target = (url.getRawPath().isEmpty() ? "/" : url.getRawPath())
+                + (url.getRawQuery() == null ? "" : "?" + url.getRawQuery());
+        if (!tls) {
+            try (Socket socket = connections.open(endpoint)) {
+                return overHttp1(socket, target, hostHeader);
+            }
         }
+        try (SSLSocket socket = UnverifiedTls.over(connections.open(endpoint), endpoint, "h2", "http/1.1")) {
+            if (!"h2".equals(socket.getApplicationProtocol())) {
+                return overHttp1(socket, target, hostHeader);
+            }
+            int status = overHttp2(socket, target, hostHeader);
+            if (!REDIRECTS.contains(status)) {
+                return new Response(status, "");
+            }
+        }
+        // Of an HTTP/2 response only the status is decoded, so the location takes a second request.
+        try (Socket socket = UnverifiedTls.over(connections.open(endpoint), endpoint, "http/1.1")) {
+            return overHttp1(socket, target, hostHeader);
+        }
+    }
+
+    private int overHttp2(Socket socket, String target, String hostHeader) throws IOException {
+        List<String> fields = new ArrayList<>(
+                List.of(":authority", hostHeader, ":method", "GET", ":path", target, ":scheme", "https"));
+        headers.forEach((name, values) -> {
+            if (!HTTP_1_ONLY.contains(name)) {
+                values.forEach(value -> fields.addAll(List.of(name.toLowerCase(Locale.ROOT), value)));
+            }
+        });
+        if (!userAgent.isEmpty()) {
+            fields.addAll(List.of("user-agent", userAgent));
+        }
+        return Http2.exchange(socket, fields, new byte[0]).status();
+    }
+
+    private Response overHttp1(Socket socket, String target, String hostHeader) throws IOException {
+        StringBuilder request = new StringBuilder("GET " + target + " HTTP/1.1\r\nHost: " + hostHeader + "\r\n")
+                .append(userAgent.isEmpty() ? "" : "User-Agent: " + userAgent + "\r\n");
+        headers.forEach((name, values) -> values.forEach(value -> request.append(name + ": " + value + "\r\n")));
+        socket.getOutputStream().write(request.append("Connection: close\r\n\r\n").toString().getBytes(UTF_8));
+        return read(new BufferedInputStream(socket.getInputStream()));
     }
 
     private static Response read(InputStream in) throws IOException {

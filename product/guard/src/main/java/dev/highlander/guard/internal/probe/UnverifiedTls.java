@@ -7,6 +7,8 @@ import java.security.cert.X509Certificate;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 
@@ -14,11 +16,18 @@ import javax.net.ssl.X509ExtendedTrustManager;
 final class UnverifiedTls extends X509ExtendedTrustManager {
     private UnverifiedTls() {}
 
-    static Socket over(Socket plain, Endpoint endpoint) throws IOException {
+    /** Makes the handshake, and offers these application protocols. */
+    static SSLSocket over(Socket plain, Endpoint endpoint, String... protocols) throws IOException {
         try {
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(new KeyManager[0], new TrustManager[]{new UnverifiedTls()}, null);
-            return context.getSocketFactory().createSocket(plain, endpoint.host(), endpoint.port(), true);
+            SSLSocket socket = (SSLSocket) context.getSocketFactory().createSocket(plain, endpoint.host(),
+                    endpoint.port(), true);
+            SSLParameters parameters = socket.getSSLParameters();
+            parameters.setApplicationProtocols(protocols);
+            socket.setSSLParameters(parameters);
+            socket.startHandshake();
+            return socket;
         } catch (GeneralSecurityException e) {
             throw new IOException("cannot set up TLS: " + e.getMessage(), e);
         }
