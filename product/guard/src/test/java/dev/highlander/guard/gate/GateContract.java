@@ -72,7 +72,8 @@ abstract class GateContract {
     @Test
     void everyCatchableSignalReachesTheProgramOnceAndTheGateGoesOn() throws Exception {
         // Not SIGKILL and SIGSTOP, nor the two of the C library, nor SIGCHLD, which the script's own children send.
-        List<Integer> signals = IntStream.rangeClosed(1, 64).filter(number -> !List.of(9, 17, 19, 32, 33).contains(number))
+        List<Integer> signals = IntStream.rangeClosed(1, 64)
+                .filter(number -> !List.of(9, 17, 19, 32, 33).contains(number))
                 .boxed().toList();
         StringBuilder traps = new StringBuilder(": >got; mkfifo idle; ");
         signals.forEach(number -> traps.append("trap 'echo " + number + " >>got' " + number + "; "));
@@ -92,6 +93,7 @@ abstract class GateContract {
     @Test
     void atTheDeadlineEveryProcessIsGoneBeforeTheGateConfirmsIt() throws Exception {
         Process gate = rig.start(rig.container(STUBBORN));
+        rig.watchdog("exec sleep 1000");
         long deadline = rig.holdUntil("orphan");
 
         assertThat(gate.waitFor()).isEqualTo(Gate.LEASE_LOST);
@@ -120,16 +122,29 @@ abstract class GateContract {
     @Test
     void aGateThatGetsNoTurnCostsAProgramNothingWhileItsLeaseIsRenewed() throws Exception {
         Process gate = rig.start(rig.container(IDLE));
+        rig.watchdog("exec sleep 1000");
         long deadline = rig.holdUntil("started");
         signal(gate.pid(), "STOP");
         rig.grant(1, HOUR);
-        rig.watchdog("exec sleep 1000");
-        eventually().until(() -> Double.parseDouble(Files.readString(Path.of("/proc/uptime")).split(" ", -1)[0])
-                * 100 > deadline + 10);
+        eventually().until(() -> bootClock() > deadline + 10);
 
         assertThat(rig.status(State.RUNNING).liveness()).isEqualTo(Liveness.ALIVE);
         signal(gate.pid(), "CONT");
         assertThat(rig.status(later -> later.clock() > deadline + 30).state()).isEqualTo(State.RUNNING);
+    }
+
+    @Test
+    void withoutAWatchdogAGateThatHasWaitedForItsTurnKillsEarly() throws Exception {
+        Process gate = rig.start(rig.container(IDLE));
+        long deadline = rig.grant(1, 1000);
+        rig.awaitFile("started");
+        signal(gate.pid(), "STOP");
+        long stopped = bootClock();
+        eventually().until(() -> bootClock() > stopped + 150);
+        signal(gate.pid(), "CONT");
+
+        assertThat(gate.waitFor()).isEqualTo(Gate.LEASE_LOST);
+        assertThat(rig.status(State.DONE).clock()).isLessThan(deadline - 100);
     }
 
     @Test
@@ -191,7 +206,8 @@ abstract class GateContract {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"HIGHLANDER_STOP_SIGNAL=SIGNONE", "HIGHLANDER_STOP_SIGNAL=99", "HIGHLANDER_PID_NAMESPACE=yes"})
+    @ValueSource(strings = {"HIGHLANDER_STOP_SIGNAL=SIGNONE", "HIGHLANDER_STOP_SIGNAL=99",
+        "HIGHLANDER_PID_NAMESPACE=yes"})
     void aBadSettingIsNamedAndStartsNothing(String setting) throws Exception {
         assertThat(rig.start(words(List.of("env", setting), rig.container(IDLE))).waitFor()).isEqualTo(125);
         assertThat(rig.read("log")).contains(setting.replace("=", ": found `") + "`, expected");
@@ -207,7 +223,8 @@ abstract class GateContract {
     @ParameterizedTest
     @ValueSource(strings = {"TERM", "WINCH", "USR1"})
     void aStopTakesAsLongAsItNeedsAndIsNoCompletion(String stopSignal) throws Exception {
-        Process gate = rig.running("trap 'until [ -e finish ]; do sleep 0.05; done; exit 0' " + stopSignal + "; " + IDLE);
+        Process gate = rig
+                .running("trap 'until [ -e finish ]; do sleep 0.05; done; exit 0' " + stopSignal + "; " + IDLE);
         signal(gate.pid(), stopSignal);
         rig.status(status -> status.flags().contains(Flag.TERMINATING));
         assertThat(rig.statusAfter(30).ended()).isFalse();
@@ -309,6 +326,10 @@ abstract class GateContract {
         assertThat(oldProbe("standby", "0", "exec", "false")).isOne();
         gate.toHandle().destroy();
         assertThat(gate.waitFor()).isEqualTo(143);
+    }
+
+    private static long bootClock() throws IOException {
+        return Long.parseLong(Files.readString(Path.of("/proc/uptime")).split(" ", -1)[0].replace(".", ""));
     }
 
     private int oldProbe(String kind, String wait, String... action) throws Exception {
