@@ -22,7 +22,7 @@ final class OneServer implements Servers {
     OneServer(ClientResources resources, ClientOptions options, RedisURI uri) {
         this.resources = resources;
         this.uri = uri;
-        client = RedisClient.create(resources);
+        client = new AsyncOnlyClient(resources);
         client.setOptions(options);
     }
 
