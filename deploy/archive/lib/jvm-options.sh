@@ -36,10 +36,32 @@ common="-Xmx${HIGHLANDER_HEAP:-${mib}m}
 
 cluster_options="$cluster_gc $common"
 
+# A lock is started often and then idle: the quick compiler only, a young generation that its start does not fill, and no flight recorder events,
+# whose registration is slow. Its start-up cache is mapped at the address that it was made for.
+lock_options="-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xms48m -Xmn32m -Xmx${HIGHLANDER_HEAP:-256m} -Xss512k -XX:-UsePerfData -XX:+ExitOnOutOfMemoryError
+  -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0 -XX:-AOTRecordTraining -XX:-AOTReplayTraining -XX:CompileThresholdScaling=4
+  -Xlog:disable -Xlog:all=error:stderr --enable-native-access=ALL-UNNAMED
+  --sun-misc-unsafe-memory-access=allow -Dio.lettuce.core.jfr=false -Dio.netty.jfr.enabled=false -Dpicocli.disable.closures=true"
+
+# Whether a lock can do without a jar. The JVM indexes every jar of its class path at each start.
+lock_omits() {
+  case $1 in
+    highlander-controlplane-* | highlander-cluster-app-* | highlander-lab-app-* | highlander-bench-* | highlander-testkit-* | \
+      highlander-operator-* | highlander-ownership-simulator-* | docker-java-* | jna-* | jetty-* | jmh-* | jopt-* | commons-* | \
+      prometheus-* | guava-* | protobuf-* | cel-* | common-* | compiler-* | runtime-* | v1alpha1-* | antlr4-* | re2j-* | threeten-* | \
+      dnsjava-* | checker-qual-*) ;;
+    *) return 1 ;;
+  esac
+}
+
 # The product's commands have no HeapLimit: the serial collector grows its heap only when live data needs the room.
 # A collector that the user has chosen stays.
 case ${1:-} in
   up | apiserver | scheduler | controller-manager | node | store | envtest | bench) options=$cluster_options ;;
+  lock) case ${HIGHLANDER_JAVA_OPTS:-} in
+      *-XX:+Use*GC*) options=$common ;;
+      *) options="$lock_options ${HIGHLANDER_JAVA_OPTS:-}" ;;
+    esac ;;
   *) case ${HIGHLANDER_JAVA_OPTS:-} in
       *-XX:+UseParallelGC* | *-XX:+UseG1GC* | *-XX:+UseZGC* | *-XX:+UseShenandoahGC*) options=$common ;;
       *) options="-XX:+UseSerialGC -Xms24m $common" ;;

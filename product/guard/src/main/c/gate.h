@@ -11,6 +11,7 @@ enum {
     EXIT_GATE_FAILED = 125,
     EXIT_LEASE_LOST = 213,
     ID_LENGTH = 36,
+    SENT_TO_GROUP = 0x6c6f636b, // the value of a queued signal that the caller's process group has got already
 };
 
 // Hundredths of a second. As a point in time, on CLOCK_BOOTTIME, which goes on while the machine is suspended.
@@ -22,6 +23,7 @@ int run_main(int argc, char **argv);
 int watchdog_main(int argc, char **argv);
 int probe_main(int argc, char **argv);
 int install_main(int argc, char **argv);
+int lock_main(int argc, char **argv);
 int legacy_main(int argc, char **argv);
 
 // system.c

@@ -29,6 +29,9 @@ int main(int argc, char **argv) {
     if (strcmp(subcommand, "run") == 0) {
         return run_main(argc - 2, argv + 2);
     }
+    if (strcmp(subcommand, "lock") == 0) {
+        return lock_main(argc - 2, argv + 2);
+    }
     if (strcmp(subcommand, "watchdog") == 0) {
         return watchdog_main(argc - 2, argv + 2);
     }

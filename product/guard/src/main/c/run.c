@@ -236,7 +236,8 @@ static void handle_signal(const struct signalfd_siginfo *received) {
         stop_signal_sent |= ends_by_convention;
     }
     if (child != 0 && !child_ended) {
-        if (!tree_signal(child, number) && errno == EPERM) {
+        bool delivered = received->ssi_code == SI_QUEUE && received->ssi_int == SENT_TO_GROUP && getpgid(child) == options.program.group;
+        if (!delivered && !tree_signal(child, number) && errno == EPERM) {
             set_flag(FLAG_UNKILLABLE, true);
         }
     } else if (may_be_stop) {

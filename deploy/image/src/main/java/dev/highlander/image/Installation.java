@@ -46,16 +46,21 @@ final class Installation {
         return home;
     }
 
-    /** Trains a start-up cache with the installation's own launcher, so that both use the same JVM options. */
+    /** Trains the start-up caches with the installation's own launcher, so that both use the same JVM options. */
     void addStartupCache(Path work, Consumer<String> warnings) throws IOException, InterruptedException {
+        train("highlander.aot", work, warnings, "up", "--ephemeral", "--train", "--port", "0", "--api-port", "0");
+        train("lock.aot", work, warnings, "lock", "training", "--train", "--timeout", "1m", "--", "true");
+    }
+
+    private void train(String name, Path work, Consumer<String> warnings, String... arguments)
+            throws IOException, InterruptedException {
         // Relative, because the launcher splits its options at spaces.
-        Path cache = work.resolve("highlander.aot");
+        Path cache = work.resolve(name);
         Path log = work.resolve("training.log");
-        int code = launcher("-XX:AOTCacheOutput=" + cache.getFileName(), "up", "--ephemeral", "--train", "--port", "0",
-                "--api-port", "0").directory(work.toFile()).redirectErrorStream(true).redirectOutput(log.toFile())
-                .start().waitFor();
+        int code = launcher("-XX:AOTCacheOutput=" + name, arguments).directory(work.toFile()).redirectErrorStream(true)
+                .redirectOutput(log.toFile()).start().waitFor();
         StartupCache.check(cache, code, log, warnings);
-        Files.move(cache, home.resolve("lib/highlander.aot"));
+        Files.move(cache, home.resolve("lib").resolve(name));
     }
 
     private ProcessBuilder launcher(String javaOptions, String... arguments) {

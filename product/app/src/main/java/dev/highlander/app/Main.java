@@ -14,7 +14,7 @@ public final class Main {
     /** Runs a command and exits with its code. */
     public static void main(String[] arguments) {
         DnsCache.shorten();
-        groups().stream().filter(group -> HighlanderCommand.named(group.commands(), arguments).isPresent())
+        groups(arguments).stream().filter(group -> HighlanderCommand.named(group.commands(), arguments).isPresent())
                 .forEach(CommandGroup::prepareProcess);
         System.exit(run(arguments));
     }
@@ -23,8 +23,7 @@ public final class Main {
     static int run(String... arguments) {
         String[] complete = HighlanderCommand.withDefaultCommand(arguments);
         // The words of a locked command are its own, even if one begins with @.
-        return commandLine(complete).setExpandAtFiles(complete.length == 0 || !complete[0].equals("lock"))
-                .execute(complete);
+        return commandLine(complete).setExpandAtFiles(!isLock(complete)).execute(complete);
     }
 
     /** All commands, ready to run. */
@@ -35,18 +34,35 @@ public final class Main {
     /** Those that these arguments may be about. */
     private static CommandLine commandLine(String[] arguments) {
         PlainErrors errors = new PlainErrors();
-        CommandLine commands = HighlanderCommand.with(groups(), arguments);
+        CommandLine commands = HighlanderCommand.with(groups(arguments), arguments);
         commands.setExecutionExceptionHandler(errors)
                 .setParameterExceptionHandler(errors)
                 .setUsageHelpWidth(HELP_WIDTH)
                 .setCaseInsensitiveEnumValuesAllowed(true);
         tellVersion(commands);
+        commands.getSubcommands().values().forEach(Main::transform);
         return commands;
     }
 
-    private static List<CommandGroup> groups() {
+    private static boolean isLock(String[] arguments) {
+        return arguments.length > 0 && arguments[0].equals("lock");
+    }
+
+    /** A lock needs none, and its class path may lack their libraries. */
+    private static List<CommandGroup> groups(String[] arguments) {
+        if (isLock(arguments)) {
+            return List.of();
+        }
         return ServiceLoader.load(CommandGroup.class, Main.class.getClassLoader()).stream()
                 .map(ServiceLoader.Provider::get).toList();
+    }
+
+    /** Picocli applies a model transformer only to a command that it has found by annotation. */
+    private static void transform(CommandLine command) {
+        CommandLine.IModelTransformer transformer = command.getCommandSpec().modelTransformer();
+        if (transformer != null) {
+            var _ = transformer.transform(command.getCommandSpec());
+        }
     }
 
     /** Every command has {@code --version}, and all have the same. */

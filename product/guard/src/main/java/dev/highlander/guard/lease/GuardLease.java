@@ -36,6 +36,35 @@ public interface GuardLease {
         release(claim, outcome == Outcome.COMPLETED, reserved);
     }
 
+    /**
+     * Sets the TTL of later renewals, for a program that cannot be stopped in time. It is never below the lease's duration.
+     *
+     * @throws UnsupportedOperationException if this lease has a fixed TTL
+     */
+    default void renewFor(Duration ttl) {
+        throw new UnsupportedOperationException(getClass().getName() + " has a fixed TTL");
+    }
+
+    /**
+     * Creates the lease as free, so that its first holder need not wait for an earlier one. The caller knows that it has never had a holder.
+     *
+     * @return false, with nothing changed, if the store has a record of the lease
+     * @throws UnsupportedOperationException if this lease cannot be created in advance
+     */
+    default boolean initialize() throws IOException {
+        throw new UnsupportedOperationException(getClass().getName() + " cannot be initialized");
+    }
+
+    /**
+     * Frees the lease, whoever holds it, if it would last longer than a limit. The caller knows that its holder's program has stopped.
+     *
+     * @return whether it was freed
+     * @throws UnsupportedOperationException if this lease has a fixed TTL
+     */
+    default boolean releaseIfLongerThan(Duration limit) throws IOException {
+        throw new UnsupportedOperationException(getClass().getName() + " has a fixed TTL");
+    }
+
     /** Whether somebody else has written since the last call, as far as is known without a request. A hint. */
     boolean changed();
 

@@ -21,6 +21,7 @@ public final class KubernetesGuardLease implements GuardLease {
     private final InstantSource clock;
     private final LeaseObserver observer;
     private volatile Optional<LeaseRecord> last = Optional.empty();
+    private Optional<Duration> renewalTtl = Optional.empty();
     private long offeredEpoch = -1;
     private long offeredAt;
 
@@ -92,7 +93,8 @@ public final class KubernetesGuardLease implements GuardLease {
                 return outer;
             }
             Optional<LeaseRecord> written = write(held
-                    ? record.with(Field.EPOCH, Long.toString(Math.max(epoch, record.epoch()))).renewed(now)
+                    ? renewalTtl.map(record::lasting).orElse(record)
+                            .with(Field.EPOCH, Long.toString(Math.max(epoch, record.epoch()))).renewed(now)
                     : (record.isFree() ? record : record.expired(now)).acquired(me, claim, epoch, now));
             if (written.isPresent()) {
                 Duration _ = observer.observe(written.get(), me.duration());
@@ -122,6 +124,24 @@ public final class KubernetesGuardLease implements GuardLease {
             }
         }
         throw new IOException("the Lease has changed " + TRIES + " times between a read and a write");
+    }
+
+    @Override
+    public void renewFor(Duration ttl) {
+        renewalTtl = Optional.of(ttl.compareTo(me.duration()) > 0 ? ttl : me.duration());
+    }
+
+    @Override
+    public boolean initialize() throws IOException {
+        Instant now = clock.instant();
+        return object.read().isEmpty() && write(observer.placeholder(me.duration(), now).expired(now)).isPresent();
+    }
+
+    @Override
+    public boolean releaseIfLongerThan(Duration limit) throws IOException {
+        Optional<LeaseRecord> found = object.read()
+                .filter(record -> !record.isFree() && record.duration().compareTo(limit) > 0);
+        return found.isPresent() && write(found.get().expired(clock.instant())).isPresent();
     }
 
     @Override

@@ -228,6 +228,12 @@ public record LeaseRecord(String version, Map<Field, String> fields) {
                 .with(Field.RESERVED_UNTIL, "").renewed(now);
     }
 
+    /** The same with another duration. */
+    LeaseRecord lasting(Duration duration) {
+        return with(Field.DURATION_MILLIS, Long.toString(duration.toMillis()))
+                .with(Field.DURATION_SECONDS, Long.toString(Math.ceilDiv(duration.toMillis(), 1000)));
+    }
+
     /** Differs from this record even if the time of day does not move. */
     LeaseRecord renewed(Instant now) {
         Instant next = time(Field.RENEWED).plus(1, ChronoUnit.MICROS);

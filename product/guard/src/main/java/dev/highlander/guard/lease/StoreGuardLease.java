@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -40,6 +41,8 @@ public final class StoreGuardLease implements GuardLease {
     private final TimeSource time;
     private final InstantSource clock;
     private final AtomicBoolean changed = new AtomicBoolean();
+    private Duration renewalTtl;
+    private boolean wasExtended;
     private int attempt;
     private Epoch lastSeen = Epoch.NONE;
     private long highestCount;
@@ -64,6 +67,7 @@ public final class StoreGuardLease implements GuardLease {
         this.released = LeaseName.of(name + ":released");
         this.holder = holder;
         this.duration = duration;
+        this.renewalTtl = duration;
         this.time = time;
         this.clock = clock;
         this.seenUntil = time.nanos();
@@ -97,7 +101,10 @@ public final class StoreGuardLease implements GuardLease {
         lastSeen = lease.epoch();
         HolderId present = lease.holder();
         if (present != null && isUsable(lease, present, claim)) {
-            return submit(new LeaseRequest.Renew(name, present, lease.epoch(), duration))
+            if (wasExtended && lease.remaining().compareTo(renewalTtl) > 0) {
+                return shorten(lease, present, claim, count, acquire);
+            }
+            return submit(new LeaseRequest.Renew(name, present, lease.epoch(), renewalTtl))
                     .getFirst() instanceof LeaseAnswer.Renewed
                             ? held(present, count, acquire)
                             : new Result.Denied("", Duration.ZERO);
@@ -127,8 +134,59 @@ public final class StoreGuardLease implements GuardLease {
     }
 
     @Override
+    public void renewFor(Duration ttl) {
+        Duration next = ttl.compareTo(duration) > 0 ? ttl : duration;
+        wasExtended |= next.compareTo(renewalTtl) < 0;
+        renewalTtl = next;
+    }
+
+    /** Takes the first grant, which nobody may use, and gives it up at once. */
+    @Override
+    public boolean initialize() throws IOException {
+        if (submit(new LeaseRequest.Read(name), new LeaseRequest.Read(released), new LeaseRequest.Read(counter))
+                .stream().map(StoreGuardLease::state).anyMatch(lease -> !lease.isFree() || lease.epoch().value() > 0)) {
+            return false;
+        }
+        HolderId me = HolderId.of(holder, "init-" + UUID.randomUUID());
+        if (!(submit(new LeaseRequest.Acquire(name, me, duration))
+                .getFirst() instanceof LeaseAnswer.Granted(Epoch granted)) || granted.value() != 1) {
+            return false;
+        }
+        submit(new LeaseRequest.Advance(released, granted),
+                new LeaseRequest.Release(name, me, granted, null, Duration.ZERO));
+        return true;
+    }
+
+    @Override
+    public boolean releaseIfLongerThan(Duration limit) throws IOException {
+        Lease lease = state(submit(new LeaseRequest.Read(name)).getFirst());
+        HolderId present = lease.holder();
+        if (present == null || lease.remaining().compareTo(limit) <= 0) {
+            return false;
+        }
+        return submit(new LeaseRequest.Advance(released, lease.epoch()),
+                new LeaseRequest.Release(name, present, lease.epoch(), null, Duration.ZERO)).getLast()
+                .equals(new LeaseAnswer.Released(true));
+    }
+
+    @Override
     public boolean changed() {
         return changed.getAndSet(false);
+    }
+
+    /** A renewal never shortens a lease. So the holder hands it over to a name that only it has, and for which it is reserved in between. */
+    private Result shorten(Lease lease, HolderId present, String claim, long count, boolean gateWaits)
+            throws IOException {
+        HolderId me = HolderId.of(holder + "/" + claim, claim + "." + ++attempt);
+        if (!(submit(new LeaseRequest.Release(name, present, lease.epoch(), me.name(), renewalTtl),
+                new LeaseRequest.Acquire(name, me, renewalTtl)).getLast() instanceof LeaseAnswer.Granted(Epoch granted))
+                || !granted.equals(lease.epoch().next())) {
+            unusedToken = me.token();
+            return new Result.Denied("", Duration.ZERO);
+        }
+        wasExtended = false;
+        lastSeen = granted;
+        return held(me, count, gateWaits);
     }
 
     private Result acquire(String claim, long count) throws IOException {
