@@ -6,6 +6,7 @@ import dev.highlander.bench.failover.FailoverOptions.Extra;
 import dev.highlander.bench.failover.FailoverReport;
 import dev.highlander.bench.failover.FailoverRun;
 import dev.highlander.bench.failover.Fault;
+import dev.highlander.bench.failover.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,11 +39,18 @@ public final class FailoverCommand implements Callable<Integer> {
     @Nullable
     List<String> faults;
 
-    @Option(names = "--with", split = ",", paramLabel = "EXTRA", description = "Some of plain (an unguarded Deployment and StatefulSet; 6 minutes), lock (highlander lock, and with --kubernetes etcdctl lock), redis (redis-server guarded by inject; needs --kubernetes); or none. Default: plain,lock.")
+    @Option(names = "--with", split = ",", paramLabel = "EXTRA", description = "Some of plain (an unguarded Deployment and StatefulSet; 6 minutes), lock (highlander lock, and with --kubernetes etcdctl lock), redis (redis-server guarded by inject; needs --kubernetes), handover (planned hand-overs beside a StatefulSet), gate (its memory and idle CPU beside the Bash gate of 0.2.0; needs the git history); or none. Default: plain,lock.")
     @Nullable
     List<String> extras;
 
-    @Option(names = "--workloads", paramLabel = "N", description = "How many guarded workloads share each round. Default: 10.")
+    @Option(names = "--programs", split = ",", paramLabel = "PROGRAM", description = "Some of heartbeat and the hostile ones, which need --kubernetes: slow-sigint, slow-sigquit, no-cap-kill, busy, sessions, combined, nginx, postgres, redis, mosquitto. Default: heartbeat.")
+    @Nullable
+    List<String> programs;
+
+    @Option(names = "--lease", paramLabel = "SECONDS", description = "The lease of the guarded workloads, 3 to 60. Default: 15.")
+    int lease = (int) FailoverOptions.LEASE.toSeconds();
+
+    @Option(names = "--workloads", paramLabel = "N", description = "How many guarded workloads of each program share each round. Default: 10.")
     @Nullable
     Integer workloads;
 
@@ -100,11 +108,18 @@ public final class FailoverCommand implements Callable<Integer> {
                 chosen("--faults", faults, allFaults, Fault::id, quick ? List.of(Fault.NODE_CUT_OFF) : allFaults),
                 chosen("--with", extras, List.of(Extra.values()), Extra::id,
                         quick ? List.of() : List.of(Extra.PLAIN, Extra.LOCK)),
+                programs == null
+                        ? List.of(Program.HEARTBEAT)
+                        : arguments.some("--programs", programs, List.of(Program.values()), Program::id),
                 arguments.within("--workloads", workloads != null ? workloads : quick ? 1 : 10, 1, 100),
                 arguments.within("--rounds", rounds != null ? rounds : quick ? 1 : 2, 1, 1000),
+                Duration.ofSeconds(arguments.within("--lease", lease, 3, 60)),
                 Duration.ofMinutes(arguments.within("--steady", steady, 0, 10_000)));
         if (options.extras().contains(Extra.REDIS) && kubernetes == null) {
             throw arguments.wrong("--with redis needs a real partition; run it with scripts/failover");
+        }
+        if (options.programs().stream().anyMatch(Program::isHostile) && kubernetes == null) {
+            throw arguments.wrong("--programs: the hostile ones need real containers; run them with scripts/failover");
         }
         if (svg != null && !ResultFile.isWritable(svg)) {
             throw arguments.wrong("--svg " + svg + ": expected a file in a directory that exists");

@@ -6,7 +6,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** The only Highlander controller: a process beside the control plane, so that no fault of a node hits it. */
+/**
+ * The run's only Highlander controller: a process beside the control plane, so that no fault of a node hits it. Its tenant is named as the
+ * namespace, so that a cluster may have other controllers.
+ */
 final class Controller implements AutoCloseable {
     private final List<String> line;
     private final Path log;
@@ -14,7 +17,8 @@ final class Controller implements AutoCloseable {
 
     Controller(Path kubeconfig, Path config, String namespace, Path log) throws IOException {
         this.line = Processes.highlander(List.of("controller", "--kubeconfig", kubeconfig.toString(), "--config",
-                config.toString(), "--storage-type", "lease", "--namespace", namespace, "--port", "0", "--log-level",
+                config.toString(), "--storage-type", "lease", "--namespace", namespace, "--tenant", namespace, "--port",
+                "0", "--log-level",
                 "info"));
         this.log = log;
         this.process = Child.start("controller", line, log);

@@ -7,13 +7,15 @@ import java.util.Locale;
 /**
  * What a run does.
  *
- * @param workloads how many guarded workloads share each round
+ * @param workloads how many guarded workloads of each program share each round
+ * @param lease that of the guarded workloads
  * @param rounds how often each fault is injected
  * @param steady for how long the workloads run without a fault on busy cores
  */
-public record FailoverOptions(List<Fault> faults, List<Extra> extras, int workloads, int rounds, Duration steady) {
-    /** The default lease, which the targets are about. */
-    static final Duration LEASE = Duration.ofSeconds(15);
+public record FailoverOptions(List<Fault> faults, List<Extra> extras, List<Program> programs, int workloads, int rounds,
+        Duration lease, Duration steady) {
+    /** The default lease, which locks always have. */
+    public static final Duration LEASE = Duration.ofSeconds(15);
 
     /** What is measured besides guarded workloads. */
     public enum Extra {
@@ -22,7 +24,11 @@ public record FailoverOptions(List<Fault> faults, List<Extra> extras, int worklo
         /** {@code highlander lock}, and {@code etcdctl lock} where there is an etcd. */
         LOCK,
         /** Redis behind a Service, guarded by {@code highlander inject}. */
-        REDIS;
+        REDIS,
+        /** Planned hand-overs to a standby, beside a StatefulSet's pod replacements. */
+        HANDOVER,
+        /** The gate's memory and idle CPU, beside those of the Bash gate of release 0.2.0. */
+        GATE;
 
         /** Its name in options. */
         public String id() {

@@ -9,12 +9,11 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** The table, targets and timeline of a run. */
 public final class FailoverReport {
-    private static final String ROW = "%-17s %-18s %4s %6s %8s %15s %15s%s\n";
+    private static final String ROW = "%-17s %-19s %4s %6s %8s %15s %15s%s\n";
 
     private final Measurements run;
 
@@ -37,7 +36,10 @@ public final class FailoverReport {
         text.append("\n\n")
                 .append(format(ROW, "fault", "kept running by", "runs", "starts", "overlap", "gap", "takeover", ""))
                 .append(format(ROW, "", "", "", "", "s", "median    max", "median    max", ""));
-        rows().forEach(trials -> text.append(row(trials)));
+        text.append(table(run.trials));
+        run.footprints.ifPresent(all -> text.append(format("\n%-24s %8s %10s\n", "idle", "RSS, MiB", "millicores"))
+                .append(row("gate", all.gate())).append(row("watchdog", all.watchdog()))
+                .append(row("Bash gate of 0.2.0", all.bashGate())));
         run.redis.ifPresent(redis -> text.append(format(
                 "\nRedis, guarded by inject, its node cut off: %d of %d requests failed, within %.1f s; changes of server: %d\n",
                 redis.failed(), redis.requests(), Target.seconds(redis.outage()), redis.serverChanges())));
@@ -88,25 +90,36 @@ public final class FailoverReport {
                 trials.stream().mapToDouble(trial -> Target.seconds(trial.gap())).max().orElse(0), unexpected(trials));
     }
 
+    /** The rows of some trials, without a header. */
+    static String table(List<Trial> trials) {
+        return rows(trials).stream().map(FailoverReport::row).collect(Collectors.joining());
+    }
+
     private Timeline timeline() {
-        return new Timeline(rows().stream().filter(trials -> !trials.getFirst().fault().equals(Trial.BUSY))
+        return new Timeline(rows(run.trials).stream().filter(trials -> !trials.getFirst().fault().equals(Trial.BUSY))
                 .map(trials -> trials.stream().max(Comparator.comparing(Trial::overlap).thenComparing(Trial::gap))
                         .orElseThrow())
                 .toList());
     }
 
     /** The trials of each fault and subject, with those of one fault together. */
-    private List<List<Trial>> rows() {
-        return run.trials.stream()
+    private static List<List<Trial>> rows(List<Trial> trials) {
+        return trials.stream()
                 .collect(Collectors.groupingBy(Trial::fault, LinkedHashMap::new,
-                        Collectors.groupingBy(Trial::subject, TreeMap::new, Collectors.toList())))
-                .values().stream().flatMap(subjects -> subjects.values().stream()).toList();
+                        Collectors.groupingBy(Trial::title, LinkedHashMap::new, Collectors.toList())))
+                .values().stream().flatMap(titles -> titles.values().stream()
+                        .sorted(Comparator.comparing(row -> row.getFirst().subject())))
+                .toList();
     }
 
     private static String row(List<Trial> trials) {
-        return format(ROW, trials.getFirst().fault(), trials.getFirst().subject().title, trials.size(), starts(trials),
+        return format(ROW, trials.getFirst().fault(), trials.getFirst().title(), trials.size(), starts(trials),
                 format("%.2f", overlap(trials)), spread(trials.stream().map(Trial::gap).toList()),
                 spread(trials.stream().flatMap(trial -> trial.takeover().stream()).toList()), unexpected(trials));
+    }
+
+    private static String row(String name, Footprint footprint) {
+        return format("%-24s %8.2f %10.3f\n", name, footprint.mebibytes(), footprint.millicores());
     }
 
     private static String spread(Collection<Duration> durations) {

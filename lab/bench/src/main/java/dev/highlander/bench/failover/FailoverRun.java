@@ -26,6 +26,7 @@ public final class FailoverRun {
     private final Path config;
     private final long began;
     private final Measurements measured = new Measurements();
+    private Duration singleOverlap = Duration.ZERO;
 
     /**
      * A run that has not begun.
@@ -41,6 +42,7 @@ public final class FailoverRun {
         this.progress = progress;
         this.witness = new Witness(folder.resolve("witness"), time);
         this.config = Files.writeString(folder.resolve("config.yaml"), "workloads: {}\n");
+        this.measured.lease = options.lease();
         this.began = time.nanos();
     }
 
@@ -74,12 +76,16 @@ public final class FailoverRun {
                         folder.resolve("controller.log"))) {
             measured.notes.add("%s (API %s), %d nodes, %d cores, lease %d s".formatted(testbed.name(),
                     cluster.client().getKubernetesVersion().getGitVersion(), options.nodes(),
-                    Runtime.getRuntime().availableProcessors(), FailoverOptions.LEASE.toSeconds()));
+                    Runtime.getRuntime().availableProcessors(), options.lease().toSeconds()));
             witness.await("the nodes",
                     () -> IntStream.rangeClosed(1, options.nodes()).allMatch(i -> cluster.isReady("node-" + i)));
             cluster.client().nodes().list().getItems().stream().map(node -> node.getMetadata().getName())
                     .forEach(node -> cluster.cordon(node, !GuardedWorkloads.NODES.contains(node)));
-            workloads(new FaultRound(testbed, cluster, witness, controller, new GuardedWorkloads(cluster, witness),
+            if (options.extras().contains(Extra.HANDOVER) || options.extras().contains(Extra.GATE)) {
+                singleWorkload(testbed, cluster);
+            }
+            workloads(new FaultRound(testbed, cluster, witness, controller,
+                    new GuardedWorkloads(cluster, witness, options.lease()),
                     RandomGenerator.getDefault()));
             if (options.extras().contains(Extra.LOCK)) {
                 tell("killing and freezing the holders of locks");
@@ -100,6 +106,27 @@ public final class FailoverRun {
         }
     }
 
+    /** What is measured with one guarded workload, while nothing else runs. */
+    private void singleWorkload(Testbed testbed, ClusterView cluster)
+            throws IOException, ElectionException, InterruptedException {
+        String image = testbed.imageOf("bash");
+        GuardedWorkloads guarded = new GuardedWorkloads(cluster, witness, options.lease());
+        guarded.create("single", Program.HEARTBEAT, "Service", true, image);
+        guarded.awaitRecovery();
+        if (options.extras().contains(Extra.GATE)) {
+            tell("measuring the idle gate beside the Bash gate");
+            measured.footprints = Optional
+                    .of(GateFootprints.measure(guarded.holder(guarded.all().getFirst()), witness, folder));
+        }
+        if (options.extras().contains(Extra.HANDOVER)) {
+            tell("deleting in turn the pods of a StatefulSet and of a holder");
+            measured.trials.addAll(new HandOvers(cluster, witness).run(guarded, image));
+        }
+        guarded.delete();
+        singleOverlap = overlap(guarded);
+        measured.overlap = singleOverlap;
+    }
+
     /** The plain workloads wait for their replacement while the faults run that leave nodes and API server alone. */
     private void workloads(FaultRound round) throws IOException, ElectionException, InterruptedException {
         String image = round.testbed().imageOf("bash");
@@ -111,8 +138,12 @@ public final class FailoverRun {
             plain.cutOff();
         }
         if (!options.faults().isEmpty() || options.steady().isPositive()) {
-            tell("starting guarded workloads: " + options.workloads());
-            round.workloads().create(options.workloads(), image);
+            tell("starting guarded workloads: " + options.workloads() * options.programs().size());
+            for (Program program : options.programs()) {
+                round.workloads().create(program, options.workloads(),
+                        program.isHostile() ? round.testbed().imageOf(program) : image);
+            }
+            round.workloads().awaitRecovery();
         }
         faults(round, options.faults().stream().filter(fault -> !fault.disturbsOthers()).toList());
         if (compare) {
@@ -137,6 +168,9 @@ public final class FailoverRun {
                 sample(round);
                 tell("  " + FailoverReport.summary(trials));
             }
+            FailoverReport.table(measured.trials.stream().filter(trial -> trial.fault().equals(fault.id())).toList())
+                    .lines()
+                    .forEach(row -> tell("  " + row));
         }
     }
 
@@ -162,7 +196,11 @@ public final class FailoverRun {
         round.controller().residentMebibytes().filter(_ -> !agents.isEmpty())
                 .ifPresent(measured.controllerMebibytes::add);
         measured.loadAverages.add(CpuLoad.loadAverage());
-        measured.overlap = round.workloads().all().stream().map(workload -> witness.history(workload.name()).overlap())
+        measured.overlap = singleOverlap.plus(overlap(round.workloads()));
+    }
+
+    private Duration overlap(GuardedWorkloads workloads) {
+        return workloads.all().stream().map(workload -> witness.history(workload.name()).overlap())
                 .reduce(Duration.ZERO, Duration::plus);
     }
 

@@ -1,7 +1,5 @@
 package dev.highlander.bench.failover;
 
-import static dev.highlander.bench.failover.FailoverOptions.LEASE;
-
 import dev.highlander.bench.election.ElectionException;
 import dev.highlander.bench.failover.GuardedWorkloads.Workload;
 import dev.highlander.bench.failover.Trial.Expected;
@@ -27,7 +25,7 @@ record FaultRound(Testbed testbed, ClusterView cluster, Witness witness, Control
     List<Trial> run(Fault fault) throws IOException, ElectionException, InterruptedException {
         String node = fault.hitsNode() ? workloads.gather() : "";
         // The last round has aligned the renewals, which come every sixth of the lease.
-        witness.pause(Duration.ofMillis(random.nextLong(LEASE.toMillis() / 6)));
+        witness.pause(Duration.ofMillis(random.nextLong(workloads.lease().toMillis() / 6)));
         workloads.awaitRecovery();
         witness.ignoreSigterm(!fault.isPlanned());
         Injected injected = inject(fault, node);
@@ -35,7 +33,7 @@ record FaultRound(Testbed testbed, ClusterView cluster, Witness witness, Control
         boolean _ = witness.within(TAKEOVER_TIMEOUT,
                 () -> workloads.all().stream().filter(workload -> expected(fault, workload) == Expected.RESTARTS)
                         .allMatch(workload -> witness.startedAfter(workload.name(), injected.at)));
-        witness.pause(injected.at.plus(fault.isPlanned() ? Duration.ZERO : LEASE).minus(witness.now()));
+        witness.pause(injected.at.plus(fault.isPlanned() ? Duration.ZERO : workloads.lease()).minus(witness.now()));
         witness.pause(AFTERMATH);
         List<Workload> missed = workloads.all().stream()
                 .filter(workload -> expected(fault, workload) == Expected.RESTARTS
@@ -57,7 +55,7 @@ record FaultRound(Testbed testbed, ClusterView cluster, Witness witness, Control
 
     private static Expected expected(Fault fault, Workload workload) {
         return switch (fault) {
-            // The kubelet's back-off may keep an agent down for longer than the lease.
+            // On busy cores, an agent's restart may take longer than the lease.
             case AGENT_KILLED -> Expected.EITHER;
             case API_AWAY_BRIEFLY -> Expected.KEEPS_RUNNING;
             case CONTROLLERS_DEAD -> workload.standby() ? Expected.RESTARTS : Expected.KEEPS_RUNNING;
@@ -104,8 +102,8 @@ record FaultRound(Testbed testbed, ClusterView cluster, Witness witness, Control
             case NODE_CUT_OFF -> testbed.cutOff(node, cluster.uidsOn(node));
             case NODE_KILLED -> testbed.kill(node, cluster.uidsOn(node));
             case KUBELET_FROZEN -> Processes.freeze(List.of(testbed.kubelet(node)));
-            case API_AWAY_BRIEFLY -> freezeApiServer(LEASE.dividedBy(2));
-            case API_AWAY_LONG -> freezeApiServer(LEASE.multipliedBy(3).dividedBy(2));
+            case API_AWAY_BRIEFLY -> freezeApiServer(workloads.lease().dividedBy(2));
+            case API_AWAY_LONG -> freezeApiServer(workloads.lease().multipliedBy(3).dividedBy(2));
         });
     }
 

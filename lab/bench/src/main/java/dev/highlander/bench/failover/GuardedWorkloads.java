@@ -8,6 +8,7 @@ import io.fabric8.kubernetes.api.model.APIResourceList;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -23,48 +24,65 @@ final class GuardedWorkloads {
 
     private final ClusterView cluster;
     private final Witness witness;
+    private final Duration lease;
     private final List<Workload> workloads = new ArrayList<>();
     private int version;
 
-    record Workload(String name, boolean standby, HasMetadata resource) {
+    record Workload(String name, Program program, boolean standby, HasMetadata resource) {
         Subject subject() {
+            if (program.isHostile()) {
+                return Subject.HOSTILE;
+            }
             return standby ? Subject.STANDBY : Subject.NO_STANDBY;
         }
     }
 
-    GuardedWorkloads(ClusterView cluster, Witness witness) {
+    GuardedWorkloads(ClusterView cluster, Witness witness, Duration lease) {
         this.cluster = cluster;
         this.witness = witness;
+        this.lease = lease;
     }
 
-    void create(int count, String image) throws ElectionException, InterruptedException {
+    /** Creates workloads of a program, and does not wait for them. A hostile one always has a standby, which is the earliest successor. */
+    void create(Program program, int count, String image) throws ElectionException, InterruptedException {
+        for (int i = 0; i < count; i++) {
+            String mix = MIX.get(i % (program.isHostile() ? 2 : MIX.size()));
+            String kind = mix.replace("+", "");
+            String prefix = program.isHostile() ? program.id() : kind.toLowerCase(Locale.ROOT);
+            create(prefix + "-" + (i + 1), program, kind, mix.endsWith("+"), image);
+        }
+    }
+
+    void create(String name, Program program, String kind, boolean standby, String image)
+            throws ElectionException, InterruptedException {
         witness.await("the controller to install its CRDs", () -> {
             APIResourceList list = cluster.client().getApiResources("highlander.plexobject.io/v1");
-            return list != null && list.getResources().stream().map(resource -> resource.getKind()).toList()
-                    .containsAll(List.of("WorkloadProcess", "WorkloadService", "WorkloadPersistent"));
+            return list != null
+                    && list.getResources().stream().anyMatch(resource -> resource.getKind().equals("Workload" + kind));
         });
-        for (int i = 0; i < count; i++) {
-            boolean standby = MIX.get(i % MIX.size()).endsWith("+");
-            String kind = MIX.get(i % MIX.size()).replace("+", "");
-            String name = kind.toLowerCase(Locale.ROOT) + "-" + (i + 1);
-            String apart = "affinity: {podAntiAffinity: {requiredDuringSchedulingIgnoredDuringExecution:"
-                    + " [{topologyKey: kubernetes.io/hostname, labelSelector: {matchLabels: {witness: " + name
-                    + "}}}]}}";
-            workloads.add(new Workload(name, standby, cluster.create("""
-                    apiVersion: highlander.plexobject.io/v1
-                    kind: Workload%s
-                    metadata: {name: %s}
-                    spec:
-                      guard: {standbys: %d}
-                      gracePeriod: 5s
-                      env: {VERSION: '0'}
-                      template: %s
-                      %s
-                      %s
-                    """.formatted(kind, name, standby ? 1 : 0, witness.template(name, image),
-                    kind.equals("Process") ? "maxRestarts: -1" : "replicas: 1", standby ? apart : "")).getFirst()));
-        }
-        awaitRecovery();
+        String apart = "affinity: {podAntiAffinity: {requiredDuringSchedulingIgnoredDuringExecution:"
+                + " [{topologyKey: kubernetes.io/hostname, labelSelector: {matchLabels: {witness: " + name + "}}}]}}";
+        String template = program.isHostile()
+                ? witness.template(name, image, program.container(name, lease))
+                : witness.template(name, image);
+        workloads.add(new Workload(name, program, standby, cluster.create("""
+                apiVersion: highlander.plexobject.io/v1
+                kind: Workload%s
+                metadata: {name: %s, labels: {highlander.plexobject.io/tenant: %s}}
+                spec:
+                  guard: {standbys: %d, leaseDuration: %ds}
+                  gracePeriod: %ds
+                  env: {VERSION: '0'}
+                  template: %s
+                  %s
+                  %s
+                """.formatted(kind, name, cluster.namespace(), standby ? 1 : 0, lease.toSeconds(),
+                program.stopTime(lease).plusSeconds(5).toSeconds(), template,
+                kind.equals("Process") ? "maxRestarts: -1" : "replicas: 1", standby ? apart : "")).getFirst()));
+    }
+
+    Duration lease() {
+        return lease;
     }
 
     List<Workload> all() {
@@ -105,15 +123,7 @@ final class GuardedWorkloads {
         List<Workload> elsewhere = workloads.stream().filter(workload -> !runsOn(workload, node)).toList();
         cluster.cordon(other, true);
         for (Workload workload : elsewhere) {
-            if (workload.standby) {
-                try {
-                    Switchover.request(cluster.client(), cluster.podsOf(workload.name), Optional.empty());
-                } catch (Switchover.ImpossibleException e) {
-                    throw new IOException("cannot move " + workload.name + ": " + e.getMessage(), e);
-                }
-            } else {
-                cluster.client().resource(holder(workload)).delete();
-            }
+            cluster.client().resource(holder(workload)).delete();
         }
         witness.await("all holders to be on " + node, () -> workloads.stream().allMatch(each -> runsOn(each, node)));
         cluster.cordon(other, false);
@@ -145,6 +155,8 @@ final class GuardedWorkloads {
         List<Pod> pods = cluster.podsOf(workload.name);
         Optional<String> holder = witness.running(workload.name).map(Instance::pod);
         return pods.size() == (workload.standby ? 2 : 1)
+                && (!workload.program.isHostile()
+                        || holder.filter(uid -> witness.isReady(workload.name, uid)).isPresent())
                 && pods.stream().anyMatch(pod -> holder.equals(Optional.of(pod.getMetadata().getUid())))
                 && pods.stream().allMatch(pod -> Switchover.isAtGate(pod) && isCurrent(pod));
     }

@@ -24,7 +24,10 @@ final class History {
     record Instance(String pod, String node, Duration gateStart, Duration first, Duration last, long firstLine,
             long lastLine) {}
 
-    /** Takes the next line: {@code ID TIME}, and for a new id also {@code POD NODE GATE_START}. */
+    /**
+     * Takes the next line: {@code ID TIME}, and for a new id also {@code POD NODE GATE_START}. The processes of one instance may write their times
+     * out of order.
+     */
     void add(String line) {
         String[] words = line.split(" ", -1);
         Instance known = instances.get(words[0]);
@@ -34,7 +37,8 @@ final class History {
         Duration time = ticks(words[1]);
         instances.put(words[0], known == null
                 ? new Instance(words[2], words[3], ticks(words[4]), time, time, lines, lines)
-                : new Instance(known.pod, known.node, known.gateStart, known.first, time, known.firstLine, lines));
+                : new Instance(known.pod, known.node, known.gateStart, known.first, max(known.last, time),
+                        known.firstLine, lines));
         lines++;
     }
 

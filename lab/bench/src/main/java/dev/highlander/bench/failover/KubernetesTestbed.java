@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * A cluster of {@code scripts/kubernetes up --nodes N}, in whose network namespace this process runs.
@@ -42,6 +43,16 @@ record KubernetesTestbed(Path script, Path folder) implements Testbed {
     public String imageOf(String program) throws IOException, InterruptedException {
         String image = program + ":local";
         Processes.run(List.of(script.toString(), "load-program", folder.toString(), image, program), "");
+        return image;
+    }
+
+    @Override
+    public String imageOf(Program program) throws IOException, InterruptedException {
+        String image = "hostile-" + program.id() + ":local";
+        Processes.run(Stream
+                .concat(Stream.of(script.toString(), "load-files", folder.toString(), image, program.stopSignal()),
+                        program.files().stream())
+                .toList(), "");
         return image;
     }
 

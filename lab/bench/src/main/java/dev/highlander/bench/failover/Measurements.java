@@ -15,5 +15,7 @@ final class Measurements {
     final List<String> notes = new CopyOnWriteArrayList<>();
     /** Of the guarded workloads from their first heartbeat on, so also between the trials. */
     volatile Duration overlap = Duration.ZERO;
+    volatile Duration lease = FailoverOptions.LEASE;
+    volatile Optional<GateFootprints> footprints = Optional.empty();
     volatile Optional<RedisPartition.Result> redis = Optional.empty();
 }

@@ -30,10 +30,19 @@ final class Processes {
                 arguments).flatMap(List::stream).toList();
     }
 
+    /** The JVMs that renew the leases. */
     static List<ProcessHandle> agentsOf(Collection<String> pods) {
-        return withVariable("POD_UID", pods)
-                .filter(process -> read(process, "cmdline").contains(PodAgent.class.getName()))
-                .toList();
+        return withVariable("POD_UID", pods).filter(process -> !isGate(process, "watchdog")
+                && read(process, "cmdline").contains(PodAgent.class.getName())).toList();
+    }
+
+    /** The parents of the agents. */
+    static List<ProcessHandle> watchdogsOf(Collection<String> pods) {
+        return withVariable("POD_UID", pods).filter(process -> isGate(process, "watchdog")).toList();
+    }
+
+    static Optional<ProcessHandle> gateOf(String pod) {
+        return withVariable("WITNESS_POD", List.of(pod)).filter(process -> isGate(process, "run")).findFirst();
     }
 
     /** Gates and programs. */
@@ -100,6 +109,10 @@ final class Processes {
                         processes.stream().filter(ProcessHandle::isAlive).map(process -> Long.toString(process.pid())))
                 .toList(),
                 "");
+    }
+
+    private static boolean isGate(ProcessHandle process, String subcommand) {
+        return read(process, "cmdline").contains("highlander-gate\n" + subcommand + "\n");
     }
 
     private static Stream<ProcessHandle> withVariable(String name, Collection<String> values) {

@@ -24,7 +24,7 @@ record Target(String name, double measured, double limit, String unit) {
     /** Those for which a run has the figures. On node loss the slowest takeover counts, which is never shorter than the gap. */
     static List<Target> of(Measurements run) {
         List<Target> targets = new ArrayList<>();
-        double lease = 1.1 * seconds(FailoverOptions.LEASE);
+        double lease = 1.1 * seconds(run.lease);
         targets.add(new Target("overlap", seconds(overlap(run)), 0, "s"));
 
         Optional<Double> withStandby = select(run, Subject.STANDBY, NODE_LOSS, Target::takeover).stream()
@@ -44,6 +44,15 @@ record Target(String name, double measured, double limit, String unit) {
                 select(run, Subject.STATEFUL_SET, List.of(Trial.POD_DELETED), trial -> seconds(trial.gap())))
                 .ifPresent(plain -> targets
                         .add(new Target("planned hand-over <= StatefulSet / 4", ours, plain / 4, "s"))));
+
+        handOver(run, Subject.STANDBY).ifPresent(ours -> handOver(run, Subject.STATEFUL_SET).ifPresent(
+                plain -> targets.add(new Target("hand-over alone <= StatefulSet / 10", ours, plain / 10, "s"))));
+        run.footprints.ifPresent(all -> {
+            targets.add(new Target("gate's memory <= Bash gate's / 4", all.gate().mebibytes(),
+                    all.bashGate().mebibytes() / 4, "MiB"));
+            targets.add(new Target("gate's idle CPU <= Bash gate's / 4", all.gate().millicores(),
+                    all.bashGate().millicores() / 4, "m"));
+        });
 
         run.trials.stream().filter(trial -> trial.fault().equals(Trial.BUSY)).map(trial -> trial.successors().size())
                 .reduce(Integer::sum).ifPresent(stops -> targets.add(new Target("false stops", stops, 0, "")));
@@ -67,6 +76,11 @@ record Target(String name, double measured, double limit, String unit) {
 
     static double seconds(Duration duration) {
         return duration.toMillis() / 1000.0;
+    }
+
+    private static Optional<Double> handOver(Measurements run, Subject subject) {
+        return median(select(run, subject, List.of(Trial.HAND_OVER),
+                trial -> trial.handOver().map(Target::seconds).orElse(Double.POSITIVE_INFINITY)));
     }
 
     private static double takeover(Trial trial) {

@@ -14,6 +14,9 @@ sealed interface Testbed extends AutoCloseable permits UpTestbed, KubernetesTest
     /** The name of an image that holds a program of this machine. */
     String imageOf(String program) throws IOException, InterruptedException;
 
+    /** The name of an image that holds a hostile program, and has its stop signal. */
+    String imageOf(Program program) throws IOException, InterruptedException;
+
     ProcessHandle apiServer() throws IOException;
 
     ProcessHandle kubelet(String node) throws IOException;

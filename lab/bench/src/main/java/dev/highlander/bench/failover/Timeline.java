@@ -92,7 +92,7 @@ record Timeline(List<Trial> trials) {
     }
 
     private static String label(Trial trial) {
-        return trial.fault() + ": " + trial.subject().title;
+        return trial.fault() + ": " + trial.title();
     }
 
     private static String text(int x, int row, String text) {

@@ -17,10 +17,11 @@ record Trial(Subject subject, String fault, String program, Expected expected, D
         List<Instance> instances, Optional<Duration> podStart) {
     static final String BUSY = "none, cores busy";
     static final String POD_DELETED = "pod-deleted";
+    static final String HAND_OVER = "hand-over";
 
     /** What keeps the program running. */
     enum Subject {
-        STANDBY("guard, standby"), NO_STANDBY("guard, no standby"), DEPLOYMENT("plain Deployment"),
+        STANDBY("guard, standby"), NO_STANDBY("guard, no standby"), HOSTILE("guard"), DEPLOYMENT("plain Deployment"),
         STATEFUL_SET("plain StatefulSet"), LOCK("highlander lock"), ETCDCTL("etcdctl lock");
 
         final String title;
@@ -30,13 +31,18 @@ record Trial(Subject subject, String fault, String program, Expected expected, D
         }
 
         boolean isOurs() {
-            return this == STANDBY || this == NO_STANDBY || this == LOCK;
+            return this == STANDBY || this == NO_STANDBY || this == HOSTILE || this == LOCK;
         }
     }
 
     /** What the documentation promises. */
     enum Expected {
         KEEPS_RUNNING, RESTARTS, EITHER
+    }
+
+    /** Its row in a table. A hostile program's workloads are named after it, with a number. */
+    String title() {
+        return subject == Subject.HOSTILE ? subject.title + ", " + program.replaceFirst("-\\d+$", "") : subject.title;
     }
 
     /** The instances that started after the fault. */
@@ -55,6 +61,11 @@ record Trial(Subject subject, String fault, String program, Expected expected, D
     /** From the fault to the first heartbeat of a successor. */
     Optional<Duration> takeover() {
         return successors().stream().findFirst().map(successor -> successor.first().minus(at));
+    }
+
+    /** From the last heartbeat of the first instance to the first of the second. */
+    Optional<Duration> handOver() {
+        return instances.stream().skip(1).findFirst().map(next -> next.first().minus(instances.getFirst().last()));
     }
 
     boolean asExpected() {

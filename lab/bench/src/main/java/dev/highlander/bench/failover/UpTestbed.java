@@ -63,6 +63,11 @@ final class UpTestbed implements Testbed {
     }
 
     @Override
+    public String imageOf(Program program) throws IOException {
+        throw new IOException("the program " + program.id() + " needs real containers; run it with scripts/failover");
+    }
+
+    @Override
     public ProcessHandle apiServer() throws IOException {
         return part("\napiserver").orElseThrow(() -> new IOException("highlander up has no API server process"));
     }
@@ -83,7 +88,8 @@ final class UpTestbed implements Testbed {
     public Undo kill(String node, List<String> pods) throws IOException, InterruptedException {
         ProcessHandle kubelet = kubelet(node);
         List<ProcessHandle> processes = Stream
-                .concat(Processes.agentsOf(pods).stream(), Processes.programsOf(pods).stream()).toList();
+                .of(Processes.watchdogsOf(pods), Processes.agentsOf(pods), Processes.programsOf(pods))
+                .flatMap(List::stream).toList();
         Undo thaw = Processes.freeze(List.of(kubelet));
         processes.forEach(ProcessHandle::destroyForcibly);
         return () -> {

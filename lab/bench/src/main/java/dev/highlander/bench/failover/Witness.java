@@ -12,6 +12,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -22,6 +23,7 @@ import java.util.function.Function;
 
 /** A folder to which programs append their heartbeats, past every partition. Not thread-safe. */
 final class Witness {
+    static final String HOSTILE_SCRIPT = "hostile.sh";
     private static final String SCRIPT = "heartbeat.sh";
     private static final Duration POLL = Duration.ofMillis(250);
     private static final Duration FRESH = Duration.ofSeconds(1);
@@ -35,8 +37,12 @@ final class Witness {
     Witness(Path folder, TimeSource time) throws IOException {
         this.folder = Files.createDirectories(folder);
         this.time = time;
-        try (InputStream script = Objects.requireNonNull(Witness.class.getResourceAsStream(SCRIPT))) {
-            Files.copy(script, folder.resolve(SCRIPT));
+        // Some programs change their user.
+        Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxrwxrwx"));
+        for (String name : List.of(SCRIPT, HOSTILE_SCRIPT)) {
+            try (InputStream script = Objects.requireNonNull(Witness.class.getResourceAsStream(name))) {
+                Files.copy(script, folder.resolve(name));
+            }
         }
     }
 
@@ -47,14 +53,20 @@ final class Witness {
 
     /** The program as a pod template in YAML, with the label {@code witness}. */
     String template(String program, String image) {
+        return template(program, image,
+                "command: [bash, /witness/%s, %s], resources: {requests: {cpu: 20m}}".formatted(SCRIPT, program));
+    }
+
+    /** The same with other fields of the container, which include the command. */
+    String template(String program, String image, String fields) {
         return """
                 {metadata: {labels: {witness: %1$s}}, spec: {
                   volumes: [{name: witness, hostPath: {path: '%2$s'}}],
-                  containers: [{name: main, image: '%3$s', command: [bash, /witness/%4$s, %1$s], resources: {requests: {cpu: 20m}},
+                  containers: [{name: main, image: '%3$s', %4$s,
                     volumeMounts: [{name: witness, mountPath: /witness}],
                     env: [{name: WITNESS_POD, valueFrom: {fieldRef: {fieldPath: metadata.uid}}},
                       {name: WITNESS_NODE, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}]}]}}"""
-                .formatted(program, folder, image, SCRIPT).replace('\n', ' ');
+                .formatted(program, folder, image, fields).replace('\n', ' ');
     }
 
     /** Whether all programs ignore SIGTERM from now on, so that only a kill ends them, or end at once. */
@@ -97,6 +109,16 @@ final class Witness {
     Optional<Instance> running(String program) {
         Duration lately = now().minus(FRESH);
         return history(program).latest().filter(instance -> instance.last().compareTo(lately) > 0);
+    }
+
+    /** Whether a hostile program has started all its processes in a pod. */
+    boolean isReady(String program, String pod) {
+        Path file = folder.resolve(program + ".ready");
+        try {
+            return Files.exists(file) && Files.readString(file).contains(pod);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     boolean startedAfter(String program, Duration at) {

@@ -45,6 +45,26 @@ class FailoverReportTest {
     }
 
     @Test
+    void aHandOverIsJudgedAgainstTheStatefulSetWithoutTheProgramsOwnStop() {
+        run.trials.add(trial(Subject.STANDBY, Trial.HAND_OVER, Expected.RESTARTS, "a:0 a:1500 b:1510 b:2000"));
+        run.trials.add(trial(Subject.STATEFUL_SET, Trial.HAND_OVER, Expected.RESTARTS, "a:0 a:1100 b:1300 b:2000"));
+
+        assertThat(Target.of(run)).contains(new Target("hand-over alone <= StatefulSet / 10", 0.1, 0.2, "s"));
+    }
+
+    @Test
+    void eachHostileProgramHasARowOfItsOwn() {
+        Trial seen = trial(Subject.HOSTILE, "drain", Expected.RESTARTS, "a:0 a:1500 a:1400 b:1600 b:3000");
+        for (String name : List.of("busy-1", "slow-sigint-1", "busy-2")) {
+            run.trials.add(new Trial(seen.subject(), seen.fault(), name, seen.expected(), seen.at(), seen.until(),
+                    seen.instances(), seen.podStart()));
+        }
+
+        assertThat(report.text()).containsPattern("drain +guard, busy +2 +2 +0.00 +1.00 ")
+                .containsPattern("drain +guard, slow-sigint +1 +1 ");
+    }
+
+    @Test
     void aRedisClientCountsFailuresAndChangesOfServer() {
         Optional<String> failed = Optional.empty();
 
