@@ -14,6 +14,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
@@ -31,9 +32,44 @@ final class Cluster {
 
     private final KubernetesClient client = new KubernetesClientBuilder().build();
     private final Path folder;
+    private final boolean existing;
 
-    Cluster(Path folder) {
+    Cluster(Path folder, boolean existing) {
         this.folder = folder;
+        this.existing = existing;
+    }
+
+    /** Whether it was given by {@code scripts/e2e --cluster}, so that it may hold objects of others. */
+    boolean isExisting() {
+        return existing;
+    }
+
+    List<String> nodes() {
+        return client.nodes().list().getItems().stream().map(Cluster::name).toList();
+    }
+
+    /** Where a node has its containerd socket and its logs. */
+    Path folderOf(String node) {
+        return Files.isDirectory(folder.resolve(node)) ? folder.resolve(node) : folder;
+    }
+
+    /** Runs {@code scripts/kubernetes VERB} for this cluster, which must succeed. */
+    void script(String verb, List<String> arguments) {
+        Command.run("", Stream.concat(Stream.of("scripts/kubernetes", verb, folder.toString()), arguments.stream())
+                .toList()).succeeded();
+    }
+
+    /** Runs containerd's client on a node, which must succeed, and returns its output. */
+    String ctr(String node, String line) {
+        return Command.run("", words("ctr -n k8s.io -a " + folderOf(node).resolve("containerd.sock") + " " + line))
+                .succeeded();
+    }
+
+    /** The first process of a running container, whose id is as in a pod's status. */
+    Optional<ProcessHandle> firstProcess(String node, String containerId) {
+        return ctr(node, "tasks list").lines().map(line -> line.split(" +", -1))
+                .filter(task -> containerId.endsWith("/" + task[0])).findFirst()
+                .flatMap(task -> ProcessHandle.of(Long.parseLong(task[1])));
     }
 
     KubernetesClient client() {
@@ -114,6 +150,9 @@ final class Cluster {
 
     /** Removes everything that tests have installed, CRDs included. */
     void reset() {
+        if (existing) {
+            throw new IllegalStateException("this test deletes everything in its cluster; run it without --cluster");
+        }
         kubectl("apply -f lab/e2e/src/test/resources/keep-policy-parameters.yaml");
         List<String> namespaces = client.namespaces().list().getItems().stream().map(Cluster::name)
                 .filter(name -> !name.equals("default") && !name.startsWith("kube-")).toList();

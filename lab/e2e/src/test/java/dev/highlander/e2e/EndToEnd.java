@@ -21,6 +21,8 @@ import org.junit.jupiter.api.extension.ParameterResolver;
 final class EndToEnd implements ParameterResolver, BeforeEachCallback, AfterTestExecutionCallback {
     /** The tag of the tests that {@code scripts/e2e core} runs. */
     static final String CORE = "core";
+    /** The tag of the tests that need several nodes, which {@code scripts/e2e nodes} runs. */
+    static final String NODES = "nodes";
     /** The {@link Order} of classes that reset the cluster: after those that use the shared release. */
     static final int AFTER_SHARED = Order.DEFAULT + 1;
     private static final ExtensionContext.Namespace STORE = ExtensionContext.Namespace.create(EndToEnd.class);
@@ -64,8 +66,10 @@ final class EndToEnd implements ParameterResolver, BeforeEachCallback, AfterTest
                 throw new IllegalStateException(
                         "these tests delete everything in their cluster; run them with scripts/e2e");
             }
-            Cluster cluster = new Cluster(Path.of(folder));
-            cluster.reset(); // one that was kept has the last run's objects
+            Cluster cluster = new Cluster(Path.of(folder), Boolean.getBoolean("e2e.existing"));
+            if (!cluster.isExisting()) {
+                cluster.reset(); // one that was kept has the last run's objects
+            }
             return cluster;
         }, Cluster.class);
     }
@@ -73,8 +77,11 @@ final class EndToEnd implements ParameterResolver, BeforeEachCallback, AfterTest
     private static void saveState(Cluster cluster, Path folder) throws IOException {
         Files.createDirectories(folder);
         // The kubelet deletes a pod's logs with the pod.
-        Command.run("", List.of("cp", "-r", System.getProperty("e2e.cluster") + "/pod-logs", folder.toString()))
-                .succeeded();
+        for (String node : cluster.nodes()) {
+            // May fail for a pod that is deleted meanwhile.
+            Command _ = Command.run("",
+                    List.of("cp", "-r", cluster.folderOf(node).resolve("pod-logs").toString(), folder.toString()));
+        }
         Files.writeString(folder.resolve("events.txt"), cluster.kubectl("get events -A --sort-by=.lastTimestamp"));
         // Not "all": kubectl remembers the CRDs of earlier tests in that category.
         Files.writeString(folder.resolve("objects.yaml"),

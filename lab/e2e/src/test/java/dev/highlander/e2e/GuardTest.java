@@ -133,16 +133,14 @@ class GuardTest {
         }, epoch -> epoch > above);
     }
 
+    /** The JVM, which is a child of the watchdog. */
     private String agentProcess(String namespace, String pod) {
         String id = cluster.client().pods().inNamespace(namespace).withName(pod).require().getStatus()
                 .getInitContainerStatuses().stream()
                 .filter(container -> container.getName().equals("highlander-guard")).findFirst().orElseThrow()
-                .getContainerID().replaceFirst(".*/", "");
-        return Command
-                .run("", List.of("ctr", "-a", System.getProperty("e2e.cluster") + "/containerd.sock", "-n", "k8s.io",
-                        "tasks", "list"))
-                .succeeded().lines()
-                .filter(line -> line.startsWith(id)).findFirst().orElseThrow().split(" +", -1)[1];
+                .getContainerID();
+        return Long.toString(
+                cluster.firstProcess(Cluster.NODE, id).orElseThrow().children().findFirst().orElseThrow().pid());
     }
 
     private String guard(String namespace, String field) {

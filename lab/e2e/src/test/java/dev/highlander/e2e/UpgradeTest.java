@@ -11,7 +11,6 @@ import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -20,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @ExtendWith(EndToEnd.class)
 @Order(EndToEnd.AFTER_SHARED)
 class UpgradeTest {
-    /** A checkout of the last release, whose image is in the cluster with the tag {@code released}. */
+    /** Holds a checkout {@code released-COMMIT} of 0.1.0 and of 0.2.0. The image of each is in the cluster, with that name as its tag. */
     private static final Path RELEASED = Path.of(System.getProperty("e2e.released", ""));
     private static final String APPLY_CRDS = "apply --server-side --force-conflicts -f deploy/crds";
     private static final String GO_ACCOUNT = "get serviceaccount k8-highlander -n k8-highlander -o jsonpath={.metadata.uid},{.metadata.annotations.cloud-identity}";
@@ -36,11 +35,12 @@ class UpgradeTest {
         cluster.reset();
     }
 
-    @Test
-    void helmUpgradeFromTheLastReleaseRestartsNoPod() {
+    @ParameterizedTest
+    @ValueSource(strings = {"released-b08aa5fc", "released-e93d3935"})
+    void helmUpgradeFromAReleaseRestartsNoPod(String released) {
         cluster.addVolumes(2);
-        Release release = Release.install(cluster, RELEASED.resolve(Release.CHART).toString(), "old",
-                "image: {tag: released}\nworkloads:\n" + Workloads.fileEntries("file").indent(2));
+        Release release = Release.install(cluster, RELEASED.resolve(released).resolve(Release.CHART).toString(), "old",
+                "image: {tag: " + released + "}\nworkloads:\n" + Workloads.fileEntries("file").indent(2));
 
         assertUpgradeRestartsNoPod(release.controllers(), () -> {
             cluster.kubectl(APPLY_CRDS);
@@ -51,12 +51,13 @@ class UpgradeTest {
     }
 
     /** Without the guide's first step: the new controllers install the CRDs themselves. */
-    @Test
-    void kustomizeUpgradeFromTheLastReleaseRestartsNoPod() {
+    @ParameterizedTest
+    @ValueSource(strings = {"released-b08aa5fc", "released-e93d3935"})
+    void kustomizeUpgradeFromAReleaseRestartsNoPod(String released) {
         cluster.addVolumes(2);
         String config = "storageType: lease\nworkloads:\n" + Workloads.fileEntries("file").indent(2);
-        cluster.kubectl("apply -k " + overlay(RELEASED, "released", config));
-        cluster.kubectl("apply -f " + RELEASED.resolve("deploy/fencing"));
+        cluster.kubectl("apply -k " + overlay(RELEASED.resolve(released), released, config));
+        cluster.kubectl("apply -f " + RELEASED.resolve(released).resolve("deploy/fencing"));
 
         assertUpgradeRestartsNoPod(defaultControllers(),
                 () -> cluster.kubectl("apply -k " + overlay(Path.of("").toAbsolutePath(), Release.TAG, config)));
