@@ -66,8 +66,11 @@ final class Twins implements AutoCloseable {
 
     /** Starts each twin as a StatefulSet, which never has two pods on its data. The guarded ones pass through {@code inject}. */
     void startInjected(int standbyCount) {
+        // Standbys count as ready only if inject has seen more than one replica.
+        standbys = 1;
+        String injected = namespace.inject(manifest(true, this::statefulSet));
         standbys = standbyCount;
-        cluster.apply(namespace.name(), namespace.inject(manifest(true, this::statefulSet)));
+        cluster.apply(namespace.name(), injected.replace("replicas: 2", "replicas: " + (1 + standbys)));
         cluster.apply(namespace.name(), manifest(false, this::statefulSet));
     }
 

@@ -32,17 +32,17 @@ final class Processes {
 
     /** The JVMs that renew the leases. */
     static List<ProcessHandle> agentsOf(Collection<String> pods) {
-        return withVariable("POD_UID", pods).filter(process -> !isGate(process, "watchdog")
+        return withVariable("POD_UID", pods).filter(process -> !isGate(process)
                 && read(process, "cmdline").contains(PodAgent.class.getName())).toList();
     }
 
     /** The parents of the agents. */
     static List<ProcessHandle> watchdogsOf(Collection<String> pods) {
-        return withVariable("POD_UID", pods).filter(process -> isGate(process, "watchdog")).toList();
+        return withVariable("POD_UID", pods).filter(Processes::isGate).toList();
     }
 
     static Optional<ProcessHandle> gateOf(String pod) {
-        return withVariable("WITNESS_POD", List.of(pod)).filter(process -> isGate(process, "run")).findFirst();
+        return withVariable("WITNESS_POD", List.of(pod)).filter(Processes::isGate).findFirst();
     }
 
     /** Gates and programs. */
@@ -111,8 +111,9 @@ final class Processes {
                 "");
     }
 
-    private static boolean isGate(ProcessHandle process, String subcommand) {
-        return read(process, "cmdline").contains("highlander-gate\n" + subcommand + "\n");
+    /** Gate and watchdog are one program, which names itself whatever its command line is. */
+    private static boolean isGate(ProcessHandle process) {
+        return read(process, "comm").strip().equals("highlander-gate");
     }
 
     private static Stream<ProcessHandle> withVariable(String name, Collection<String> values) {
