@@ -1,5 +1,6 @@
 package dev.highlander.bench.failover;
 
+import dev.highlander.bench.election.AtExit;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.NamespaceBuilder;
 import io.fabric8.kubernetes.api.model.Node;
@@ -27,6 +28,7 @@ final class ClusterView implements AutoCloseable {
 
     private final KubernetesClient client;
     private final String namespace;
+    private final AtExit.Pending removal;
     private final SharedIndexInformer<Pod> pods;
     private final Map<String, Duration> created = new ConcurrentHashMap<>();
 
@@ -38,6 +40,8 @@ final class ClusterView implements AutoCloseable {
         namespace = client
                 .resource(new NamespaceBuilder().withNewMetadata().withGenerateName("failover-").endMetadata().build())
                 .create().getMetadata().getName();
+        // The cluster may outlive an interrupted run, and busy programs must not.
+        removal = AtExit.add(() -> client.namespaces().withName(namespace).delete());
         pods = client.pods().inNamespace(namespace).inform(new ResourceEventHandler<>() {
             @Override
             public void onAdd(Pod pod) {
@@ -105,7 +109,9 @@ final class ClusterView implements AutoCloseable {
     @Override
     public void close() {
         try (client; pods) {
-            client.namespaces().withName(namespace).delete();
+            if (removal.cancel()) {
+                client.namespaces().withName(namespace).delete();
+            }
         }
     }
 }

@@ -10,6 +10,7 @@ in_new_session() { /bin/setsid "$BASH" "$0" --call "$@" & }
 fork_busy() {
   for ((i = 0; i < $1; i++)); do
     (read -r -N 1 -u 5 _; while read -r time _ </proc/uptime; do [ "$time" = "$now" ] || beat; done) &
+    beat
   done
   echo >&6
   wait
@@ -19,7 +20,7 @@ fork_busy() {
 start_busy() {
   exec 5<> <(:) 6<> <(:)
   for _ in 1 2 3 4; do "$@" fork_busy 50; done
-  for _ in 1 2 3 4; do until read -r -t 0.05 -u 6 _; do beat; done; done
+  for _ in 1 2 3 4; do read -r -u 6 _; done
   # This process hardly gets a turn afterwards, so one write starts them all.
   ready
   printf '%200s' '' >&5
