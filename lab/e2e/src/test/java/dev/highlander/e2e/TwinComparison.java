@@ -19,6 +19,8 @@ record TwinComparison(String program, String event, Map<String, String> plain, M
             new Documented("added mounts", "start", "mount /\\.highlander/.*: absent -> r[ow]"),
             new Documented("not PID 1", "start", "PID 1: yes -> no"),
             new Documented("not PID 1: default action", "unhandled signal", "program: runs -> stopped"),
+            new Documented("no grpc-go in the User-Agent", "probes",
+                    "user-agent: (kube-probe/\\S+) grpc-go/\\S+ -> \\1"),
             new Documented("stopped, and the standby runs", "node cut", "program: runs -> stopped|new starts: 0 -> 1"));
 
     private record Documented(String name, String event, String pattern) {}
