@@ -30,10 +30,19 @@ final class Processes {
                 arguments).flatMap(List::stream).toList();
     }
 
+    /** The JVMs that renew the leases. */
     static List<ProcessHandle> agentsOf(Collection<String> pods) {
-        return withVariable("POD_UID", pods)
-                .filter(process -> read(process, "cmdline").contains(PodAgent.class.getName()))
-                .toList();
+        return withVariable("POD_UID", pods).filter(process -> !isGate(process)
+                && read(process, "cmdline").contains(PodAgent.class.getName())).toList();
+    }
+
+    /** The parents of the agents. */
+    static List<ProcessHandle> watchdogsOf(Collection<String> pods) {
+        return withVariable("POD_UID", pods).filter(Processes::isGate).toList();
+    }
+
+    static Optional<ProcessHandle> gateOf(String pod) {
+        return withVariable("WITNESS_POD", List.of(pod)).filter(Processes::isGate).findFirst();
     }
 
     /** Gates and programs. */
@@ -100,6 +109,11 @@ final class Processes {
                         processes.stream().filter(ProcessHandle::isAlive).map(process -> Long.toString(process.pid())))
                 .toList(),
                 "");
+    }
+
+    /** Gate and watchdog are one program, which names itself whatever its command line is. */
+    private static boolean isGate(ProcessHandle process) {
+        return read(process, "comm").strip().equals("highlander-gate");
     }
 
     private static Stream<ProcessHandle> withVariable(String name, Collection<String> values) {
