@@ -67,7 +67,8 @@ final class Http2 {
             in.readFully(payload);
             if ((type == SETTINGS || type == PING) && (flags & ACK) == 0) {
                 writeFrame(out, type, ACK, 0, type == PING ? payload : new byte[0]);
-            } else if (type == RST_STREAM || (type == GOAWAY && length >= 4 && ByteBuffer.wrap(payload).getInt() == 0)) {
+            } else if (type == RST_STREAM
+                    || (type == GOAWAY && length >= 4 && ByteBuffer.wrap(payload).getInt() == 0)) {
                 throw new IOException("the server rejected the request");
             } else if (type == HEADERS && status < 200) {
                 status = Hpack.status(content(payload, flags & (PADDED | PRIORITY)));
