@@ -1,5 +1,5 @@
 # Rendered by `kubectl kustomize` from files with this digest; with -Dhighlander.deploy=write the test does it anew.
-# 61ef06d47bba21f5e22cb538cceaf2514cd28b47e1ad26cc2e7042bf0982a864
+# d6e55ef9b56ea2953be585f16e05a3c33dd9d01b24d2273aa20142346765f884
 apiVersion: v1
 kind: Namespace
 metadata:
