@@ -35,10 +35,12 @@ class TwinProbesTest {
                 await("probes of " + twin.name()).until(() -> received(twin, instance).size() >= PROBES);
                 Map<String, String> seen = new TreeMap<>(twin.survival(instance));
                 seen.putAll(fields(received(twin, instance)));
-                // A startup probe may come before nginx listens, with or without the guard.
+                // A probe may come before nginx listens, with or without the guard. Beside a standby it is the readiness probe.
+                String early = Cluster.name(instance.pod())
+                        + " Unhealthy: (Startup.*|Readiness probe failed: .*Connection refused.*)";
                 seen.put("warnings", twins.namespace().warnings().stream()
                         .filter(warning -> warning.startsWith(twin.name()))
-                        .filter(warning -> !warning.startsWith(Cluster.name(instance.pod()) + " Unhealthy: Startup"))
+                        .filter(warning -> !warning.matches("(?s)" + early))
                         .toList().toString());
                 return seen;
             }).values().forEach(plain -> assertThat(plain).containsEntry("warnings", "[]").containsKey("request"));
