@@ -221,6 +221,19 @@ static void reap(void) {
     }
 }
 
+// Outside a container the agent reports the flag. A child writes the message, because stderr may block.
+static void report_refused_signal(int number) {
+    static bool reported;
+    if (getpid() != 1) {
+        set_flag(FLAG_UNKILLABLE, true);
+    } else if (!reported && fork() == 0) {
+        say("cannot pass signal %d on, because the program has become another user; it will be killed with its container. "
+            "Run the container as that user instead", number);
+        _exit(0);
+    }
+    reported = true;
+}
+
 static void handle_signal(const struct signalfd_siginfo *received) {
     int number = (int)received->ssi_signo;
     bool from_kernel = received->ssi_code > 0; // about the gate's own children, or from a terminal that also tells the program
@@ -238,7 +251,7 @@ static void handle_signal(const struct signalfd_siginfo *received) {
     if (child != 0 && !child_ended) {
         bool delivered = received->ssi_code == SI_QUEUE && received->ssi_int == SENT_TO_GROUP && getpgid(child) == options.program.group;
         if (!delivered && !tree_signal(child, number) && errno == EPERM) {
-            set_flag(FLAG_UNKILLABLE, true);
+            report_refused_signal(number);
         }
     } else if (may_be_stop) {
         code = child == 0 ? 128 + number : code;

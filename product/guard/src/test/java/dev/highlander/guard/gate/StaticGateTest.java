@@ -74,6 +74,26 @@ class StaticGateTest extends GateContract {
     }
 
     @Test
+    void aProgramThatTheGateMayNotSignalIsReportedAndEndsWithItsContainer() throws Exception {
+        assumeRoot();
+        // The copy of setpriv may change its user, and the gate may not.
+        List<String> unprivileged = List.of("sh", "-c",
+                "cp \"$(command -v setpriv)\" su; chmod 4750 su; chown -R 998 gate; exec setpriv --reuid 998 \"$@\"",
+                "sh");
+        assumeTrue(rig.start(words(unprivileged, List.of("./su", "--reuid", "999", "true"))).waitFor() == 0,
+                "needs a temporary folder that allows setuid");
+        Process container = rig.start(
+                words(AS_PID_1, unprivileged, rig.container("exec ./su --reuid 999 sh -c \"$0\""), List.of(IDLE)));
+        rig.holdUntil("started");
+        signal(gateOf(container), "TERM");
+        eventually().until(() -> rig.grant(1, 300) > 0 && rig.read("log").contains("cannot pass signal 15 on"));
+
+        List<ProcessHandle> processes = container.descendants().toList();
+        assertThat(container.waitFor()).isEqualTo(Gate.LEASE_LOST);
+        assertThat(processes).noneMatch(ProcessHandle::isAlive);
+    }
+
+    @Test
     void aSignalFromInsideTheContainerIsNoStopAndPid1HasTheLog() throws Exception {
         assumeRoot();
         Process container = rig.start(words(AS_PID_1, rig.container(
