@@ -183,9 +183,8 @@ static bool may_miss_deadline(centis time) {
     return options.program.container && time + DELAY_FACTOR * longest_delay >= deadline && !watchdog_is_alive(options.grant);
 }
 
-static void enforce_deadlines(void) {
+static void enforce_deadlines(centis time) {
     struct pollfd fuse = {.fd = sources[FUSE].fd, .events = POLLIN};
-    centis time = now();
     if (time >= deadline || may_miss_deadline(time) || (poll(&fuse, 1, 0) > 0 && (fuse.revents & POLLIN))) {
         lose_lease(true);
         finished = true;
@@ -305,11 +304,12 @@ static void supervise(void) {
     centis tick_at = 0;
     for (;;) {
         handle_events();
+        centis time = now(); // before the grant is read, so that a pause in between cannot hide a renewal
         if (!finished) {
             follow_grant();
         }
         if (child != 0) {
-            enforce_deadlines();
+            enforce_deadlines(time);
         }
         if (finished) {
             return;
