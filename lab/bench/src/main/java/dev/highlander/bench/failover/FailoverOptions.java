@@ -17,6 +17,11 @@ public record FailoverOptions(List<Fault> faults, List<Extra> extras, List<Progr
     /** The default lease, which locks always have. */
     public static final Duration LEASE = Duration.ofSeconds(15);
 
+    /** With the heartbeat program and the default lease. */
+    public FailoverOptions(List<Fault> faults, List<Extra> extras, int workloads, int rounds, Duration steady) {
+        this(faults, extras, List.of(Program.HEARTBEAT), workloads, rounds, LEASE, steady);
+    }
+
     /** What is measured besides guarded workloads. */
     public enum Extra {
         /** A Deployment and a StatefulSet without a guard. */
