@@ -2,6 +2,7 @@ package dev.highlander.release;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.highlander.controlplane.store.backup.Backup;
 import dev.highlander.controlplane.store.tree.EntryTree;
@@ -57,6 +58,8 @@ class DataDirectoryTest {
     @ParameterizedTest
     @EnumSource
     void objectsCredentialsVolumesAndEpochsSurvive(Release release, @TempDir Path directory) throws Exception {
+        assumeTrue(release != Release.V0_1_0 || "root".equals(System.getProperty("user.name")),
+                "the node of 0.1.0 cannot run these pods without root");
         Cluster cluster = new Cluster(directory);
         Files.writeString(cluster.config(), CONFIG.replace("@DIRECTORY@", directory.toString()));
         List<HasMetadata> objects;
