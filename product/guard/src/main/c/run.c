@@ -301,10 +301,13 @@ static void wait_for_event(centis until) {
 }
 
 static void supervise(void) {
-    centis tick_at = 0;
+    centis tick_at = 0, wake_at = NEVER;
     for (;;) {
         handle_events();
         centis time = now(); // before the grant is read, so that a pause in between cannot hide a renewal
+        if (child != 0 && time >= wake_at) {
+            longest_delay = time - wake_at >= longest_delay ? time - wake_at : longest_delay - 1;
+        }
         if (!finished) {
             follow_grant();
         }
@@ -314,22 +317,18 @@ static void supervise(void) {
         if (finished) {
             return;
         }
-        if (now() >= tick_at) {
+        if (time >= tick_at) {
             if (child != 0) {
                 set_flag(FLAG_UNKILLABLE, !fuse_connect_all());
             }
-            tick_at = now() + tick();
+            tick_at = time + tick();
         }
         set_flag(FLAG_TERMINATING, is_terminating());
         set_flag(FLAG_LINGERING, child_ended);
         report();
         centis warning_at = lease_lost == NULL ? deadline - options.warning : deadline;
-        centis wake_at = earlier(earlier(tick_at, kill_at), warning_at);
+        wake_at = earlier(earlier(tick_at, kill_at), warning_at);
         wait_for_event(wake_at);
-        centis delay = now() - wake_at;
-        if (child != 0 && delay >= 0) {
-            longest_delay = delay >= longest_delay ? delay : longest_delay - 1;
-        }
     }
 }
 
