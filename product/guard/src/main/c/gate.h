@@ -43,6 +43,9 @@ int exit_code(int wait_status);
 _Noreturn void execute(char **command);
 // Erases arguments from this process's command line, so that `pgrep -f` finds only the command itself.
 void hide_arguments(char **arguments);
+int count_words(char **words);
+// Writes this program's file to a descriptor.
+bool copy_self(int target);
 // Makes sure that none of this program's code has to be read from a disk again. May execute the program anew.
 void stay_in_memory(char **argv);
 int64_t parse_number(const char *name, const char *text);

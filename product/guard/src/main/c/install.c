@@ -7,18 +7,14 @@
 #include <fcntl.h>
 #include <stdio.h>
 #include <string.h>
-#include <sys/sendfile.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 // Under another name first: init containers run again after a reboot, and a file that is being executed cannot be written.
-static bool copy_self(int directory) {
-    int self = open("/proc/self/exe", O_RDONLY | O_CLOEXEC);
+static bool install_copy(int directory) {
     int copy = openat(directory, "next", O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0755);
-    ssize_t copied = -1;
-    while (self >= 0 && copy >= 0 && (copied = sendfile(copy, self, NULL, 1 << 20)) > 0) {
-    }
-    return copied == 0 && fchmod(copy, 0755) == 0 && close(copy) == 0 && renameat(directory, "next", directory, "highlander-gate") == 0;
+    return copy >= 0 && copy_self(copy) && fchmod(copy, 0755) == 0 && close(copy) == 0
+           && renameat(directory, "next", directory, "highlander-gate") == 0;
 }
 
 static bool link_to_copy(int directory, const char *name) {
@@ -31,7 +27,7 @@ int install_main(int argc, char **argv) {
         fail("usage: highlander-gate install DIRECTORY [--local]");
     }
     int directory = open(argv[0], O_PATH | O_DIRECTORY | O_CLOEXEC);
-    if (directory < 0 || !copy_self(directory) || !link_to_copy(directory, "ld.so") || (local && !link_to_copy(directory, "subreaper"))) {
+    if (directory < 0 || !install_copy(directory) || !link_to_copy(directory, "ld.so") || (local && !link_to_copy(directory, "subreaper"))) {
         fail("cannot install the gate in %s: %m", argv[0]);
     }
     // Shown in the pod's status, where it tells this gate from the script that the same manifest got from an older image.

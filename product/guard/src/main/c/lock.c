@@ -63,14 +63,6 @@ static struct {
     size_t inherited_count;
 } lock;
 
-static int count_words(char **words) {
-    int count = 0;
-    while (words[count] != NULL) {
-        count++;
-    }
-    return count;
-}
-
 static void tell_jvm(enum lock_message type, int value) {
     send(lock.jvm_channel, (unsigned char[]){(unsigned char)type, (unsigned char)value}, 2, MSG_NOSIGNAL | MSG_DONTWAIT);
 }

@@ -97,10 +97,7 @@ static void ignore_stop_signals(void) {
 static void exec_jvm(char **command, const char *directory, pid_t supervisor, int channel) {
     char options[PATH_MAX];
     snprintf(options, sizeof options, "@%s/jvm-options", directory);
-    size_t count = 0;
-    while (command[count] != NULL) {
-        count++;
-    }
+    size_t count = (size_t)count_words(command);
     char **arguments = calloc(count + 2, sizeof *arguments);
     if (arguments == NULL || setsid() < 0 || dup2(channel, STDIN_FILENO) < 0 || !write_options(options + 1, directory, supervisor)) {
         return;

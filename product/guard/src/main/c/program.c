@@ -55,13 +55,13 @@ static pid_t fork_with(unsigned long namespaces) {
 
 // Maps every id to itself if the gate may, and otherwise only its own.
 static bool map_ids(pid_t pid, const char *kind, unsigned own) {
-    char path[48], line[48];
+    char path[48], setgroups[48], line[48];
     snprintf(path, sizeof path, "/proc/%d/%s_map", pid, kind);
     if (write_file(path, "0 0 4294967295") || write_file(path, "0 0 65536")) {
         return true;
     }
-    snprintf(line, sizeof line, "/proc/%d/setgroups", pid);
-    if (kind[0] == 'g' && !write_file(line, "deny")) {
+    snprintf(setgroups, sizeof setgroups, "/proc/%d/setgroups", pid);
+    if (kind[0] == 'g' && !write_file(setgroups, "deny")) {
         return false;
     }
     snprintf(line, sizeof line, "%u %u 1", own, own);

@@ -97,6 +97,26 @@ void hide_arguments(char **arguments) {
     }
 }
 
+int count_words(char **words) {
+    int count = 0;
+    while (words[count] != NULL) {
+        count++;
+    }
+    return count;
+}
+
+bool copy_self(int target) {
+    int self = open("/proc/self/exe", O_RDONLY | O_CLOEXEC);
+    if (self < 0) {
+        return false;
+    }
+    ssize_t copied;
+    while ((copied = sendfile(target, self, NULL, 1 << 20)) > 0) {
+    }
+    close(self);
+    return copied == 0;
+}
+
 void stay_in_memory(char **argv) {
     struct statfs file_system;
     if ((statfs("/proc/self/exe", &file_system) == 0 && file_system.f_type == TMPFS_MAGIC)
@@ -104,18 +124,11 @@ void stay_in_memory(char **argv) {
         return;
     }
     // RLIMIT_MEMLOCK is too low. A memfd is a file on tmpfs, so the copy returns above.
-    int self = open("/proc/self/exe", O_RDONLY | O_CLOEXEC);
     int copy = memfd_create("highlander-gate", MFD_CLOEXEC);
-    if (self >= 0 && copy >= 0 && fstatfs(copy, &file_system) == 0 && file_system.f_type == TMPFS_MAGIC) {
-        ssize_t copied;
-        while ((copied = sendfile(copy, self, NULL, 1 << 20)) > 0) {
-        }
-        if (copied == 0) {
-            fexecve(copy, argv, environ);
-        }
+    if (copy >= 0 && fstatfs(copy, &file_system) == 0 && file_system.f_type == TMPFS_MAGIC && copy_self(copy)) {
+        fexecve(copy, argv, environ);
     }
     say("the gate cannot keep itself in memory (%m), so a disk that hangs could delay it; raise RLIMIT_MEMLOCK to 1 MiB");
-    close(self);
     close(copy);
 }
 
