@@ -87,6 +87,7 @@ struct status {
     char id[ID_LENGTH + 1];
     enum state state;
     int64_t epoch;
+    centis clock; // when it was written; only status_read sets it
     centis started;
     unsigned flags;
 };
@@ -148,6 +149,8 @@ bool tree_name(pid_t pid, char *name, size_t size);
 bool tree_become(uid_t user);
 // Like kill, but also reaches another user's process if the gate can become that user.
 bool tree_signal(pid_t pid, int signal);
+// As PID 1, sends SIGKILL in one system call to those that it may signal.
+void tree_kill_namespace(void);
 // Sends SIGKILL to all of them.
 void tree_kill(void);
 

@@ -119,7 +119,8 @@ static bool parse_status(char *text, struct status *status) {
     int state = index_of(words[1], STATES, 5);
     int64_t flags;
     if (state < 0 || !read_id(words[0], status->id) || !read_number(words[2], &status->epoch)
-        || !read_number(words[4], &status->started) || !read_number(words[14], &flags)) {
+        || !read_number(words[3], &status->clock) || !read_number(words[4], &status->started)
+        || !read_number(words[14], &flags)) {
         return false;
     }
     status->state = (enum state)state;

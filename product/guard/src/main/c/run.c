@@ -349,10 +349,13 @@ static bool kill_program(void) {
         if (now() >= give_up_at) {
             return false;
         }
+        // Exiting processes use up the CPU quota, so the steps that reach most of them at once come first.
+        tree_kill_namespace();
+        fuse_blow(options.status.directory, status.id);
+        set_flag(FLAG_UNKILLABLE, !fuse_connect_all());
         fuse_blow(options.status.directory, status.id);
         tree_kill();
         fuse_reset();
-        set_flag(FLAG_UNKILLABLE, !fuse_connect_all());
         report();
         wait_for_event(now() + (round < 100 ? 1 : OVERDUE_TICK));
         handle_events();

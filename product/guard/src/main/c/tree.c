@@ -151,12 +151,16 @@ static void kill_process(pid_t pid) {
     tree_signal(pid, SIGKILL);
 }
 
+void tree_kill_namespace(void) {
+    if (root == 1 && getpid() == 1) {
+        kill(-1, SIGKILL);
+    }
+}
+
 void tree_kill(void) {
     if (root != getpid()) {
         return;
     }
-    if (root == 1) {
-        kill(-1, SIGKILL);
-    }
+    tree_kill_namespace();
     tree_visit(kill_process);
 }

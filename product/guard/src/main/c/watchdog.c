@@ -2,23 +2,30 @@
 //
 // It blows the gate's fuse at the deadline, from outside the program's CPU quota, whatever the agent does. While a program runs it also restarts an
 // agent that has died, which the kubelet would do only after a back-off.
+//
+// The fuse reaches only the process groups that the gate has seen. A gate without CPU misses new ones, and gets its turn to kill them only after
+// the others have exited, which also uses up quota. So if renewals are overdue and the gate is silent, the fuse blows early enough for that.
 #include "gate.h"
 
 #include <errno.h>
 #include <poll.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/signalfd.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
 enum {
-    TICK = 25,              // less than the shortest time from a grant to its deadline
-    RESTART_INTERVAL = 100, // between two starts of the agent
+    TICK = 25,                      // less than the shortest time from a grant to its deadline
+    RESTART_INTERVAL = 100,         // between two starts of the agent
+    WATCHED_PERCENT = 45,           // of the lease, before the deadline; see tick() in run.c
+    LEAD_PER_SILENT_TICK = 4 * TICK,
 };
 
 static struct location grant_file, status_file;
 static struct grant latest;
 static bool blown;
+static centis lease; // 0 if unknown
 
 static pid_t agent; // 0 while none runs
 static centis agent_started;
@@ -75,6 +82,26 @@ static bool program_may_run(void) {
     return !blown && strcmp(status.id, latest.gate) == 0 && status.state <= STOPPING;
 }
 
+// The ticks without a report of the gate since renewals became overdue, when it began to report ten times a second. A pause of the whole machine
+// counts as one.
+static int count_silent_ticks(centis time) {
+    static int count;
+    static centis last_report, next_look;
+    if (latest.deadline - time > lease * WATCHED_PERCENT / 100) {
+        last_report = -1;
+        return count = 0;
+    }
+    struct status status;
+    int file = time >= next_look ? status_open_live(status_file, &status) : -1;
+    if (file >= 0) {
+        close(file);
+        count += status.clock == last_report && status.state != WAITING;
+        last_report = status.clock;
+        next_look = time + TICK;
+    }
+    return count;
+}
+
 int watchdog_main(int argc, char **argv) {
     bool has_files = argc > 4 && strcmp(argv[0], "--grant") == 0 && strcmp(argv[2], "--status") == 0;
     int dashes = has_files ? 4 : 0;
@@ -83,6 +110,8 @@ int watchdog_main(int argc, char **argv) {
     }
     grant_file = locate(has_files ? argv[1] : "/.highlander/agent/grant");
     status_file = locate(has_files ? argv[3] : "/.highlander/gate/status");
+    const char *lease_millis = getenv("GUARD_LEASE_MILLIS");
+    lease = lease_millis == NULL ? 0 : parse_number("GUARD_LEASE_MILLIS", lease_millis) / 10;
     watchdog_announce(grant_file);
     struct pollfd sources[] = {{.fd = signals_open(), .events = POLLIN}, {.fd = timer_open(), .events = POLLIN}};
     start_agent(argv + dashes + 1);
@@ -91,7 +120,7 @@ int watchdog_main(int argc, char **argv) {
         centis time = now(); // before the file is read, so that a pause in between cannot hide a renewal
         follow_grant();
         bool armed = latest.gate[0] != '\0' && !blown;
-        if (armed && time >= latest.deadline) {
+        if (armed && time + count_silent_ticks(time) * LEAD_PER_SILENT_TICK >= latest.deadline) {
             fuse_blow(status_file.directory, latest.gate); // fails if the gate is gone
             blown = true;
         }

@@ -20,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -119,10 +120,29 @@ abstract class GateContract {
         assertThat(rig.status(State.DONE).flags()).contains(Flag.NOT_RENEWED);
     }
 
+    /** A session that the gate has not seen is not on the fuse, so the gate needs time to kill it. */
+    @Test
+    void withRenewalsOverdueASilentGatesFuseBlowsEarlyEnoughForAnUnseenSession() throws Exception {
+        Process gate = rig.start(rig.container("echo $$ >main; touch started; until [ -e go ]; do sleep 0.05; done; "
+                + "setsid sh -c 'echo $$ >unseen; touch escaped; exec sleep 1000' & wait"));
+        long deadline = rig.grant(1, 1200);
+        rig.awaitFile("started");
+        signal(gate.pid(), "STOP");
+        Files.createFile(rig.folder.resolve("go"));
+        rig.awaitFile("escaped");
+        rig.watchdog(Map.of("GUARD_LEASE_MILLIS", "60000"), "exec sleep 1000");
+
+        eventually().until(() -> rig.hasEnded("main"));
+        signal(gate.pid(), "CONT");
+        assertThat(gate.waitFor()).isEqualTo(Gate.LEASE_LOST);
+        assertThat(rig.hasEnded("unseen")).isTrue();
+        assertThat(rig.status(State.DONE).clock()).isLessThan(deadline - 200);
+    }
+
     @Test
     void aGateThatGetsNoTurnCostsAProgramNothingWhileItsLeaseIsRenewed() throws Exception {
         Process gate = rig.start(rig.container(IDLE));
-        rig.watchdog("exec sleep 1000");
+        rig.watchdog(Map.of("GUARD_LEASE_MILLIS", "3000"), "exec sleep 1000");
         long deadline = rig.holdUntil("started");
         signal(gate.pid(), "STOP");
         rig.grant(1, HOUR);

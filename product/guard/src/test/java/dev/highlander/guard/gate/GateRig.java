@@ -11,6 +11,7 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.awaitility.core.ConditionFactory;
@@ -59,13 +60,22 @@ final class GateRig implements AutoCloseable {
     }
 
     Process watchdog(String agent) throws IOException {
-        return start(List.of(tools.program().toString(), "watchdog", "--grant", files.grantFile().toString(),
+        return watchdog(Map.of(), agent);
+    }
+
+    Process watchdog(Map<String, String> environment, String agent) throws IOException {
+        return start(environment, List.of(tools.program().toString(), "watchdog", "--grant", files.grantFile().toString(),
                 "--status", files.statusFile().toString(), "--", "sh", "-c", agent));
     }
 
     Process start(List<String> command) throws IOException {
+        return start(Map.of(), command);
+    }
+
+    private Process start(Map<String, String> environment, List<String> command) throws IOException {
         ProcessBuilder builder = new ProcessBuilder(command).directory(folder.toFile()).redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(folder.resolve("log").toFile()));
+        builder.environment().putAll(environment);
         // The gate keeps what it allocates until it exits.
         builder.environment().put("ASAN_OPTIONS", "detect_leaks=0:log_path=" + folder.resolve("sanitizer"));
         builder.environment().put("UBSAN_OPTIONS", "log_path=" + folder.resolve("sanitizer"));
