@@ -38,8 +38,8 @@ final class OwnPod implements PodLease.Pod {
         if (response.status() == 404) {
             return true;
         }
-        Map<String, String> pod = Json.flatten(response.succeeded());
-        return !uid.equals(pod.get("/metadata/uid")) || pod.containsKey("/metadata/deletionTimestamp");
+        Map<String, String> metadata = Json.flatten(response.succeeded(), "metadata");
+        return !uid.equals(metadata.get("/uid")) || metadata.containsKey("/deletionTimestamp");
     }
 
     @Override

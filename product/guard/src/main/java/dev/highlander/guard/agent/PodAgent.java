@@ -34,6 +34,7 @@ public final class PodAgent implements Agent.Listener {
 
     private static final Duration WATCH_RETRY = Duration.ofSeconds(1);
 
+    private final TimeSource time;
     private final InstantSource clock;
     private final Duration duration;
     private final boolean labelsHolder;
@@ -51,9 +52,11 @@ public final class PodAgent implements Agent.Listener {
     private volatile boolean terminating;
     private volatile String kubernetesVersion = "";
     private String waitsFor = "?";
+    private boolean warmedUp;
 
     private PodAgent(Map<String, String> environment, Optional<LeaseStore> shared, TimeSource time, InstantSource clock)
             throws IOException {
+        this.time = time;
         this.clock = clock;
         this.duration = Duration.ofMillis(Long.parseLong(required(environment, Variable.GUARD_LEASE_MILLIS.name())));
         this.labelsHolder = Boolean.parseBoolean(environment.get(Variable.GUARD_LABELS_HOLDER.name()));
@@ -196,6 +199,10 @@ public final class PodAgent implements Agent.Listener {
         }
         if (!Files.exists(PodLayout.AGENT_STARTED)) {
             Files.createFile(PodLayout.AGENT_STARTED);
+        }
+        if (!warmedUp) {
+            warmedUp = true;
+            WarmUp.run(duration, time, clock);
         }
         if (kubernetesVersion.isEmpty()) {
             // For the User-Agent of probes.

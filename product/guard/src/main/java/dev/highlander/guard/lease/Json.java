@@ -16,17 +16,52 @@ public final class Json {
 
     private Json() {}
 
-    /** The scalars of a document by their JSON pointers, such as {@code /metadata/name}. Nulls are left out. */
+    /** The scalars of a document by their JSON pointers, such as {@code /metadata/name}. Nulls and {@code managedFields} are left out. */
     public static Map<String, String> flatten(String document) throws IOException {
         Map<String, String> values = new HashMap<>();
         try (JsonParser parser = FACTORY.createParser(document)) {
-            for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
-                if (token.isScalarValue() && token != JsonToken.VALUE_NULL) {
-                    values.put(parser.getParsingContext().pathAsPointer().toString(), parser.getText());
-                }
+            if (parser.nextToken() != null) {
+                collect(parser, "", values);
             }
         }
         return values;
+    }
+
+    /** The same for one field of an object, with pointers from that field. What follows it is not parsed. */
+    public static Map<String, String> flatten(String document, String field) throws IOException {
+        Map<String, String> values = new HashMap<>();
+        try (JsonParser parser = FACTORY.createParser(document)) {
+            parser.nextToken();
+            for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
+                parser.nextToken();
+                if (name.equals(field)) {
+                    collect(parser, "", values);
+                    break;
+                }
+                parser.skipChildren();
+            }
+        }
+        return values;
+    }
+
+    private static void collect(JsonParser parser, String pointer, Map<String, String> values) throws IOException {
+        JsonToken token = parser.currentToken();
+        if (token == JsonToken.START_OBJECT) {
+            for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
+                parser.nextToken();
+                if (name.equals("managedFields")) {
+                    parser.skipChildren();
+                } else {
+                    collect(parser, pointer + "/" + name.replace("~", "~0").replace("/", "~1"), values);
+                }
+            }
+        } else if (token == JsonToken.START_ARRAY) {
+            for (int i = 0; parser.nextToken() != JsonToken.END_ARRAY; i++) {
+                collect(parser, pointer + "/" + i, values);
+            }
+        } else if (token != JsonToken.VALUE_NULL) {
+            values.put(pointer, parser.getText());
+        }
     }
 
     /** Writes maps of maps, texts and integers. An empty text is written as null, which removes a field in a merge patch. */

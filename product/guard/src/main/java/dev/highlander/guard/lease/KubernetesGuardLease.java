@@ -66,10 +66,10 @@ public final class KubernetesGuardLease implements GuardLease {
     /** The same, but the Lease is taken or renewed only if a precondition holds, which also chooses the epoch. */
     Result hold(String claim, boolean acquire, Precondition precondition) throws IOException {
         for (int i = 0; i < TRIES; i++) {
-            // A holder need not read first: its write fails if anything has changed.
-            Optional<LeaseRecord> found = i == 0 && last.filter(record -> isHeldBy(record, claim)).isPresent()
-                    ? last
-                    : readOrReplace();
+            Optional<LeaseRecord> found = i == 0 ? knownRecord(claim, acquire) : Optional.empty();
+            if (found.isEmpty()) {
+                found = readOrReplace();
+            }
             if (found.isEmpty()) {
                 continue;
             }
@@ -181,6 +181,15 @@ public final class KubernetesGuardLease implements GuardLease {
     /** The time of day only decides whom to name, so that a caller who does not wait for a live holder still outlasts a dead one. */
     private static String liveHolder(LeaseRecord record, Instant now) {
         return now.isBefore(record.time(Field.RENEWED).plus(record.duration())) ? record.get(Field.HOLDER) : "";
+    }
+
+    /** A record to write on without reading first: the holder's own, or a free one from the watch. The write fails if anything has changed since. */
+    private Optional<LeaseRecord> knownRecord(String claim, boolean acquire) {
+        Optional<LeaseRecord> watched = object.watchedRecord();
+        if (last.filter(record -> isHeldBy(record, claim)).isEmpty()) {
+            last = watched.filter(record -> acquire && record.isFree() && record.epoch() >= observer.highestEpoch());
+        }
+        return last;
     }
 
     private Optional<LeaseRecord> readOrReplace() throws IOException {

@@ -19,4 +19,9 @@ public interface LeaseObject {
     default Optional<String> announcedVersion() {
         return Optional.empty();
     }
+
+    /** The record that a watch has delivered since the last call, if one has. It may be out of date. Thread-safe. */
+    default Optional<LeaseRecord> watchedRecord() {
+        return Optional.empty();
+    }
 }

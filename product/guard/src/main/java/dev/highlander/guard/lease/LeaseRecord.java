@@ -110,7 +110,11 @@ public record LeaseRecord(String version, Map<Field, String> fields) {
 
     /** Reads a Lease object. */
     public static LeaseRecord parse(String json) throws IOException {
-        Map<String, String> values = Json.flatten(json);
+        return of(Json.flatten(json));
+    }
+
+    /** Reads a Lease object that {@link Json} has flattened. */
+    static LeaseRecord of(Map<String, String> values) {
         Map<Field, String> fields = new EnumMap<>(Field.class);
         for (Field field : Field.values()) {
             fields.put(field,

@@ -10,6 +10,7 @@ public final class RemoteLeaseObject implements LeaseObject {
     private final String collection;
     private final String name;
     private final AtomicReference<Optional<String>> announced = new AtomicReference<>(Optional.empty());
+    private final AtomicReference<Optional<LeaseRecord>> watched = new AtomicReference<>(Optional.empty());
 
     /** The Lease of that namespace and name. */
     public RemoteLeaseObject(KubernetesApi api, String namespace, String name) {
@@ -41,6 +42,11 @@ public final class RemoteLeaseObject implements LeaseObject {
         return announced.getAndSet(Optional.empty());
     }
 
+    @Override
+    public Optional<LeaseRecord> watchedRecord() {
+        return watched.getAndSet(Optional.empty());
+    }
+
     /** The path that watches it. */
     public String watchPath() {
         return collection + "?watch=true&fieldSelector=metadata.name%3D" + name;
@@ -48,6 +54,9 @@ public final class RemoteLeaseObject implements LeaseObject {
 
     /** Takes a line of that watch. */
     public void announce(String event) throws IOException {
-        announced.set(Optional.ofNullable(Json.flatten(event).get("/object/metadata/resourceVersion")));
+        Optional<LeaseRecord> record = Optional.of(LeaseRecord.of(Json.flatten(event, "object")))
+                .filter(delivered -> !delivered.version().isEmpty());
+        watched.set(record);
+        announced.set(record.map(LeaseRecord::version));
     }
 }

@@ -170,6 +170,7 @@ final class SimulatedWorld {
     /** A pod: its agent, its gate and the program, and their way to the store. */
     final class Node implements Gate, LeaseObject, LeaseStore {
         boolean cutOff;
+        private Optional<LeaseRecord> watched = Optional.empty();
         /** The gate gets no CPU while its program runs. */
         boolean starved;
         private final String name;
@@ -252,6 +253,15 @@ final class SimulatedWorld {
         @Override
         public Optional<String> announcedVersion() {
             return cluster().record.map(LeaseRecord::version).filter(_ -> !cutOff);
+        }
+
+        /** A watch that falls behind: for two seconds in three it delivers what it saw before. */
+        @Override
+        public Optional<LeaseRecord> watchedRecord() {
+            if (!cutOff && millis / 1000 % 3 == 0) {
+                watched = cluster().record;
+            }
+            return watched;
         }
 
         @Override

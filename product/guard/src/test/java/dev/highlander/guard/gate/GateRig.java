@@ -64,8 +64,9 @@ final class GateRig implements AutoCloseable {
     }
 
     Process watchdog(Map<String, String> environment, String agent) throws IOException {
-        return start(environment, List.of(tools.program().toString(), "watchdog", "--grant", files.grantFile().toString(),
-                "--status", files.statusFile().toString(), "--", "sh", "-c", agent));
+        return start(environment,
+                List.of(tools.program().toString(), "watchdog", "--grant", files.grantFile().toString(),
+                        "--status", files.statusFile().toString(), "--", "sh", "-c", agent));
     }
 
     Process start(List<String> command) throws IOException {
