@@ -34,7 +34,15 @@ final class OwnPod implements PodLease.Pod {
 
     @Override
     public boolean isDeleted() throws IOException {
-        KubernetesApi.Response response = api.send("GET", pods + name, "");
+        return isDeleted(api.send("GET", pods + name, ""));
+    }
+
+    /** Whether the pod may start its program. No program runs meanwhile, so it asks the API server's cache, from which the kubelet learns of deletions too. */
+    boolean isEligible() throws IOException {
+        return !isDeleted(api.send("GET", pods + name + "?resourceVersion=0", "")) || !isDeleted();
+    }
+
+    private boolean isDeleted(KubernetesApi.Response response) throws IOException {
         if (response.status() == 404) {
             return true;
         }

@@ -72,7 +72,7 @@ public final class PodAgent implements Agent.Listener {
         this.belongsToJob = !job.isEmpty();
         this.lease = new KubernetesGuardLease(object,
                 new LeaseRecord.Candidate(name, uid, required(environment, Variable.NODE_NAME.name()), duration),
-                environment.getOrDefault(Variable.GUARD_WORK.name(), job), () -> !pod.isDeleted(), time, clock);
+                environment.getOrDefault(Variable.GUARD_WORK.name(), job), pod::isEligible, time, clock);
         GuardLease all = shared.isEmpty()
                 ? lease
                 : new CrossClusterLease(lease, new StoreGuardLease(shared.get(),
