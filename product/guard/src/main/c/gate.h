@@ -167,6 +167,19 @@ struct program {
 pid_t program_fork(const struct program *program, int64_t epoch);
 void program_release(void);
 
+// options.c
+
+struct options {
+    struct location grant, status;
+    centis warning;
+    centis grace;  // after a stop that the gate itself begins; 0 for no limit
+    centis linger; // for other processes after the program's exit
+    int stop_signal;
+    int parent; // a descriptor that closes when the gate's caller dies; -1 for none
+    struct program program;
+};
+struct options options_parse(int argc, char **argv);
+
 // init.c: inits that refuse to run unless they are PID 1.
 
 bool init_needs_namespace(int directory);

@@ -12,8 +12,6 @@
 #include <fcntl.h>
 #include <poll.h>
 #include <sched.h>
-#include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/random.h>
 #include <sys/resource.h>
@@ -35,15 +33,7 @@ enum {
 
 enum { SIGNALS, TIMER, WAKE, FUSE, PARENT, SOURCES };
 
-static struct {
-    struct location grant, status;
-    centis warning;
-    centis grace;  // after a stop that the gate itself begins; 0 for no limit
-    centis linger; // for other processes after the program's exit
-    int stop_signal;
-    struct program program;
-} options = {.stop_signal = SIGTERM};
-
+static struct options options;
 static struct pollfd sources[SOURCES];
 static struct status status;
 static int status_file, notify_fifo;
@@ -398,54 +388,6 @@ static int finish(void) {
     return child != 0 && !child_ended ? 128 + SIGKILL : code;
 }
 
-static void parse_options(int argc, char **argv) {
-    sources[PARENT].fd = -1;
-    int i = 0;
-    for (; i + 1 < argc && strcmp(argv[i], "--") != 0; i++) {
-        const char *name = argv[i];
-        if (strcmp(name, "--container") == 0) {
-            options.program.container = true;
-        } else if (strcmp(name, "--no-new-privileges") == 0) {
-            options.program.no_new_privileges = true;
-        } else if (strcmp(name, "--grant") == 0) {
-            options.grant = locate(argv[++i]);
-        } else if (strcmp(name, "--status") == 0) {
-            options.status = locate(argv[++i]);
-        } else if (strcmp(name, "--warning") == 0) {
-            options.warning = parse_number(name, argv[++i]);
-        } else if (strcmp(name, "--grace") == 0) {
-            options.grace = parse_number(name, argv[++i]);
-        } else if (strcmp(name, "--linger") == 0) {
-            options.linger = parse_number(name, argv[++i]);
-        } else if (strcmp(name, "--stop-signal") == 0) {
-            options.stop_signal = parse_signal(name, argv[++i]);
-        } else if (strcmp(name, "--group") == 0) {
-            options.program.group = (pid_t)parse_number(name, argv[++i]);
-        } else if (strcmp(name, "--parent") == 0) {
-            sources[PARENT].fd = (int)parse_number(name, argv[++i]);
-            fcntl(sources[PARENT].fd, F_SETFD, FD_CLOEXEC);
-        } else {
-            fail("run: unknown option %s", name);
-        }
-    }
-    if (i + 1 >= argc || options.grant.name == NULL || options.status.name == NULL) {
-        fail("usage: highlander-gate run --grant FILE --status FILE --warning TIME --grace TIME [OPTION]... -- COMMAND...");
-    }
-    options.program.command = argv + i + 1;
-}
-
-static void prepare_container(void) {
-    // The installer leaves this file where containers are process trees, which their runtime ends together with the gate.
-    if (getpid() != 1 && faccessat(options.status.directory, "../bin/subreaper", F_OK, 0) != 0) {
-        fail("the gate is not PID 1, so it could not stop the program; remove shareProcessNamespace and hostPID");
-    }
-    const char *stop_signal = getenv("HIGHLANDER_STOP_SIGNAL");
-    if (stop_signal != NULL) {
-        options.stop_signal = parse_signal("HIGHLANDER_STOP_SIGNAL", stop_signal);
-    }
-    options.program.pid_namespace = init_needs_namespace(options.status.directory);
-}
-
 // A new id at each start, so that no grant survives a restart or a reboot.
 static void choose_id(void) {
     unsigned char random[ID_LENGTH];
@@ -467,10 +409,8 @@ static void remove_previous_fuse(void) {
 
 int run_main(int argc, char **argv) {
     sources[SIGNALS].fd = signals_open();
-    parse_options(argc, argv);
-    if (options.program.container) {
-        prepare_container();
-    }
+    options = options_parse(argc, argv);
+    sources[PARENT].fd = options.parent;
     tree_open();
     choose_id();
     remove_previous_fuse();
