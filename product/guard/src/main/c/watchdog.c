@@ -20,6 +20,7 @@ enum {
     RESTART_INTERVAL = 100,         // between two starts of the agent
     WATCHED_PERCENT = 45,           // of the lease, before the deadline; see tick() in run.c
     LEAD_PER_SILENT_TICK = 4 * TICK,
+    SHORT_LEASE_LEAD = 200, // enough for some hundred processes to exit under a limit of 50m
 };
 
 static struct location grant_file, status_file;
@@ -102,6 +103,11 @@ static int count_silent_ticks(centis time) {
     return count;
 }
 
+// How long before the deadline the fuse blows. The limit lets a program outlast half a lease without the API server, unless the lease is short.
+static centis lead(centis time) {
+    return earlier(count_silent_ticks(time) * LEAD_PER_SILENT_TICK, lease / 4 > SHORT_LEASE_LEAD ? lease / 4 : SHORT_LEASE_LEAD);
+}
+
 int watchdog_main(int argc, char **argv) {
     bool has_files = argc > 4 && strcmp(argv[0], "--grant") == 0 && strcmp(argv[2], "--status") == 0;
     int dashes = has_files ? 4 : 0;
@@ -120,7 +126,8 @@ int watchdog_main(int argc, char **argv) {
         centis time = now(); // before the file is read, so that a pause in between cannot hide a renewal
         follow_grant();
         bool armed = latest.gate[0] != '\0' && !blown;
-        if (armed && time + count_silent_ticks(time) * LEAD_PER_SILENT_TICK >= latest.deadline) {
+        centis blow_at = armed ? latest.deadline - lead(time) : NEVER;
+        if (time >= blow_at) {
             fuse_blow(status_file.directory, latest.gate); // fails if the gate is gone
             blown = true;
         }
@@ -130,7 +137,7 @@ int watchdog_main(int argc, char **argv) {
         if (agent == 0 && !terminating && time >= agent_started + RESTART_INTERVAL) {
             start_agent(argv + dashes + 1);
         }
-        timer_set(sources[1].fd, earlier(time + TICK, armed && !blown ? latest.deadline : NEVER));
+        timer_set(sources[1].fd, earlier(time + TICK, blown ? NEVER : blow_at));
         if (poll(sources, 2, -1) < 0 && errno != EINTR) {
             fail("cannot wait for events: %m");
         }

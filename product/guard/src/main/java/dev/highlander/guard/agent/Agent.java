@@ -197,7 +197,8 @@ public final class Agent {
         switch (lease.hold(status.id(), status.state() == State.WAITING && !retired)) {
             case Result.Held(long epoch, boolean stop) -> {
                 gate.grant(new Grant(status.id(), epoch, deadline, stop || retired));
-                dueAt = sent + renewal().toNanos();
+                // The watchdog kills a starved gate's program early, so an outage must begin with more of the lease left.
+                dueAt = sent + renewal().toNanos() / (starved ? 2 : 1);
                 if (epoch != heldEpoch) {
                     heldEpoch = epoch;
                     heldSince = sent;
