@@ -41,6 +41,7 @@
     <module>cluster/node</module>
     <module>cluster/conformance</module>
     <module>product/workloads</module>
+    <module>libraries/shard-worker</module>
     <module>product/sharding</module>
     <module>libraries/operator</module>
     <module>product/console</module>
@@ -246,6 +247,11 @@
       <dependency>
         <groupId>dev.highlander</groupId>
         <artifactId>highlander-workloads</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.highlander</groupId>
+        <artifactId>highlander-shard-worker</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

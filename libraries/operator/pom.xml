@@ -23,7 +23,7 @@
   <dependencies>
     <dependency>
       <groupId>dev.highlander</groupId>
-      <artifactId>highlander-sharding</artifactId>
+      <artifactId>highlander-shard-worker</artifactId>
     </dependency>
     <dependency>
       <groupId>io.fabric8</groupId>
@@ -43,6 +43,11 @@
     <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.highlander</groupId>
+      <artifactId>highlander-sharding</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -13,7 +13,7 @@
 
   <artifactId>highlander-sharding</artifactId>
   <name>Highlander :: product/sharding</name>
-  <description>Many owners, each key exactly one.</description>
+  <description>The shard manager, which assigns each key to one worker.</description>
 
   <properties>
     <java.release>${java.library.release}</java.release>
@@ -21,6 +21,10 @@
   </properties>
 
   <dependencies>
+    <dependency>
+      <groupId>dev.highlander</groupId>
+      <artifactId>highlander-shard-worker</artifactId>
+    </dependency>
     <dependency>
       <groupId>dev.highlander</groupId>
       <artifactId>highlander-reconcile</artifactId>
