@@ -30,7 +30,7 @@ public class OwnLoopOperator implements Keys, ResourceEventHandler<ConfigMap> {
 
     void run() throws InterruptedException {
         informer.addEventHandler(this).run();
-        shards.share().follow(this); // told of the objects that come to this replica
+        shards.assignment().follow(this); // told of the objects that come to this replica
         shards.join(1); // once the informer is filled; one reconciliation at a time
         Runtime.getRuntime().addShutdownHook(new Thread(shards::close));
         while (true) {
@@ -48,7 +48,7 @@ public class OwnLoopOperator implements Keys, ResourceEventHandler<ConfigMap> {
     }
 
     private void reconcile(ConfigMap map) {
-        Optional<Permit> permit = shards.share().enter(map);
+        Optional<Permit> permit = shards.assignment().tryAcquire(map);
         if (permit.isEmpty()) {
             return; // it is another replica's
         }
@@ -57,7 +57,7 @@ public class OwnLoopOperator implements Keys, ResourceEventHandler<ConfigMap> {
             Greetings.reconcile(map, shards.client());
             success = true;
         } finally {
-            shards.share().leave(permit.get(), success);
+            shards.assignment().release(permit.get(), success);
         }
     }
 

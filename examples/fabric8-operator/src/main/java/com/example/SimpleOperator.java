@@ -8,7 +8,7 @@ import io.fabric8.kubernetes.api.model.ConfigMap;
 public class SimpleOperator {
     public static void main(String[] arguments) throws InterruptedException {
         ShardedReconciler operator = ShardedReconciler.start(Replica.of("greetings"), ConfigMap.class,
-                (map, turn) -> Greetings.reconcile(map, turn.client()));
+                (map, context) -> Greetings.reconcile(map, context.client()));
         Runtime.getRuntime().addShutdownHook(new Thread(operator::close));
         Thread.currentThread().join();
     }

@@ -35,7 +35,7 @@ class ArchitectureTest {
     void librariesAndProductShipWithoutClusterAndLab() throws Exception {
         assertThat(ModuleGraph.read().shipped()).contains("cluster/app -> product/app", "lab/app -> cluster/app")
                 .noneMatch(edge -> edge.matches("(libraries|product)/.* -> (cluster|lab|deploy).*"))
-                .noneMatch(edge -> edge.matches("libraries/.* -> product/(app|console|workloads|guard|pki)"));
+                .noneMatch(edge -> edge.matches("libraries/.* -> product/.*"));
     }
 
     @Test

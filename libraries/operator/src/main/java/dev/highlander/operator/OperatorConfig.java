@@ -42,7 +42,7 @@ final class OperatorConfig {
             throw new IllegalStateException("ShardConfig " + identity.namespace() + "/" + identity.config()
                     + " has workers of its own; expected spec.workers.managed: false, so that an operator's replicas join");
         }
-        return new ShardWorker.Place(identity, config, wanted, replica.patience());
+        return new ShardWorker.Place(identity, config, wanted, replica.shutdownTimeout());
     }
 
     private static ShardConfig find(KubernetesClient client, Identity identity,

@@ -13,7 +13,7 @@ import java.util.UUID;
  *
  * @param connection the way to the API server
  * @param identity what it belongs to, and its name there
- * @param patience how long it goes on at most when it is to end and others do not take its objects over; less than its pod's grace period
+ * @param patience see {@link #shutdownTimeout}
  */
 public record Replica(Config connection, Identity identity, Duration patience) {
     private static final Duration PATIENCE = Duration.ofSeconds(20);
@@ -42,6 +42,27 @@ public record Replica(Config connection, Identity identity, Duration patience) {
                 Objects.requireNonNullElse(connection.getNamespace(), "default"));
         return new Replica(connection,
                 new Identity(namespace, config, name, variables.getOrDefault("POD_UID", ""), ""), PATIENCE);
+    }
+
+    /** How long a replica that is shutting down waits for others to take its objects over. Keep it below the pod's grace period. */
+    public Duration shutdownTimeout() {
+        return patience;
+    }
+
+    /**
+     * The former name of {@link #shutdownTimeout}.
+     *
+     * @deprecated use {@link #shutdownTimeout}
+     */
+    @Deprecated(since = "0.3.0")
+    @Override
+    public Duration patience() {
+        return patience;
+    }
+
+    /** The same replica with another {@link #shutdownTimeout}. */
+    public Replica withShutdownTimeout(Duration timeout) {
+        return new Replica(connection, identity, timeout);
     }
 
     /** The same replica under another name, which it must keep when it is started again, and which no other may have. */

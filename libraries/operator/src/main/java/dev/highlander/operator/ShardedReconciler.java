@@ -14,7 +14,7 @@ import java.util.Optional;
  * An operator of which all replicas act, each object with exactly one of them:
  *
  * <pre>{@code
- * try (var sites = ShardedReconciler.start(Replica.of("sites"), Site.class, (site, turn) -> reconcile(site, turn.client()))) {
+ * try (var sites = ShardedReconciler.start(Replica.of("sites"), Site.class, (site, context) -> reconcile(site, context.client()))) {
  *     new CountDownLatch(1).await();
  * }
  * }</pre>
@@ -26,15 +26,23 @@ import java.util.Optional;
 public final class ShardedReconciler implements AutoCloseable {
     private final Shards shards;
 
-    /**
-     * One reconciliation.
-     *
-     * @param client for all that is to be written; writes nothing any more when the object may be another replica's
-     * @param lease what the epoch belongs to
-     * @param epoch higher than that of any replica that had the object before; for what is changed outside of the cluster
-     * @param attempt which try this is, from 1
-     */
-    public record Turn(KubernetesClient client, LeaseName lease, Epoch epoch, int attempt) {}
+    /** What a reconciliation works with. */
+    public interface Context {
+        /** The client for all writes. It rejects them once another replica may own the object. */
+        KubernetesClient client();
+
+        /** The lease that the epoch belongs to. */
+        LeaseName lease();
+
+        /** A fencing token for effects outside the cluster, higher than that of any earlier owner of the object. */
+        Epoch epoch();
+
+        /** The number of this attempt, from 1. */
+        int attempt();
+    }
+
+    /** The {@link Context} that a reconciliation gets. Declare parameters as {@code Context}. */
+    public record Turn(KubernetesClient client, LeaseName lease, Epoch epoch, int attempt) implements Context {}
 
     /**
      * Brings an object to what it asks for.

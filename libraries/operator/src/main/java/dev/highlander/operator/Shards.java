@@ -25,10 +25,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>{@code
  * Shards shards = new Shards(Replica.of("sites"));
- * shards.share().follow(keys);                       // what is to be reconciled when it comes to this replica
+ * shards.assignment().follow(keys);                       // what is to be reconciled when it comes to this replica
  * shards.join(10);                                   // once the informers are filled; up to 10 reconciliations at once
  * …
- * Optional<Permit> permit = shards.share().enter(site);
+ * Optional<Permit> permit = shards.assignment().tryAcquire(site);
  * if (permit.isEmpty()) {
  *     return;                                        // it is another replica's
  * }
@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  *     reconcile(site, shards.client());
  *     success = true;
  * } finally {
- *     shards.share().leave(permit.get(), success);   // until then the object cannot be handed over
+ *     shards.assignment().release(permit.get(), success);   // until then the object cannot be handed over
  * }
  * }</pre>
  */
@@ -67,7 +67,17 @@ public final class Shards implements AutoCloseable {
                 .withHttpClientBuilderConsumer(http -> http.addOrReplaceInterceptor("shards", fence)).build();
     }
 
-    /** What this replica owns. */
+    /** The objects that are assigned to this replica. */
+    public ShardAssignment assignment() {
+        return share;
+    }
+
+    /**
+     * The former name of {@link #assignment}.
+     *
+     * @deprecated use {@link #assignment}
+     */
+    @Deprecated(since = "0.3.0")
     public Share share() {
         return share;
     }

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  * What one replica of an operator owns: asked before each reconciliation, and telling the operator what has come to it. Owns nothing until it has
  * {@linkplain #begin begun}. Thread-safe.
  */
-public final class Share implements Duty {
+public final class Share implements Duty, ShardAssignment {
     private final List<Keys> keys = new CopyOnWriteArrayList<>();
     private final LongSupplier clock;
     private final LongAdder processed = new LongAdder();
@@ -55,40 +55,51 @@ public final class Share implements Duty {
         return this;
     }
 
-    /** Tells these objects when they come to this replica. To be called before it begins. */
+    @Override
     public void follow(Keys more) {
         keys.add(more);
     }
 
-    /**
-     * Whether an object is this replica's to look after. Cheap enough to be asked for each event; to act on it, {@link #enter} is needed, which also
-     * counts the lease.
-     */
+    @Override
     public boolean isMine(HasMetadata object) {
         Optional<Holding> now = holding;
         return now.isPresent() && now.get().tenure().owned().contains(now.get().slotOf(object));
     }
 
-    /**
-     * Asks for leave to reconcile an object, on this thread.
-     *
-     * @return a permit, to be given to {@link #leave} when all that follows from the reconciliation is written; nothing if the object is another's, or may be
-     */
-    public Optional<Permit> enter(HasMetadata object) {
+    @Override
+    public Optional<Permit> tryAcquire(HasMetadata object) {
         Optional<Permit> permit = holding.flatMap(now -> now.tenure().enter(now.slotOf(object)));
         permit.ifPresent(ignored -> begun().load().add(1));
         return permit;
     }
 
-    /**
-     * Gives leave back.
-     *
-     * @param success whether the object was reconciled; for people
-     */
-    public void leave(Permit permit, boolean success) {
+    @Override
+    public void release(Permit permit, boolean success) {
         permit.close();
         begun().load().add(-1);
         (success ? processed : failed).increment();
+    }
+
+    /**
+     * The former name of {@link #tryAcquire}.
+     *
+     * @deprecated use {@link #tryAcquire}
+     */
+    @Deprecated(since = "0.3.0")
+    @SuppressWarnings("InlineMeSuggester")
+    public Optional<Permit> enter(HasMetadata object) {
+        return tryAcquire(object);
+    }
+
+    /**
+     * The former name of {@link #release}.
+     *
+     * @deprecated use {@link #release}
+     */
+    @Deprecated(since = "0.3.0")
+    @SuppressWarnings("InlineMeSuggester")
+    public void leave(Permit permit, boolean success) {
+        release(permit, success);
     }
 
     @Override

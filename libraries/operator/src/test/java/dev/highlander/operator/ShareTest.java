@@ -59,12 +59,12 @@ class ShareTest {
     @Test
     void anObjectLeavesWhenItsReconciliationHasEnded() {
         holding.renew().owns(List.of("a", "b"));
-        Permit permit = holding.share.enter(object("a")).orElseThrow();
+        Permit permit = holding.share.tryAcquire(object("a")).orElseThrow();
         holding.owns(List.of("b"), "a");
         assertThat(holding.share.isMine(object("a"))).isFalse();
-        assertThat(holding.share.enter(object("a"))).as("nothing new begins").isEmpty();
+        assertThat(holding.share.tryAcquire(object("a"))).as("nothing new begins").isEmpty();
         assertThat(holding.hasLetGo()).isFalse();
-        holding.share.leave(permit, true);
+        holding.share.release(permit, true);
         assertThat(holding.hasLetGo()).isTrue();
         assertThat(holding.share.figures().processed()).isEqualTo(1);
     }
@@ -73,9 +73,9 @@ class ShareTest {
     void aReplicaThatStoodStillBeginsNothing() {
         holding.renew().owns(List.of("a"));
         holding.time.standStill(Holding.LEASE);
-        assertThat(holding.share.enter(object("a"))).isEmpty();
+        assertThat(holding.share.tryAcquire(object("a"))).isEmpty();
         assertThat(holding.share.isMine(object("a"))).as("it may get its lease renewed yet").isTrue();
         holding.renew();
-        assertThat(holding.share.enter(object("a"))).isPresent();
+        assertThat(holding.share.tryAcquire(object("a"))).isPresent();
     }
 }

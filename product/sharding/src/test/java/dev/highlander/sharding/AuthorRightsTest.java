@@ -99,6 +99,7 @@ class AuthorRightsTest {
             sharded: [{apiVersion: v1, kind: ConfigMap}, {apiVersion: v1, kind: Secret}] | spec.sharded[1]: the workers would read secrets in this namespace
             keyBy: namespace/name, processor: {workloads: {}}                            | spec.processor.workloads
             workers: {serviceAccountName: powerful}                                      | spec.workers.serviceAccountName
+            workers: {template: {spec: {containers: [{name: worker}]}}}                  | spec.workers.template
             metric: {url: 'http://127.0.0.1:1', query: up, target: 1}                    | spec.metric.url
             """)
     void whatTheAuthorMayNotDoIsRejectedButNotForAnAdministrator(String fields, String message) {

@@ -1,6 +1,6 @@
 package dev.highlander.operator.sdk;
 
-import dev.highlander.operator.Share;
+import dev.highlander.operator.ShardAssignment;
 import dev.highlander.sharding.worker.Permit;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.javaoperatorsdk.operator.api.monitoring.Metrics;
@@ -26,7 +26,7 @@ final class OwnedWork implements Metrics {
     private static final Duration UNTIL_PROVEN = Duration.ofSeconds(1);
     private static final ThreadLocal<Work> CURRENT = new ThreadLocal<>();
 
-    private final Share share;
+    private final ShardAssignment assignment;
     private final Metrics others;
 
     /** What a thread does: with leave, or without it. */
@@ -42,14 +42,14 @@ final class OwnedWork implements Metrics {
     }
 
     /** In front of the operator's own metrics. */
-    OwnedWork(Share share, Metrics others) {
-        this.share = share;
+    OwnedWork(ShardAssignment assignment, Metrics others) {
+        this.assignment = assignment;
         this.others = others;
     }
 
     @Override
     public void reconciliationExecutionStarted(HasMetadata resource, Map<String, Object> metadata) {
-        CURRENT.set(new Work(resource, share.enter(resource)));
+        CURRENT.set(new Work(resource, assignment.tryAcquire(resource)));
         others.reconciliationExecutionStarted(resource, metadata);
     }
 
@@ -61,7 +61,7 @@ final class OwnedWork implements Metrics {
         }
         // The SDK asks for an UpdateControl or a DeleteControl, as the execution's name says.
         @SuppressWarnings("unchecked")
-        T nothing = (T) leftOut(execution.name(), share.isMine(work.resource));
+        T nothing = (T) leftOut(execution.name(), assignment.isMine(work.resource));
         return nothing;
     }
 
@@ -87,7 +87,7 @@ final class OwnedWork implements Metrics {
             Work work = CURRENT.get();
             CURRENT.remove();
             if (work != null) {
-                work.permit.ifPresent(permit -> share.leave(permit, !work.failed));
+                work.permit.ifPresent(permit -> assignment.release(permit, !work.failed));
             }
         }
     }

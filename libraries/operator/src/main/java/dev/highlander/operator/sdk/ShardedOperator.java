@@ -1,7 +1,7 @@
 package dev.highlander.operator.sdk;
 
 import dev.highlander.operator.Replica;
-import dev.highlander.operator.Share;
+import dev.highlander.operator.ShardAssignment;
 import dev.highlander.operator.Shards;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.javaoperatorsdk.operator.Operator;
@@ -68,7 +68,7 @@ public final class ShardedOperator extends Operator {
             // What a second layer does not name it takes from the first, but for the client and the cloner.
             return ConfigurationService.newOverriddenConfigurationService(theirs,
                     connected.andThen(ours -> ours.withResourceCloner(theirs.getResourceCloner())
-                            .withMetrics(new OwnedWork(shards.share(), theirs.getMetrics()))));
+                            .withMetrics(new OwnedWork(shards.assignment(), theirs.getMetrics()))));
         } catch (RuntimeException e) {
             shards.close();
             throw e;
@@ -78,19 +78,19 @@ public final class ShardedOperator extends Operator {
     @Override
     public <P extends HasMetadata> RegisteredController<P> register(Reconciler<P> reconciler,
             ControllerConfiguration<P> configuration) {
-        Share share = shards.share();
+        ShardAssignment assignment = shards.assignment();
         InformerConfiguration<P> informer = configuration.getInformerConfig();
         OnAddFilter<? super P> add = informer.getOnAddFilter();
         OnUpdateFilter<? super P> update = informer.getOnUpdateFilter();
         // Not deletions: they clear what is remembered of an object that was this replica's once.
         ControllerConfiguration<P> ours = ControllerConfigurationOverrider.override(configuration)
-                .withOnAddFilter(object -> share.isMine(object) && (add == null || add.accept(object)))
-                .withOnUpdateFilter((object, before) -> share.isMine(object)
+                .withOnAddFilter(object -> assignment.isMine(object) && (add == null || add.accept(object)))
+                .withOnUpdateFilter((object, before) -> assignment.isMine(object)
                         && (update == null || update.accept(object, before)))
                 .build();
         RegisteredController<P> registered = super.register(reconciler, ours);
         if (registered instanceof Controller<P> controller) {
-            share.follow(new PrimaryKeys<>(controller));
+            assignment.follow(new PrimaryKeys<>(controller));
         }
         return registered;
     }

@@ -5,6 +5,7 @@ import dev.highlander.resources.shard.ShardInstanceStatus;
 import dev.highlander.resources.shard.ShardInstanceStatus.WorkerProcess;
 import dev.highlander.resources.shard.ShardInstanceStatus.WorkerProcess.State;
 import dev.highlander.resources.shard.ShardPhase;
+import dev.highlander.sharding.internal.InstanceConditions;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -29,11 +30,12 @@ final class Account {
         String token = report.self().token();
         boolean again = before.holder() != null && before.holder().token().equals(token);
         Membership.Figures figures = report.figures();
-        return new ShardInstanceStatus(phase(spec, report.self()), report.conformsTo(), report.self(),
+        ShardPhase phase = phase(spec, report.self());
+        return new ShardInstanceStatus(phase, report.conformsTo(), report.self(),
                 other == null || other.token().equals(token) ? null : other, (again ? before.heartbeat() : 0) + 1,
                 report.lease().toMillis(), report.now(), Math.round(figures.load() * 100) / 100.0, figures.capacity(),
                 figures.queued(), figures.keys(), figures.sample(), figures.processed(), figures.failed(),
-                figures.deadLetters(), before.conditions());
+                figures.deadLetters(), InstanceConditions.of(phase, before.conditions(), report.now()));
     }
 
     private static ShardPhase phase(ShardInstanceSpec spec, WorkerProcess self) {

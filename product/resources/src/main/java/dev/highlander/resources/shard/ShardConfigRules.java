@@ -3,6 +3,8 @@ package dev.highlander.resources.shard;
 import dev.highlander.resources.document.Location;
 import dev.highlander.resources.document.Problem;
 import dev.highlander.resources.document.Problems;
+import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -61,9 +63,17 @@ public final class ShardConfigRules {
                 fault(hasWorkloads(spec) && !spec.keyBy().equals(WORKLOAD_KEY), at, "keyBy", spec.keyBy(),
                         "expected " + WORKLOAD_KEY + " for the processor workloads"),
                 fault(hasWorkloads(spec) && !spec.sharded().isEmpty(), at, "sharded", spec.sharded().size(),
-                        "expected none: the processor workloads selects its objects itself"));
+                        "expected none: the processor workloads selects its objects itself"),
+                pod(spec).map(PodSpec::getServiceAccountName)
+                        .or(() -> pod(spec).map(PodSpec::getServiceAccount))
+                        .flatMap(account -> fault(true, at, "workers.template.spec.serviceAccountName", account,
+                                "expected none; set workers.serviceAccountName instead")));
         faults.forEach(fault -> fault.ifPresent(problems::add));
         return faults.stream().allMatch(Optional::isEmpty);
+    }
+
+    private static Optional<PodSpec> pod(ShardConfigSpec spec) {
+        return spec.workers().flatMap(ShardConfigSpec.Workers::template).map(PodTemplateSpec::getSpec);
     }
 
     private static boolean hasWorkloads(ShardConfigSpec spec) {

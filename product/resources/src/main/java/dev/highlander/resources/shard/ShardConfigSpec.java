@@ -3,6 +3,7 @@ package dev.highlander.resources.shard;
 import dev.highlander.resources.placement.Affinity;
 import dev.highlander.resources.schema.Field;
 import dev.highlander.resources.schema.Format;
+import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -77,7 +78,15 @@ public record ShardConfigSpec(
             @Field(doc = "Whether the manager creates and deletes the workers; otherwise you start them, and they join automatically.", byDefault = "true") boolean managed,
             @Field(doc = "Their image.", format = Format.IMAGE) Optional<String> image,
             @Field(doc = "The workers' command, which must run `highlander shards worker`.", max = 100) List<String> command,
-            @Field(doc = "The workers' service account; if unset, the manager creates one with only the permissions that they need.", format = Format.SUBDOMAIN) Optional<String> serviceAccountName) {}
+            @Field(doc = "The workers' service account; if unset, the manager creates one with only the permissions that they need.", format = Format.SUBDOMAIN) Optional<String> serviceAccountName,
+            @Field(doc = "A whole PodTemplateSpec. The other fields are merged over it; the worker is the container named worker, else the first.") Optional<PodTemplateSpec> template) {
+
+        /** Workers without a template. */
+        public Workers(boolean managed, Optional<String> image, List<String> command,
+                Optional<String> serviceAccountName) {
+            this(managed, image, command, serviceAccountName, Optional.empty());
+        }
+    }
 
     /** How keys change hands. */
     public record Migration(

@@ -14,25 +14,51 @@ import org.slf4j.LoggerFactory;
 final class AuthorPolicy {
     private static final Logger log = LoggerFactory.getLogger(AuthorPolicy.class);
 
-    private AuthorPolicy() {}
+    private static final String TEMPLATE = "workers.template";
 
-    /** Creates the policy and its binding where they are missing. A manager that may not do so warns, and goes on. */
-    static void install(KubernetesClient client) {
+    private final KubernetesClient client;
+    private volatile boolean coversTemplates;
+
+    AuthorPolicy(KubernetesClient client) {
+        this.client = client;
+    }
+
+    /** Applies the policy and its binding where they are missing or outdated. A manager that may not do so warns, and goes on. */
+    void install() {
         try {
-            for (HasMetadata object : objects(client)) {
-                if (client.resource(object).get() == null) {
-                    client.resource(object).fieldManager("shard-manager").serverSideApply();
+            for (HasMetadata object : objects()) {
+                HasMetadata present = client.resource(object).get();
+                if (present == null || isOutdated(present)) {
+                    client.resource(object).fieldManager("shard-manager").forceConflicts().serverSideApply();
                 }
             }
         } catch (KubernetesClientException e) {
             log.warn(
-                    "cannot find or create the admission policy authors.shard.io; without it, whoever may write a ShardConfig gets this manager's "
+                    "cannot find or apply the current admission policy authors.shard.io; without it, whoever may write a ShardConfig gets this manager's "
                             + "rights. Apply deploy/shards/manager.yaml error=\"{}\"",
                     e.getMessage());
         }
     }
 
-    private static List<HasMetadata> objects(KubernetesClient client) {
+    /**
+     * False while the installed policy is that of version 0.2.0. It would let an author who may not create pods run any pod through a template.
+     *
+     * @throws KubernetesClientException if the policy cannot be read
+     */
+    boolean coversTemplates() {
+        if (!coversTemplates) {
+            coversTemplates = objects().stream().map(object -> client.resource(object).get())
+                    .noneMatch(present -> present != null && isOutdated(present));
+        }
+        return coversTemplates;
+    }
+
+    private boolean isOutdated(HasMetadata present) {
+        return present.getKind().equals("ValidatingAdmissionPolicy")
+                && !client.getKubernetesSerialization().asJson(present).contains(TEMPLATE);
+    }
+
+    private List<HasMetadata> objects() {
         try (InputStream yaml = AuthorPolicy.class.getResourceAsStream("author-policy.yaml")) {
             return client.load(yaml).items();
         } catch (IOException e) {

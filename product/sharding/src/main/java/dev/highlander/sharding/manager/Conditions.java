@@ -2,36 +2,55 @@ package dev.highlander.sharding.manager;
 
 import dev.highlander.resources.custom.Condition;
 import java.util.List;
+import java.util.Set;
 
-/** What a manager says of a config, with reasons. Pure. */
+/** The conditions of a config, as kstatus reads them: exactly one of Ready, Reconciling and Stalled is true. Pure. */
 final class Conditions {
-    /** Every wanted worker owns its keys, and none change hands. */
-    static final String READY = "Ready";
+    static final String INVALID = "Invalid";
+    static final String NAME_CLASH = "NameClash";
+    private static final Set<String> NOT_ACCEPTED = Set.of(INVALID, NAME_CLASH);
 
     private Conditions() {}
 
-    /** The conditions of a config that can be used; each keeps its time as long as it says the same. */
-    static List<Condition> with(List<Condition> old, Condition.Status ready, String now, long generation) {
-        return List.of(condition(old, Condition.ACCEPTED, Condition.Status.True, "Valid", "", now, generation),
-                condition(old, READY, ready, ready == Condition.Status.True ? "Balanced" : "Changing", "", now,
-                        generation));
+    /** Named as the condition that is true. */
+    enum Type {
+        /** Every wanted worker owns its keys, and none move. */
+        Ready,
+        /** The manager is working towards that. */
+        Reconciling,
+        /** It cannot get there until somebody changes something. */
+        Stalled
     }
 
-    /** The conditions of a config that cannot be used as it is written. */
-    static List<Condition> refused(List<Condition> old, String why, String now, long generation) {
-        return List.of(condition(old, Condition.ACCEPTED, Condition.Status.False, "Invalid", why, now, generation));
+    /** Where a config stands, and why. */
+    record State(Type type, String reason, String message) {
+        static final State READY = new State(Type.Ready, "Balanced", "");
+
+        static State reconciling(String reason, String message) {
+            return new State(Type.Reconciling, reason, message);
+        }
+
+        static State stalled(String reason, String message) {
+            return new State(Type.Stalled, reason, message);
+        }
     }
 
-    /** The conditions of a config whose workers cannot be started, as an object of their name is somebody else's. */
-    static List<Condition> clash(List<Condition> old, String why, String now, long generation) {
-        return List.of(condition(old, Condition.ACCEPTED, Condition.Status.False, "NameClash", why, now, generation),
-                condition(old, READY, Condition.Status.False, "NameClash", why, now, generation));
+    /** Each condition keeps its time as long as its status stays. */
+    static List<Condition> of(State state, List<Condition> old, String now, long generation) {
+        boolean accepted = !NOT_ACCEPTED.contains(state.reason());
+        return List.of(
+                condition(old, Condition.ACCEPTED, accepted, accepted ? new State(state.type(), "Valid", "") : state, now,
+                        generation),
+                condition(old, Type.Ready.name(), state.type() == Type.Ready, state, now, generation),
+                condition(old, Type.Reconciling.name(), state.type() == Type.Reconciling, state, now, generation),
+                condition(old, Type.Stalled.name(), state.type() == Type.Stalled, state, now, generation));
     }
 
-    private static Condition condition(List<Condition> old, String type, Condition.Status status, String reason,
-            String message, String now, long generation) {
+    private static Condition condition(List<Condition> old, String type, boolean holds, State state, String now,
+            long generation) {
+        Condition.Status status = Condition.Status.of(holds);
         String since = old.stream().filter(one -> one.type().equals(type) && one.status() == status).findFirst()
                 .map(Condition::lastTransitionTime).orElse(now);
-        return new Condition(type, status, reason, message, since, generation);
+        return new Condition(type, status, state.reason(), state.message(), since, generation);
     }
 }

@@ -3,7 +3,6 @@ package dev.highlander.sharding.manager;
 import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.reconcile.Events;
 import dev.highlander.reconcile.Outcome;
-import dev.highlander.resources.custom.Condition;
 import dev.highlander.resources.shard.ShardConfig;
 import dev.highlander.resources.shard.ShardConfigSpec;
 import dev.highlander.resources.shard.ShardConfigSpec.Workers;
@@ -11,6 +10,7 @@ import dev.highlander.resources.shard.ShardConfigStatus;
 import dev.highlander.resources.shard.ShardInstance;
 import dev.highlander.resources.shard.ShardNames;
 import dev.highlander.sharding.KubernetesShardStore;
+import dev.highlander.sharding.manager.Conditions.State;
 import dev.highlander.sharding.scale.Demand;
 import dev.highlander.sharding.scale.ScalingDecision;
 import dev.highlander.sharding.scale.ScalingPolicy;
@@ -40,7 +40,7 @@ final class ConfigWork {
 
     /** What a manager works with. */
     record Tools(KubernetesClient client, ManagerSettings settings, ManagerListener listener, Events events,
-            TimeSource time, InstantSource clock) {}
+            AuthorPolicy policy, TimeSource time, InstantSource clock) {}
 
     /**
      * What the informers have of a config.
@@ -58,6 +58,7 @@ final class ConfigWork {
     private final Term term;
     private final ScalingPolicy scaling = new ScalingPolicy();
     private final PrometheusMetric metric;
+    private final WorkerSet workerSet;
     private int desired;
     /** The generation of the config for which the workers have their rights. */
     private long authorized = -1;
@@ -67,6 +68,7 @@ final class ConfigWork {
     private boolean told;
 
     private ConfigWork(Tools tools, ShardConfig config, ShardConfigSpec spec) {
+        this.workerSet = new WorkerSet(tools.client(), tools.settings(), tools.time());
         this.tools = tools;
         this.namespace = config.getMetadata().getNamespace();
         this.name = config.getMetadata().getName();
@@ -88,13 +90,32 @@ final class ConfigWork {
      */
     static ConfigWork begin(Tools tools, ShardConfig seen, ShardConfigSpec spec) {
         ShardConfig config = Objects.requireNonNullElse(tools.client().resource(seen).get(), seen);
+        long lastTerm = lastTerm(tools.client(), config);
         if (config.getMetadata().getDeletionTimestamp() == null && config.addFinalizer(ShardNames.FINALIZER)) {
             config = tools.client().resource(config).update();
         }
         ShardConfigStatus old = config.statusOrUnknown();
-        ShardConfig next = config.with(new ShardConfigStatus(old.term() + 1, old.observedGeneration(), old.shards(),
+        ShardConfig next = config.with(new ShardConfigStatus(Math.max(old.term(), lastTerm) + 1, old.observedGeneration(), old.shards(),
                 old.desiredShards(), old.load(), old.moving(), old.lastScaleTime(), old.conditions()));
         return new ConfigWork(tools, tools.client().resource(next).updateStatus(), spec);
+    }
+
+    /**
+     * A restore loses the status. Such a config still has its finalizer, or shards without an owner, and must not begin with term 1: only a later term
+     * waits a lease for workers that nobody knows of.
+     */
+    private static long lastTerm(KubernetesClient client, ShardConfig config) {
+        if (config.statusOrUnknown().term() > 0) {
+            return config.statusOrUnknown().term();
+        }
+        return new KubernetesShardStore(client, config.getMetadata().getNamespace(), config.getMetadata().getName())
+                .list().stream().filter(ConfigWork::isOrphan)
+                .mapToLong(shard -> Math.max(1, Epochs.term(shard.getSpec().epoch()))).max()
+                .orElse(config.hasFinalizer(ShardNames.FINALIZER) ? 1 : 0);
+    }
+
+    private static boolean isOrphan(ShardInstance shard) {
+        return shard.getMetadata().getOwnerReferences().isEmpty();
     }
 
     /** Whether this is about that config, and not about one that had its name. */
@@ -114,9 +135,13 @@ final class ConfigWork {
             term.end();
         }
         boolean ending = seen.config().getMetadata().getDeletionTimestamp() != null;
+        if (!ending) {
+            seen.shards().stream().filter(ConfigWork::isOrphan)
+                    .forEach(orphan -> term.discard(orphan, spec.healthCheckInterval()));
+        }
         boolean managed = spec.workers().map(Workers::managed).orElse(true);
         Term.Done done = term.turn(new Term.Wanted(spec,
-                shard -> ending || (managed && Workforce.ordinal(name, shard) >= desired), managed ? desired : 1,
+                shard -> ending || (managed && WorkerSet.ordinal(name, shard) >= desired), managed ? desired : 1,
                 tools.settings().gathering(), ending));
         if (term.isOver()) {
             if (!told) {
@@ -139,23 +164,20 @@ final class ConfigWork {
         }
         removeTheEmpty(done.shards(), managed);
         scale(seen.config(), spec, done.shards(), managed);
-        if (managed) {
-            Optional<HasMetadata> clash = authorize(seen);
-            if (clash.isPresent()) {
-                reportClash(seen.config(), clash.get());
-                return Outcome.again(term.next(LOOK_AGAIN));
-            }
-            employ(seen, done.shards());
-        }
-        report(seen.config(), done.shards());
+        report(seen.config(), done.shards(), managed ? deploy(seen, done.shards()) : Optional.empty());
         return Outcome.again(term.next(LOOK_AGAIN));
     }
 
     /** When nobody acts for a config that is being deleted, another of its name may come. */
     private Outcome end(ShardConfig config, List<Shard> shards) {
         KubernetesClient client = tools.client();
-        readWorkers().filter(set -> WorkerAccount.isOf(config, set)).ifPresent(set -> client.resource(set).delete());
+        // With --cascade=orphan, the garbage collector first removes the owner references and then this finalizer.
+        if (!config.hasFinalizer("orphan")) {
+            readWorkers().filter(set -> WorkerAccount.isOwnedBy(config, set))
+                    .ifPresent(set -> client.resource(set).delete());
+        }
         if (!shards.stream().allMatch(Shard::isVacant)) {
+            report(config, shards, Optional.of(State.reconciling("Deleting", "waiting until no worker acts")));
             return Outcome.again(LOOK_AGAIN);
         }
         ShardConfig last = client.resource(config).get();
@@ -170,7 +192,7 @@ final class ConfigWork {
 
     private void removeTheEmpty(List<Shard> shards, boolean managed) {
         for (Shard shard : shards) {
-            boolean expected = managed && Workforce.ordinal(name, shard.name()) >= 0 && !shard.unwanted();
+            boolean expected = managed && WorkerSet.ordinal(name, shard.name()) >= 0 && !shard.unwanted();
             if (!expected && shard.isVacant() && shard.isEmpty() && shard.status().candidate() == null) {
                 term.remove(shard.name());
             }
@@ -213,35 +235,35 @@ final class ConfigWork {
         return Optional.ofNullable(tools.client().apps().statefulSets().inNamespace(namespace).withName(name).get());
     }
 
-    private void reportClash(ShardConfig config, HasMetadata object) {
-        String why = object.getKind() + " " + name + " exists and does not belong to this ShardConfig; rename either"
-                + (object instanceof StatefulSet ? "" : ", or name an account in spec.workers.serviceAccountName");
-        ShardConfigStatus old = config.statusOrUnknown();
-        long generation = Objects.requireNonNullElse(config.getMetadata().getGeneration(), 0L);
-        ShardConfigStatus next = new ShardConfigStatus(term.number(), generation, old.shards(), desired, old.load(),
-                old.moving(), old.lastScaleTime(),
-                Conditions.clash(old.conditions(), why, tools.clock().instant().toString(), generation));
-        if (!next.equals(old)) {
-            tools.client().resource(config.with(next)).updateStatus();
-            tools.events().warning(config, "NameClash", why);
+    /** Keeps as many workers as are wanted, and those that have something left to give away. Returns what stands in the way. */
+    private Optional<State> deploy(Seen seen, List<Shard> shards) {
+        if (seen.spec().workers().flatMap(Workers::template).isPresent() && !tools.policy().coversTemplates()) {
+            return Optional.of(State.stalled("PolicyOutdated", "spec.workers.template: the admission policy "
+                    + "authors.shard.io does not check it yet; apply deploy/shards/manager.yaml"));
         }
-    }
-
-    /** Sees to it that there are as many workers as are wanted, and those that have something left to give away. */
-    private void employ(Seen seen, List<Shard> shards) {
+        Optional<HasMetadata> clash = authorize(seen);
+        if (clash.isPresent()) {
+            return Optional.of(State.stalled(Conditions.NAME_CLASH, clash.get().getKind() + " " + name
+                    + " exists and does not belong to this ShardConfig; rename either"
+                    + (clash.get() instanceof StatefulSet ? "" : ", or name an account in spec.workers.serviceAccountName")));
+        }
         int last = shards.stream().filter(shard -> !shard.isEmpty())
-                .mapToInt(shard -> Workforce.ordinal(name, shard.name())).max().orElse(-1);
-        StatefulSet wanted = Workforce.of(seen.config(), seen.spec(), Math.max(desired, last + 1), tools.settings());
-        StatefulSet present = seen.workers();
-        if (present == null) {
-            tools.client().resource(wanted).create();
-        } else if (Workforce.differs(present, wanted)) {
-            wanted.getMetadata().setResourceVersion(present.getMetadata().getResourceVersion());
-            tools.client().resource(wanted).update();
-        }
+                .mapToInt(shard -> WorkerSet.ordinal(name, shard.name())).max().orElse(-1);
+        return workerSet.reconcile(seen.config(), seen.spec(), seen.workers(), Math.max(desired, last + 1),
+                shards.stream().filter(Shard::isReady).count() >= desired);
     }
 
-    private void report(ShardConfig config, List<Shard> shards) {
+    private State progress(List<Shard> shards, int ready, int moving) {
+        if (ready < desired) {
+            return State.reconciling("Changing", ready + " of " + desired + " workers have joined");
+        }
+        if (shards.stream().allMatch(Shard::isEmpty)) {
+            return State.reconciling("Changing", "the keys are not assigned yet");
+        }
+        return moving > 0 ? State.reconciling("Changing", "keys are moving between workers") : State.READY;
+    }
+
+    private void report(ShardConfig config, List<Shard> shards, Optional<State> obstacle) {
         List<Shard> ready = shards.stream().filter(Shard::isReady).toList();
         int moving = (int) shards.stream().filter(Shard::isMoving).count();
         double load = load(ready);
@@ -250,13 +272,17 @@ final class ConfigWork {
         String now = tools.clock().instant().toString();
         long generation = Objects.requireNonNullElse(config.getMetadata().getGeneration(), 0L);
         boolean scaled = old.desiredShards() != 0 && old.desiredShards() != desired;
-        boolean whole = ready.size() >= desired && moving == 0;
+        State state = obstacle.orElseGet(() -> progress(shards, ready.size(), moving));
         ShardConfigStatus next = new ShardConfigStatus(term.number(), generation, ready.size(), desired,
                 Math.abs(load - old.load()) < LOAD_STEP ? old.load() : Math.round(load * 100) / 100.0, moving,
                 scaled ? now : old.lastScaleTime(),
-                Conditions.with(old.conditions(), Condition.Status.of(whole), now, generation));
+                Conditions.of(state, old.conditions(), now, generation));
         if (!next.equals(old)) {
             tools.client().resource(config.with(next)).updateStatus();
+            if (state.type() == Conditions.Type.Stalled
+                    && old.conditions().stream().noneMatch(condition -> condition.reason().equals(state.reason()))) {
+                tools.events().warning(config, state.reason(), state.message());
+            }
         }
     }
 }

@@ -5,7 +5,9 @@ import dev.highlander.resources.shard.ShardInstanceSpec;
 import dev.highlander.resources.shard.ShardInstanceStatus;
 import dev.highlander.resources.shard.ShardPhase;
 import dev.highlander.sharding.ShardStore;
+import dev.highlander.sharding.internal.InstanceConditions;
 import io.fabric8.kubernetes.client.KubernetesClientException;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ExecutorService;
@@ -24,6 +26,7 @@ final class Instances {
     private final Picture picture;
     private final int atOnce;
     private final ManagerListener listener;
+    private final InstantSource clock;
 
     /**
      * The shards of a store.
@@ -31,7 +34,8 @@ final class Instances {
      * @param atOnce how many are written at the same time; with 1 the calling thread does it all
      * @param listener told what was written
      */
-    Instances(ShardStore store, Picture picture, int atOnce, ManagerListener listener) {
+    Instances(ShardStore store, Picture picture, int atOnce, ManagerListener listener, InstantSource clock) {
+        this.clock = clock;
         this.listener = listener;
         this.store = store;
         this.picture = picture;
@@ -115,7 +119,7 @@ final class Instances {
         ShardInstanceStatus next = new ShardInstanceStatus(ShardPhase.Failed, old.epoch(), null, null, old.heartbeat(),
                 0,
                 old.lastHeartbeat(), 0, old.capacity(), 0, 0, List.of(), old.processed(), old.failed(),
-                old.deadLetters(), old.conditions());
+                old.deadLetters(), InstanceConditions.of(ShardPhase.Failed, old.conditions(), clock.instant().toString()));
         try {
             picture.put(store.updateStatus(at.with(next)));
         } catch (KubernetesClientException e) {

@@ -14,14 +14,18 @@ import dev.highlander.resources.shard.ShardConfigSpec;
 import dev.highlander.resources.shard.ShardConfigStatus;
 import dev.highlander.resources.shard.ShardInstance;
 import dev.highlander.resources.shard.ShardNames;
+import dev.highlander.sharding.ShardStore;
+import dev.highlander.sharding.manager.Conditions.State;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -37,6 +41,7 @@ public final class ShardManager implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ShardManager.class);
     private static final String CONFIG = "config";
     private static final int AT_ONCE = 4;
+    private static final Set<Integer> REJECTED = Set.of(400, 403, 422);
 
     private final Events events;
     private final ConfigWork.Tools tools;
@@ -51,7 +56,7 @@ public final class ShardManager implements AutoCloseable {
     private ShardManager(KubernetesClient client, ManagerSettings settings, ManagerListener listener, TimeSource time,
             InstantSource clock) {
         this.events = new Events(client, "shard-manager", null, clock, time);
-        this.tools = new ConfigWork.Tools(client, settings, listener, events, time, clock);
+        this.tools = new ConfigWork.Tools(client, settings, listener, events, new AuthorPolicy(client), time, clock);
         this.controller = Controller.named("shards").<NamespacedName>reconciler(this::reconcile).workers(AT_ONCE)
                 .time(time).build();
         this.configs = informers.watch(client, ShardConfig.class).feed(NamespacedName::of, controller::enqueue).start();
@@ -81,7 +86,7 @@ public final class ShardManager implements AutoCloseable {
     }
 
     private void begin() {
-        AuthorPolicy.install(tools.client());
+        tools.policy().install();
         try {
             while (!informers.awaitSync(Duration.ofSeconds(10))) {
                 log.warn(
@@ -102,12 +107,24 @@ public final class ShardManager implements AutoCloseable {
         Problems problems = new Problems();
         Optional<ShardConfigSpec> spec = config.read(problems);
         if (spec.isEmpty()) {
-            refuse(config, problems);
+            // What runs is left as it is.
+            report(config, State.stalled(Conditions.INVALID,
+                    problems.list().stream().map(Problem::toString).collect(Collectors.joining("; "))));
             return Outcome.done();
         }
+        try {
+            return reconcile(key, config, spec.get());
+        } catch (RuntimeException e) {
+            reportFailure(config, e);
+            throw e;
+        }
+    }
+
+    private Outcome reconcile(NamespacedName key, ShardConfig config, ShardConfigSpec spec)
+            throws InterruptedException {
         ConfigWork work = works.get(key);
         if (work == null || !work.isOf(config)) {
-            work = ConfigWork.begin(tools, config, spec.get());
+            work = ConfigWork.begin(tools, config, spec);
             works.put(key, work);
             // The informer has not seen the new term yet.
             return Outcome.again(Duration.ofMillis(1));
@@ -115,18 +132,34 @@ public final class ShardManager implements AutoCloseable {
         // First the revision, then the objects: what is missing in them then is missing for certain.
         String seen = instances.revision();
         List<ShardInstance> shards = instances.byIndex(CONFIG, key.toString());
-        return work.turn(new ConfigWork.Seen(config, spec.get(), shards, seen == null ? 0 : Long.parseLong(seen),
+        return work.turn(new ConfigWork.Seen(config, spec, shards, seen == null ? 0 : Long.parseLong(seen),
                 workers.get(key.toString())));
     }
 
-    /** What cannot be understood is said, and what runs is left as it is. */
-    private void refuse(ShardConfig config, Problems problems) {
-        String why = problems.list().stream().map(Problem::toString).collect(Collectors.joining("; "));
+    /** A conflict is part of normal work, and is retried at once. A request that was rejected will be rejected again. */
+    private void reportFailure(ShardConfig config, RuntimeException failure) {
+        int code = failure instanceof KubernetesClientException request ? request.getCode() : 0;
+        if (code == ShardStore.CONFLICT || code == ShardStore.GONE) {
+            return;
+        }
+        String message = failure instanceof KubernetesClientException request && request.getStatus() != null
+                ? request.getStatus().getMessage()
+                : failure.toString();
+        try {
+            report(config, REJECTED.contains(code)
+                    ? State.stalled("RequestRejected", message)
+                    : State.reconciling("ReconcileError", message));
+        } catch (KubernetesClientException e) {
+            failure.addSuppressed(e);
+        }
+    }
+
+    private void report(ShardConfig config, State state) {
         ShardConfigStatus old = config.statusOrUnknown();
         long generation = Objects.requireNonNullElse(config.getMetadata().getGeneration(), 0L);
         ShardConfigStatus next = new ShardConfigStatus(old.term(), generation, old.shards(), old.desiredShards(),
                 old.load(), old.moving(), old.lastScaleTime(),
-                Conditions.refused(old.conditions(), why, tools.clock().instant().toString(), generation));
+                Conditions.of(state, old.conditions(), tools.clock().instant().toString(), generation));
         if (!next.equals(old)) {
             tools.client().resource(config.with(next)).updateStatus();
         }

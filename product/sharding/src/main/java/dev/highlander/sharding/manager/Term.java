@@ -3,6 +3,7 @@ package dev.highlander.sharding.manager;
 import dev.highlander.resources.shard.ShardConfigSpec;
 import dev.highlander.resources.shard.ShardInstance;
 import dev.highlander.sharding.ShardStore;
+import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Collection;
@@ -46,7 +47,7 @@ public final class Term {
         this.number = number;
         this.time = time;
         this.clock = clock;
-        this.instances = new Instances(store, picture, atOnce, listener);
+        this.instances = new Instances(store, picture, atOnce, listener, clock);
         this.chronicle = new Chronicle(number == 1, lease, listener, time.getAsLong());
         this.rounds = new LoadRounds(time.getAsLong());
     }
@@ -142,6 +143,20 @@ public final class Term {
     /** Removes a shard that has nothing and nobody. */
     public void remove(String shard) {
         picture.get(shard).ifPresent(instances::remove);
+    }
+
+    /**
+     * Deletes a shard that no config owns, as after a restore; its worker then creates a new one. What it named may be in use for one more lease.
+     */
+    void discard(ShardInstance orphan, Duration lease) {
+        chronicle.gone(List.of(orphan), lease, time.getAsLong());
+        try {
+            store.delete(orphan);
+        } catch (KubernetesClientException e) {
+            if (e.getCode() != ShardStore.CONFLICT && e.getCode() != ShardStore.GONE) {
+                throw e;
+            }
+        }
     }
 
     /** When to look again if nothing happens. */

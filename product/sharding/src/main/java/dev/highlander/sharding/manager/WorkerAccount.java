@@ -3,6 +3,7 @@ package dev.highlander.sharding.manager;
 import dev.highlander.resources.shard.ShardConfig;
 import dev.highlander.resources.shard.ShardConfigSpec;
 import dev.highlander.resources.shard.ShardConfigSpec.Workers;
+import dev.highlander.resources.shard.ShardNames;
 import dev.highlander.sharding.ApiKinds;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ServiceAccount;
@@ -54,8 +55,14 @@ final class WorkerAccount {
         client.rbac().clusterRoles().withName(name).delete();
     }
 
-    /** Whether an object was made for this config, or for an earlier one of its name. */
+    /** Whether an object is this config's, or may be adopted: after a restore it has the config's label and no owner. */
     static boolean isOf(ShardConfig config, HasMetadata object) {
+        return isOwnedBy(config, object) || (object.getMetadata().getOwnerReferences().isEmpty()
+                && config.getMetadata().getName().equals(object.getMetadata().getLabels().get(ShardNames.CONFIG)));
+    }
+
+    /** Whether an object was made for this config, or for an earlier one of its name. */
+    static boolean isOwnedBy(ShardConfig config, HasMetadata object) {
         return object.getMetadata().getOwnerReferences().stream()
                 .anyMatch(owner -> config.getKind().equals(owner.getKind())
                         && config.getMetadata().getName().equals(owner.getName()));

@@ -94,6 +94,11 @@ spec:
       message: "spec.workers.serviceAccountName: running pods under an account needs the right to create pods in this namespace; remove it, or ask for that right"
       reason: Forbidden
     - expression: >-
+        !variables.managed || !has(object.spec.workers) || !has(object.spec.workers.template)
+        || authorizer.group('').resource('pods').namespace(request.namespace).check('create').allowed()
+      message: "spec.workers.template: a pod template needs the right to create pods in this namespace; remove it, or ask for that right"
+      reason: Forbidden
+    - expression: >-
         !has(object.spec.metric) || authorizer.group('shard.io').resource('metricsources').name(object.spec.metric.url).check('use').allowed()
       message: "spec.metric.url: the manager would fetch it; you need a ClusterRole with the verb use on metricsources.shard.io, with this URL as resource name"
       reason: Forbidden

@@ -1,0 +1,26 @@
+package dev.highlander.sharding.internal;
+
+import dev.highlander.resources.custom.Condition;
+import dev.highlander.resources.shard.ShardPhase;
+import java.util.List;
+
+/** The conditions of a ShardInstance, as kstatus reads them. Every heartbeat carries them, so Reconciling and Stalled are present only while true. */
+public final class InstanceConditions {
+    private InstanceConditions() {}
+
+    /** The conditions for a phase. Each keeps its time as long as its status stays. */
+    public static List<Condition> of(ShardPhase phase, List<Condition> old, String now) {
+        Condition ready = condition("Ready", phase == ShardPhase.Running, phase, old, now);
+        return phase == ShardPhase.Running
+                ? List.of(ready)
+                : List.of(ready, condition(phase == ShardPhase.Failed ? "Stalled" : "Reconciling", true, phase, old, now));
+    }
+
+    private static Condition condition(String type, boolean holds, ShardPhase phase, List<Condition> old, String now) {
+        Condition.Status status = Condition.Status.of(holds);
+        String since = old.stream().filter(one -> one.type().equals(type) && one.status() == status).findFirst()
+                .map(Condition::lastTransitionTime).orElse(now);
+        return new Condition(type, status, phase.name(),
+                phase == ShardPhase.Failed ? "the worker has sent no heartbeat for a whole lease" : "", since, 0);
+    }
+}
