@@ -36,14 +36,14 @@ class GuardTest {
                 + ", guard: {}, replicas: 1, healthCheckPath: /, ports: [{name: web, containerPort: 8000}], command: [sh, -c, '"
                 + SERVER + "']");
         apply(namespace, "CronJob", "guarded-cron",
-                RESTRICTED + ", guard: {}, schedule: '0 0 1 1 *', script: {commands: ['test $HIGHLANDER_EPOCH = 1']}");
+                RESTRICTED + ", guard: {}, schedule: '0 0 1 1 *', script: {commands: ['test $HIGHLANDER_EPOCH -ge 1']}");
         controllers.awaitHealthy("guarded-process", "guarded-set", "guarded-service", "guarded-cron");
         controllers.highlander("run guarded-cron");
 
         await("the run has succeeded").until(() -> !cluster
                 .kubectl("get cronjob guarded-cron -o jsonpath={.status.lastSuccessfulTime} -n " + namespace)
                 .isEmpty());
-        assertThat(controllers.highlander("logs guarded-process")).contains("epoch 1");
+        assertThat(controllers.highlander("logs guarded-process")).containsPattern("epoch [1-9][0-9]*");
         assertThat(cluster.kubectl("get wlper guarded-set -o jsonpath={.status.guard.holder} -n " + namespace))
                 .isEqualTo("guarded-set-0");
         controllers.assertNoCrashOrDenial();

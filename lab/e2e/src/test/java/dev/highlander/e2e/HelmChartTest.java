@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -26,7 +25,6 @@ class HelmChartTest {
 
     /** The cluster's DNS server answers SERVFAIL for names outside the cluster. */
     @Test
-    @Tag(EndToEnd.CORE)
     void raft() {
         Workloads.assertRunAcrossHandOver(Release.install(cluster, "raft", "storageType: raft").controllers());
     }

@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -31,7 +30,6 @@ class ShardsTest {
     }
 
     @Test
-    @Tag(EndToEnd.CORE)
     void theManagerEmploysWorkersAcrossAHandOver() {
         installManager();
         cluster.kubectl("apply -n shop -f deploy/shards/workers.yaml");

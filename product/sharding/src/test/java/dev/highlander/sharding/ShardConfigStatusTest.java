@@ -146,9 +146,9 @@ class ShardConfigStatusTest {
     @Test
     void aRequestThatIsRejectedIsNamed() {
         ShardConfig config = config("invalid", Map.of(),
-                "workers: {template: {spec: {containers: [{name: w, volumeMounts: [{name: missing, mountPath: /m}]}]}}}");
+                "workers: {template: {spec: {restartPolicy: Never, containers: [{name: w}]}}}");
 
-        assertThat(awaitCondition(config, "Stalled", "RequestRejected").message()).contains("missing");
+        assertThat(awaitCondition(config, "Stalled", "RequestRejected").message()).contains("restartPolicy");
     }
 
     @Test
