@@ -33,6 +33,8 @@ final class ShardDefinitions {
         ObjectNode schema = DefinitionWriter.schema("Keys that are divided among workers, each with exactly one owner.",
                 DefinitionWriter.metadata(LONGEST_CONFIG, Format.NAME.pattern().orElseThrow()), spec,
                 JsonSchema.of(ShardConfigStatus.class));
+        // kstatus takes a resource without an observed generation for ready.
+        schema.withObject("/properties/status/default").put("observedGeneration", 0);
         return new DefinitionWriter(ShardNames.GROUP, "ShardConfig", "shardconfigs", "shcfg", CATEGORIES, schema)
                 .column("Min", "integer", ".spec.minShards", Shown.EVERYWHERE, "The minimum number of workers.")
                 .column("Max", "integer", ".spec.maxShards", Shown.EVERYWHERE, "The maximum number of workers.")
