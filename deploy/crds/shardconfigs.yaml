@@ -317,6 +317,2381 @@ spec:
                       maxLength: 253
                       description: The workers' service account; if unset, the manager creates one with only the permissions
                         that they need.
+                    template:
+                      type: object
+                      properties:
+                        metadata:
+                          type: object
+                          properties:
+                            annotations:
+                              type: object
+                              additionalProperties:
+                                type: string
+                            creationTimestamp:
+                              type: string
+                            labels:
+                              type: object
+                              additionalProperties:
+                                type: string
+                            name:
+                              type: string
+                        spec:
+                          type: object
+                          properties:
+                            activeDeadlineSeconds:
+                              type: integer
+                              format: int64
+                            affinity:
+                              type: object
+                              properties:
+                                nodeAffinity:
+                                  type: object
+                                  properties:
+                                    preferredDuringSchedulingIgnoredDuringExecution:
+                                      type: array
+                                      items:
+                                        type: object
+                                        properties:
+                                          preference:
+                                            type: object
+                                            properties:
+                                              matchExpressions:
+                                                type: array
+                                                items:
+                                                  type: object
+                                                  properties:
+                                                    key:
+                                                      type: string
+                                                    operator:
+                                                      type: string
+                                                    values:
+                                                      type: array
+                                                      items:
+                                                        type: string
+                                              matchFields:
+                                                type: array
+                                                items:
+                                                  type: object
+                                                  properties:
+                                                    key:
+                                                      type: string
+                                                    operator:
+                                                      type: string
+                                                    values:
+                                                      type: array
+                                                      items:
+                                                        type: string
+                                          weight:
+                                            type: integer
+                                            format: int32
+                                    requiredDuringSchedulingIgnoredDuringExecution:
+                                      type: object
+                                      properties:
+                                        nodeSelectorTerms:
+                                          type: array
+                                          items:
+                                            type: object
+                                            properties:
+                                              matchExpressions:
+                                                type: array
+                                                items:
+                                                  type: object
+                                                  properties:
+                                                    key:
+                                                      type: string
+                                                    operator:
+                                                      type: string
+                                                    values:
+                                                      type: array
+                                                      items:
+                                                        type: string
+                                              matchFields:
+                                                type: array
+                                                items:
+                                                  type: object
+                                                  properties:
+                                                    key:
+                                                      type: string
+                                                    operator:
+                                                      type: string
+                                                    values:
+                                                      type: array
+                                                      items:
+                                                        type: string
+                                podAffinity:
+                                  type: object
+                                  properties:
+                                    preferredDuringSchedulingIgnoredDuringExecution:
+                                      type: array
+                                      items:
+                                        type: object
+                                        properties:
+                                          podAffinityTerm:
+                                            type: object
+                                            properties:
+                                              labelSelector:
+                                                type: object
+                                                properties:
+                                                  matchExpressions:
+                                                    type: array
+                                                    items:
+                                                      type: object
+                                                      properties:
+                                                        key:
+                                                          type: string
+                                                        operator:
+                                                          type: string
+                                                        values:
+                                                          type: array
+                                                          items:
+                                                            type: string
+                                                  matchLabels:
+                                                    type: object
+                                                    additionalProperties:
+                                                      type: string
+                                              matchLabelKeys:
+                                                type: array
+                                                items:
+                                                  type: string
+                                              mismatchLabelKeys:
+                                                type: array
+                                                items:
+                                                  type: string
+                                              namespaceSelector:
+                                                type: object
+                                                properties:
+                                                  matchExpressions:
+                                                    type: array
+                                                    items:
+                                                      type: object
+                                                      properties:
+                                                        key:
+                                                          type: string
+                                                        operator:
+                                                          type: string
+                                                        values:
+                                                          type: array
+                                                          items:
+                                                            type: string
+                                                  matchLabels:
+                                                    type: object
+                                                    additionalProperties:
+                                                      type: string
+                                              namespaces:
+                                                type: array
+                                                items:
+                                                  type: string
+                                              topologyKey:
+                                                type: string
+                                          weight:
+                                            type: integer
+                                            format: int32
+                                    requiredDuringSchedulingIgnoredDuringExecution:
+                                      type: array
+                                      items:
+                                        type: object
+                                        properties:
+                                          labelSelector:
+                                            type: object
+                                            properties:
+                                              matchExpressions:
+                                                type: array
+                                                items:
+                                                  type: object
+                                                  properties:
+                                                    key:
+                                                      type: string
+                                                    operator:
+                                                      type: string
+                                                    values:
+                                                      type: array
+                                                      items:
+                                                        type: string
+                                              matchLabels:
+                                                type: object
+                                                additionalProperties:
+                                                  type: string
+                                          matchLabelKeys:
+                                            type: array
+                                            items:
+                                              type: string
+                                          mismatchLabelKeys:
+                                            type: array
+                                            items:
+                                              type: string
+                                          namespaceSelector:
+                                            type: object
+                                            properties:
+                                              matchExpressions:
+                                                type: array
+                                                items:
+                                                  type: object
+                                                  properties:
+                                                    key:
+                                                      type: string
+                                                    operator:
+                                                      type: string
+                                                    values:
+                                                      type: array
+                                                      items:
+                                                        type: string
+                                              matchLabels:
+                                                type: object
+                                                additionalProperties:
+                                                  type: string
+                                          namespaces:
+                                            type: array
+                                            items:
+                                              type: string
+                                          topologyKey:
+                                            type: string
+                                podAntiAffinity:
+                                  type: object
+                                  properties:
+                                    preferredDuringSchedulingIgnoredDuringExecution:
+                                      type: array
+                                      items:
+                                        type: object
+                                        properties:
+                                          podAffinityTerm:
+                                            type: object
+                                            properties:
+                                              labelSelector:
+                                                type: object
+                                                properties:
+                                                  matchExpressions:
+                                                    type: array
+                                                    items:
+                                                      type: object
+                                                      properties:
+                                                        key:
+                                                          type: string
+                                                        operator:
+                                                          type: string
+                                                        values:
+                                                          type: array
+                                                          items:
+                                                            type: string
+                                                  matchLabels:
+                                                    type: object
+                                                    additionalProperties:
+                                                      type: string
+                                              matchLabelKeys:
+                                                type: array
+                                                items:
+                                                  type: string
+                                              mismatchLabelKeys:
+                                                type: array
+                                                items:
+                                                  type: string
+                                              namespaceSelector:
+                                                type: object
+                                                properties:
+                                                  matchExpressions:
+                                                    type: array
+                                                    items:
+                                                      type: object
+                                                      properties:
+                                                        key:
+                                                          type: string
+                                                        operator:
+                                                          type: string
+                                                        values:
+                                                          type: array
+                                                          items:
+                                                            type: string
+                                                  matchLabels:
+                                                    type: object
+                                                    additionalProperties:
+                                                      type: string
+                                              namespaces:
+                                                type: array
+                                                items:
+                                                  type: string
+                                              topologyKey:
+                                                type: string
+                                          weight:
+                                            type: integer
+                                            format: int32
+                                    requiredDuringSchedulingIgnoredDuringExecution:
+                                      type: array
+                                      items:
+                                        type: object
+                                        properties:
+                                          labelSelector:
+                                            type: object
+                                            properties:
+                                              matchExpressions:
+                                                type: array
+                                                items:
+                                                  type: object
+                                                  properties:
+                                                    key:
+                                                      type: string
+                                                    operator:
+                                                      type: string
+                                                    values:
+                                                      type: array
+                                                      items:
+                                                        type: string
+                                              matchLabels:
+                                                type: object
+                                                additionalProperties:
+                                                  type: string
+                                          matchLabelKeys:
+                                            type: array
+                                            items:
+                                              type: string
+                                          mismatchLabelKeys:
+                                            type: array
+                                            items:
+                                              type: string
+                                          namespaceSelector:
+                                            type: object
+                                            properties:
+                                              matchExpressions:
+                                                type: array
+                                                items:
+                                                  type: object
+                                                  properties:
+                                                    key:
+                                                      type: string
+                                                    operator:
+                                                      type: string
+                                                    values:
+                                                      type: array
+                                                      items:
+                                                        type: string
+                                              matchLabels:
+                                                type: object
+                                                additionalProperties:
+                                                  type: string
+                                          namespaces:
+                                            type: array
+                                            items:
+                                              type: string
+                                          topologyKey:
+                                            type: string
+                            automountServiceAccountToken:
+                              type: boolean
+                            containers:
+                              type: array
+                              items:
+                                type: object
+                                properties:
+                                  args:
+                                    type: array
+                                    items:
+                                      type: string
+                                  command:
+                                    type: array
+                                    items:
+                                      type: string
+                                  env:
+                                    type: array
+                                    items:
+                                      type: object
+                                      properties:
+                                        name:
+                                          type: string
+                                        value:
+                                          type: string
+                                        valueFrom:
+                                          type: object
+                                          properties:
+                                            configMapKeyRef:
+                                              type: object
+                                              properties:
+                                                key:
+                                                  type: string
+                                                name:
+                                                  type: string
+                                                optional:
+                                                  type: boolean
+                                            fieldRef:
+                                              type: object
+                                              properties:
+                                                apiVersion:
+                                                  type: string
+                                                fieldPath:
+                                                  type: string
+                                            fileKeyRef:
+                                              type: object
+                                              properties:
+                                                key:
+                                                  type: string
+                                                optional:
+                                                  type: boolean
+                                                path:
+                                                  type: string
+                                                volumeName:
+                                                  type: string
+                                            resourceFieldRef:
+                                              type: object
+                                              properties:
+                                                containerName:
+                                                  type: string
+                                                divisor:
+                                                  x-kubernetes-preserve-unknown-fields: true
+                                                resource:
+                                                  type: string
+                                            secretKeyRef:
+                                              type: object
+                                              properties:
+                                                key:
+                                                  type: string
+                                                name:
+                                                  type: string
+                                                optional:
+                                                  type: boolean
+                                  envFrom:
+                                    type: array
+                                    items:
+                                      type: object
+                                      properties:
+                                        configMapRef:
+                                          type: object
+                                          properties:
+                                            name:
+                                              type: string
+                                            optional:
+                                              type: boolean
+                                        prefix:
+                                          type: string
+                                        secretRef:
+                                          type: object
+                                          properties:
+                                            name:
+                                              type: string
+                                            optional:
+                                              type: boolean
+                                  image:
+                                    type: string
+                                  imagePullPolicy:
+                                    type: string
+                                  lifecycle:
+                                    type: object
+                                    properties:
+                                      postStart:
+                                        type: object
+                                        properties:
+                                          exec:
+                                            type: object
+                                            properties:
+                                              command:
+                                                type: array
+                                                items:
+                                                  type: string
+                                          httpGet:
+                                            type: object
+                                            properties:
+                                              host:
+                                                type: string
+                                              httpHeaders:
+                                                type: array
+                                                items:
+                                                  type: object
+                                                  properties:
+                                                    name:
+                                                      type: string
+                                                    value:
+                                                      type: string
+                                              path:
+                                                type: string
+                                              port:
+                                                x-kubernetes-int-or-string: true
+                                              scheme:
+                                                type: string
+                                          sleep:
+                                            type: object
+                                            properties:
+                                              seconds:
+                                                type: integer
+                                                format: int64
+                                          tcpSocket:
+                                            type: object
+                                            properties:
+                                              host:
+                                                type: string
+                                              port:
+                                                x-kubernetes-int-or-string: true
+                                      preStop:
+                                        type: object
+                                        properties:
+                                          exec:
+                                            type: object
+                                            properties:
+                                              command:
+                                                type: array
+                                                items:
+                                                  type: string
+                                          httpGet:
+                                            type: object
+                                            properties:
+                                              host:
+                                                type: string
+                                              httpHeaders:
+                                                type: array
+                                                items:
+                                                  type: object
+                                                  properties:
+                                                    name:
+                                                      type: string
+                                                    value:
+                                                      type: string
+                                              path:
+                                                type: string
+                                              port:
+                                                x-kubernetes-int-or-string: true
+                                              scheme:
+                                                type: string
+                                          sleep:
+                                            type: object
+                                            properties:
+                                              seconds:
+                                                type: integer
+                                                format: int64
+                                          tcpSocket:
+                                            type: object
+                                            properties:
+                                              host:
+                                                type: string
+                                              port:
+                                                x-kubernetes-int-or-string: true
+                                      stopSignal:
+                                        type: string
+                                  livenessProbe:
+                                    type: object
+                                    properties:
+                                      exec:
+                                        type: object
+                                        properties:
+                                          command:
+                                            type: array
+                                            items:
+                                              type: string
+                                      failureThreshold:
+                                        type: integer
+                                        format: int32
+                                      grpc:
+                                        type: object
+                                        properties:
+                                          port:
+                                            type: integer
+                                            format: int32
+                                          service:
+                                            type: string
+                                      httpGet:
+                                        type: object
+                                        properties:
+                                          host:
+                                            type: string
+                                          httpHeaders:
+                                            type: array
+                                            items:
+                                              type: object
+                                              properties:
+                                                name:
+                                                  type: string
+                                                value:
+                                                  type: string
+                                          path:
+                                            type: string
+                                          port:
+                                            x-kubernetes-int-or-string: true
+                                          scheme:
+                                            type: string
+                                      initialDelaySeconds:
+                                        type: integer
+                                        format: int32
+                                      periodSeconds:
+                                        type: integer
+                                        format: int32
+                                      successThreshold:
+                                        type: integer
+                                        format: int32
+                                      tcpSocket:
+                                        type: object
+                                        properties:
+                                          host:
+                                            type: string
+                                          port:
+                                            x-kubernetes-int-or-string: true
+                                      terminationGracePeriodSeconds:
+                                        type: integer
+                                        format: int64
+                                      timeoutSeconds:
+                                        type: integer
+                                        format: int32
+                                  name:
+                                    type: string
+                                  ports:
+                                    type: array
+                                    items:
+                                      type: object
+                                      properties:
+                                        containerPort:
+                                          type: integer
+                                          format: int32
+                                        hostIP:
+                                          type: string
+                                        hostPort:
+                                          type: integer
+                                          format: int32
+                                        name:
+                                          type: string
+                                        protocol:
+                                          type: string
+                                  readinessProbe:
+                                    type: object
+                                    properties:
+                                      exec:
+                                        type: object
+                                        properties:
+                                          command:
+                                            type: array
+                                            items:
+                                              type: string
+                                      failureThreshold:
+                                        type: integer
+                                        format: int32
+                                      grpc:
+                                        type: object
+                                        properties:
+                                          port:
+                                            type: integer
+                                            format: int32
+                                          service:
+                                            type: string
+                                      httpGet:
+                                        type: object
+                                        properties:
+                                          host:
+                                            type: string
+                                          httpHeaders:
+                                            type: array
+                                            items:
+                                              type: object
+                                              properties:
+                                                name:
+                                                  type: string
+                                                value:
+                                                  type: string
+                                          path:
+                                            type: string
+                                          port:
+                                            x-kubernetes-int-or-string: true
+                                          scheme:
+                                            type: string
+                                      initialDelaySeconds:
+                                        type: integer
+                                        format: int32
+                                      periodSeconds:
+                                        type: integer
+                                        format: int32
+                                      successThreshold:
+                                        type: integer
+                                        format: int32
+                                      tcpSocket:
+                                        type: object
+                                        properties:
+                                          host:
+                                            type: string
+                                          port:
+                                            x-kubernetes-int-or-string: true
+                                      terminationGracePeriodSeconds:
+                                        type: integer
+                                        format: int64
+                                      timeoutSeconds:
+                                        type: integer
+                                        format: int32
+                                  resizePolicy:
+                                    type: array
+                                    items:
+                                      type: object
+                                      properties:
+                                        resourceName:
+                                          type: string
+                                        restartPolicy:
+                                          type: string
+                                  resources:
+                                    type: object
+                                    properties:
+                                      claims:
+                                        type: array
+                                        items:
+                                          type: object
+                                          properties:
+                                            name:
+                                              type: string
+                                            request:
+                                              type: string
+                                      limits:
+                                        type: object
+                                        additionalProperties:
+                                          x-kubernetes-preserve-unknown-fields: true
+                                      requests:
+                                        type: object
+                                        additionalProperties:
+                                          x-kubernetes-preserve-unknown-fields: true
+                                  restartPolicy:
+                                    type: string
+                                  restartPolicyRules:
+                                    type: array
+                                    items:
+                                      type: object
+                                      properties:
+                                        action:
+                                          type: string
+                                        exitCodes:
+                                          type: object
+                                          properties:
+                                            operator:
+                                              type: string
+                                            values:
+                                              type: array
+                                              items:
+                                                type: integer
+                                                format: int32
+                                  securityContext:
+                                    type: object
+                                    properties:
+                                      allowPrivilegeEscalation:
+                                        type: boolean
+                                      appArmorProfile:
+                                        type: object
+                                        properties:
+                                          localhostProfile:
+                                            type: string
+                                          type:
+                                            type: string
+                                      capabilities:
+                                        type: object
+                                        properties:
+                                          add:
+                                            type: array
+                                            items:
+                                              type: string
+                                          drop:
+                                            type: array
+                                            items:
+                                              type: string
+                                      privileged:
+                                        type: boolean
+                                      procMount:
+                                        type: string
+                                      readOnlyRootFilesystem:
+                                        type: boolean
+                                      runAsGroup:
+                                        type: integer
+                                        format: int64
+                                      runAsNonRoot:
+                                        type: boolean
+                                      runAsUser:
+                                        type: integer
+                                        format: int64
+                                      seLinuxOptions:
+                                        type: object
+                                        properties:
+                                          level:
+                                            type: string
+                                          role:
+                                            type: string
+                                          type:
+                                            type: string
+                                          user:
+                                            type: string
+                                      seccompProfile:
+                                        type: object
+                                        properties:
+                                          localhostProfile:
+                                            type: string
+                                          type:
+                                            type: string
+                                      windowsOptions:
+                                        type: object
+                                        properties:
+                                          gmsaCredentialSpec:
+                                            type: string
+                                          gmsaCredentialSpecName:
+                                            type: string
+                                          hostProcess:
+                                            type: boolean
+                                          runAsUserName:
+                                            type: string
+                                  startupProbe:
+                                    type: object
+                                    properties:
+                                      exec:
+                                        type: object
+                                        properties:
+                                          command:
+                                            type: array
+                                            items:
+                                              type: string
+                                      failureThreshold:
+                                        type: integer
+                                        format: int32
+                                      grpc:
+                                        type: object
+                                        properties:
+                                          port:
+                                            type: integer
+                                            format: int32
+                                          service:
+                                            type: string
+                                      httpGet:
+                                        type: object
+                                        properties:
+                                          host:
+                                            type: string
+                                          httpHeaders:
+                                            type: array
+                                            items:
+                                              type: object
+                                              properties:
+                                                name:
+                                                  type: string
+                                                value:
+                                                  type: string
+                                          path:
+                                            type: string
+                                          port:
+                                            x-kubernetes-int-or-string: true
+                                          scheme:
+                                            type: string
+                                      initialDelaySeconds:
+                                        type: integer
+                                        format: int32
+                                      periodSeconds:
+                                        type: integer
+                                        format: int32
+                                      successThreshold:
+                                        type: integer
+                                        format: int32
+                                      tcpSocket:
+                                        type: object
+                                        properties:
+                                          host:
+                                            type: string
+                                          port:
+                                            x-kubernetes-int-or-string: true
+                                      terminationGracePeriodSeconds:
+                                        type: integer
+                                        format: int64
+                                      timeoutSeconds:
+                                        type: integer
+                                        format: int32
+                                  stdin:
+                                    type: boolean
+                                  stdinOnce:
+                                    type: boolean
+                                  terminationMessagePath:
+                                    type: string
+                                  terminationMessagePolicy:
+                                    type: string
+                                  tty:
+                                    type: boolean
+                                  volumeDevices:
+                                    type: array
+                                    items:
+                                      type: object
+                                      properties:
+                                        devicePath:
+                                          type: string
+                                        name:
+                                          type: string
+                                  volumeMounts:
+                                    type: array
+                                    items:
+                                      type: object
+                                      properties:
+                                        mountPath:
+                                          type: string
+                                        mountPropagation:
+                                          type: string
+                                        name:
+                                          type: string
+                                        readOnly:
+                                          type: boolean
+                                        recursiveReadOnly:
+                                          type: string
+                                        subPath:
+                                          type: string
+                                        subPathExpr:
+                                          type: string
+                                  workingDir:
+                                    type: string
+                            dnsConfig:
+                              type: object
+                              properties:
+                                nameservers:
+                                  type: array
+                                  items:
+                                    type: string
+                                options:
+                                  type: array
+                                  items:
+                                    type: object
+                                    properties:
+                                      name:
+                                        type: string
+                                      value:
+                                        type: string
+                                searches:
+                                  type: array
+                                  items:
+                                    type: string
+                            dnsPolicy:
+                              type: string
+                            enableServiceLinks:
+                              type: boolean
+                            hostAliases:
+                              type: array
+                              items:
+                                type: object
+                                properties:
+                                  hostnames:
+                                    type: array
+                                    items:
+                                      type: string
+                                  ip:
+                                    type: string
+                            hostIPC:
+                              type: boolean
+                            hostNetwork:
+                              type: boolean
+                            hostPID:
+                              type: boolean
+                            hostUsers:
+                              type: boolean
+                            hostname:
+                              type: string
+                            hostnameOverride:
+                              type: string
+                            imagePullSecrets:
+                              type: array
+                              items:
+                                type: object
+                                properties:
+                                  name:
+                                    type: string
+                            initContainers:
+                              type: array
+                              items:
+                                type: object
+                                properties:
+                                  args:
+                                    type: array
+                                    items:
+                                      type: string
+                                  command:
+                                    type: array
+                                    items:
+                                      type: string
+                                  env:
+                                    type: array
+                                    items:
+                                      type: object
+                                      properties:
+                                        name:
+                                          type: string
+                                        value:
+                                          type: string
+                                        valueFrom:
+                                          type: object
+                                          properties:
+                                            configMapKeyRef:
+                                              type: object
+                                              properties:
+                                                key:
+                                                  type: string
+                                                name:
+                                                  type: string
+                                                optional:
+                                                  type: boolean
+                                            fieldRef:
+                                              type: object
+                                              properties:
+                                                apiVersion:
+                                                  type: string
+                                                fieldPath:
+                                                  type: string
+                                            fileKeyRef:
+                                              type: object
+                                              properties:
+                                                key:
+                                                  type: string
+                                                optional:
+                                                  type: boolean
+                                                path:
+                                                  type: string
+                                                volumeName:
+                                                  type: string
+                                            resourceFieldRef:
+                                              type: object
+                                              properties:
+                                                containerName:
+                                                  type: string
+                                                divisor:
+                                                  x-kubernetes-preserve-unknown-fields: true
+                                                resource:
+                                                  type: string
+                                            secretKeyRef:
+                                              type: object
+                                              properties:
+                                                key:
+                                                  type: string
+                                                name:
+                                                  type: string
+                                                optional:
+                                                  type: boolean
+                                  envFrom:
+                                    type: array
+                                    items:
+                                      type: object
+                                      properties:
+                                        configMapRef:
+                                          type: object
+                                          properties:
+                                            name:
+                                              type: string
+                                            optional:
+                                              type: boolean
+                                        prefix:
+                                          type: string
+                                        secretRef:
+                                          type: object
+                                          properties:
+                                            name:
+                                              type: string
+                                            optional:
+                                              type: boolean
+                                  image:
+                                    type: string
+                                  imagePullPolicy:
+                                    type: string
+                                  lifecycle:
+                                    type: object
+                                    properties:
+                                      postStart:
+                                        type: object
+                                        properties:
+                                          exec:
+                                            type: object
+                                            properties:
+                                              command:
+                                                type: array
+                                                items:
+                                                  type: string
+                                          httpGet:
+                                            type: object
+                                            properties:
+                                              host:
+                                                type: string
+                                              httpHeaders:
+                                                type: array
+                                                items:
+                                                  type: object
+                                                  properties:
+                                                    name:
+                                                      type: string
+                                                    value:
+                                                      type: string
+                                              path:
+                                                type: string
+                                              port:
+                                                x-kubernetes-int-or-string: true
+                                              scheme:
+                                                type: string
+                                          sleep:
+                                            type: object
+                                            properties:
+                                              seconds:
+                                                type: integer
+                                                format: int64
+                                          tcpSocket:
+                                            type: object
+                                            properties:
+                                              host:
+                                                type: string
+                                              port:
+                                                x-kubernetes-int-or-string: true
+                                      preStop:
+                                        type: object
+                                        properties:
+                                          exec:
+                                            type: object
+                                            properties:
+                                              command:
+                                                type: array
+                                                items:
+                                                  type: string
+                                          httpGet:
+                                            type: object
+                                            properties:
+                                              host:
+                                                type: string
+                                              httpHeaders:
+                                                type: array
+                                                items:
+                                                  type: object
+                                                  properties:
+                                                    name:
+                                                      type: string
+                                                    value:
+                                                      type: string
+                                              path:
+                                                type: string
+                                              port:
+                                                x-kubernetes-int-or-string: true
+                                              scheme:
+                                                type: string
+                                          sleep:
+                                            type: object
+                                            properties:
+                                              seconds:
+                                                type: integer
+                                                format: int64
+                                          tcpSocket:
+                                            type: object
+                                            properties:
+                                              host:
+                                                type: string
+                                              port:
+                                                x-kubernetes-int-or-string: true
+                                      stopSignal:
+                                        type: string
+                                  livenessProbe:
+                                    type: object
+                                    properties:
+                                      exec:
+                                        type: object
+                                        properties:
+                                          command:
+                                            type: array
+                                            items:
+                                              type: string
+                                      failureThreshold:
+                                        type: integer
+                                        format: int32
+                                      grpc:
+                                        type: object
+                                        properties:
+                                          port:
+                                            type: integer
+                                            format: int32
+                                          service:
+                                            type: string
+                                      httpGet:
+                                        type: object
+                                        properties:
+                                          host:
+                                            type: string
+                                          httpHeaders:
+                                            type: array
+                                            items:
+                                              type: object
+                                              properties:
+                                                name:
+                                                  type: string
+                                                value:
+                                                  type: string
+                                          path:
+                                            type: string
+                                          port:
+                                            x-kubernetes-int-or-string: true
+                                          scheme:
+                                            type: string
+                                      initialDelaySeconds:
+                                        type: integer
+                                        format: int32
+                                      periodSeconds:
+                                        type: integer
+                                        format: int32
+                                      successThreshold:
+                                        type: integer
+                                        format: int32
+                                      tcpSocket:
+                                        type: object
+                                        properties:
+                                          host:
+                                            type: string
+                                          port:
+                                            x-kubernetes-int-or-string: true
+                                      terminationGracePeriodSeconds:
+                                        type: integer
+                                        format: int64
+                                      timeoutSeconds:
+                                        type: integer
+                                        format: int32
+                                  name:
+                                    type: string
+                                  ports:
+                                    type: array
+                                    items:
+                                      type: object
+                                      properties:
+                                        containerPort:
+                                          type: integer
+                                          format: int32
+                                        hostIP:
+                                          type: string
+                                        hostPort:
+                                          type: integer
+                                          format: int32
+                                        name:
+                                          type: string
+                                        protocol:
+                                          type: string
+                                  readinessProbe:
+                                    type: object
+                                    properties:
+                                      exec:
+                                        type: object
+                                        properties:
+                                          command:
+                                            type: array
+                                            items:
+                                              type: string
+                                      failureThreshold:
+                                        type: integer
+                                        format: int32
+                                      grpc:
+                                        type: object
+                                        properties:
+                                          port:
+                                            type: integer
+                                            format: int32
+                                          service:
+                                            type: string
+                                      httpGet:
+                                        type: object
+                                        properties:
+                                          host:
+                                            type: string
+                                          httpHeaders:
+                                            type: array
+                                            items:
+                                              type: object
+                                              properties:
+                                                name:
+                                                  type: string
+                                                value:
+                                                  type: string
+                                          path:
+                                            type: string
+                                          port:
+                                            x-kubernetes-int-or-string: true
+                                          scheme:
+                                            type: string
+                                      initialDelaySeconds:
+                                        type: integer
+                                        format: int32
+                                      periodSeconds:
+                                        type: integer
+                                        format: int32
+                                      successThreshold:
+                                        type: integer
+                                        format: int32
+                                      tcpSocket:
+                                        type: object
+                                        properties:
+                                          host:
+                                            type: string
+                                          port:
+                                            x-kubernetes-int-or-string: true
+                                      terminationGracePeriodSeconds:
+                                        type: integer
+                                        format: int64
+                                      timeoutSeconds:
+                                        type: integer
+                                        format: int32
+                                  resizePolicy:
+                                    type: array
+                                    items:
+                                      type: object
+                                      properties:
+                                        resourceName:
+                                          type: string
+                                        restartPolicy:
+                                          type: string
+                                  resources:
+                                    type: object
+                                    properties:
+                                      claims:
+                                        type: array
+                                        items:
+                                          type: object
+                                          properties:
+                                            name:
+                                              type: string
+                                            request:
+                                              type: string
+                                      limits:
+                                        type: object
+                                        additionalProperties:
+                                          x-kubernetes-preserve-unknown-fields: true
+                                      requests:
+                                        type: object
+                                        additionalProperties:
+                                          x-kubernetes-preserve-unknown-fields: true
+                                  restartPolicy:
+                                    type: string
+                                  restartPolicyRules:
+                                    type: array
+                                    items:
+                                      type: object
+                                      properties:
+                                        action:
+                                          type: string
+                                        exitCodes:
+                                          type: object
+                                          properties:
+                                            operator:
+                                              type: string
+                                            values:
+                                              type: array
+                                              items:
+                                                type: integer
+                                                format: int32
+                                  securityContext:
+                                    type: object
+                                    properties:
+                                      allowPrivilegeEscalation:
+                                        type: boolean
+                                      appArmorProfile:
+                                        type: object
+                                        properties:
+                                          localhostProfile:
+                                            type: string
+                                          type:
+                                            type: string
+                                      capabilities:
+                                        type: object
+                                        properties:
+                                          add:
+                                            type: array
+                                            items:
+                                              type: string
+                                          drop:
+                                            type: array
+                                            items:
+                                              type: string
+                                      privileged:
+                                        type: boolean
+                                      procMount:
+                                        type: string
+                                      readOnlyRootFilesystem:
+                                        type: boolean
+                                      runAsGroup:
+                                        type: integer
+                                        format: int64
+                                      runAsNonRoot:
+                                        type: boolean
+                                      runAsUser:
+                                        type: integer
+                                        format: int64
+                                      seLinuxOptions:
+                                        type: object
+                                        properties:
+                                          level:
+                                            type: string
+                                          role:
+                                            type: string
+                                          type:
+                                            type: string
+                                          user:
+                                            type: string
+                                      seccompProfile:
+                                        type: object
+                                        properties:
+                                          localhostProfile:
+                                            type: string
+                                          type:
+                                            type: string
+                                      windowsOptions:
+                                        type: object
+                                        properties:
+                                          gmsaCredentialSpec:
+                                            type: string
+                                          gmsaCredentialSpecName:
+                                            type: string
+                                          hostProcess:
+                                            type: boolean
+                                          runAsUserName:
+                                            type: string
+                                  startupProbe:
+                                    type: object
+                                    properties:
+                                      exec:
+                                        type: object
+                                        properties:
+                                          command:
+                                            type: array
+                                            items:
+                                              type: string
+                                      failureThreshold:
+                                        type: integer
+                                        format: int32
+                                      grpc:
+                                        type: object
+                                        properties:
+                                          port:
+                                            type: integer
+                                            format: int32
+                                          service:
+                                            type: string
+                                      httpGet:
+                                        type: object
+                                        properties:
+                                          host:
+                                            type: string
+                                          httpHeaders:
+                                            type: array
+                                            items:
+                                              type: object
+                                              properties:
+                                                name:
+                                                  type: string
+                                                value:
+                                                  type: string
+                                          path:
+                                            type: string
+                                          port:
+                                            x-kubernetes-int-or-string: true
+                                          scheme:
+                                            type: string
+                                      initialDelaySeconds:
+                                        type: integer
+                                        format: int32
+                                      periodSeconds:
+                                        type: integer
+                                        format: int32
+                                      successThreshold:
+                                        type: integer
+                                        format: int32
+                                      tcpSocket:
+                                        type: object
+                                        properties:
+                                          host:
+                                            type: string
+                                          port:
+                                            x-kubernetes-int-or-string: true
+                                      terminationGracePeriodSeconds:
+                                        type: integer
+                                        format: int64
+                                      timeoutSeconds:
+                                        type: integer
+                                        format: int32
+                                  stdin:
+                                    type: boolean
+                                  stdinOnce:
+                                    type: boolean
+                                  terminationMessagePath:
+                                    type: string
+                                  terminationMessagePolicy:
+                                    type: string
+                                  tty:
+                                    type: boolean
+                                  volumeDevices:
+                                    type: array
+                                    items:
+                                      type: object
+                                      properties:
+                                        devicePath:
+                                          type: string
+                                        name:
+                                          type: string
+                                  volumeMounts:
+                                    type: array
+                                    items:
+                                      type: object
+                                      properties:
+                                        mountPath:
+                                          type: string
+                                        mountPropagation:
+                                          type: string
+                                        name:
+                                          type: string
+                                        readOnly:
+                                          type: boolean
+                                        recursiveReadOnly:
+                                          type: string
+                                        subPath:
+                                          type: string
+                                        subPathExpr:
+                                          type: string
+                                  workingDir:
+                                    type: string
+                            nodeName:
+                              type: string
+                            nodeSelector:
+                              type: object
+                              additionalProperties:
+                                type: string
+                            os:
+                              type: object
+                              properties:
+                                name:
+                                  type: string
+                            overhead:
+                              type: object
+                              additionalProperties:
+                                x-kubernetes-preserve-unknown-fields: true
+                            preemptionPolicy:
+                              type: string
+                            priority:
+                              type: integer
+                              format: int32
+                            priorityClassName:
+                              type: string
+                            readinessGates:
+                              type: array
+                              items:
+                                type: object
+                                properties:
+                                  conditionType:
+                                    type: string
+                            resourceClaims:
+                              type: array
+                              items:
+                                type: object
+                                properties:
+                                  name:
+                                    type: string
+                                  resourceClaimName:
+                                    type: string
+                                  resourceClaimTemplateName:
+                                    type: string
+                            resources:
+                              type: object
+                              properties:
+                                claims:
+                                  type: array
+                                  items:
+                                    type: object
+                                    properties:
+                                      name:
+                                        type: string
+                                      request:
+                                        type: string
+                                limits:
+                                  type: object
+                                  additionalProperties:
+                                    x-kubernetes-preserve-unknown-fields: true
+                                requests:
+                                  type: object
+                                  additionalProperties:
+                                    x-kubernetes-preserve-unknown-fields: true
+                            restartPolicy:
+                              type: string
+                            runtimeClassName:
+                              type: string
+                            schedulerName:
+                              type: string
+                            schedulingGates:
+                              type: array
+                              items:
+                                type: object
+                                properties:
+                                  name:
+                                    type: string
+                            schedulingGroup:
+                              type: object
+                              properties:
+                                podGroupName:
+                                  type: string
+                            securityContext:
+                              type: object
+                              properties:
+                                appArmorProfile:
+                                  type: object
+                                  properties:
+                                    localhostProfile:
+                                      type: string
+                                    type:
+                                      type: string
+                                fsGroup:
+                                  type: integer
+                                  format: int64
+                                fsGroupChangePolicy:
+                                  type: string
+                                runAsGroup:
+                                  type: integer
+                                  format: int64
+                                runAsNonRoot:
+                                  type: boolean
+                                runAsUser:
+                                  type: integer
+                                  format: int64
+                                seLinuxChangePolicy:
+                                  type: string
+                                seLinuxOptions:
+                                  type: object
+                                  properties:
+                                    level:
+                                      type: string
+                                    role:
+                                      type: string
+                                    type:
+                                      type: string
+                                    user:
+                                      type: string
+                                seccompProfile:
+                                  type: object
+                                  properties:
+                                    localhostProfile:
+                                      type: string
+                                    type:
+                                      type: string
+                                supplementalGroups:
+                                  type: array
+                                  items:
+                                    type: integer
+                                    format: int64
+                                supplementalGroupsPolicy:
+                                  type: string
+                                sysctls:
+                                  type: array
+                                  items:
+                                    type: object
+                                    properties:
+                                      name:
+                                        type: string
+                                      value:
+                                        type: string
+                                windowsOptions:
+                                  type: object
+                                  properties:
+                                    gmsaCredentialSpec:
+                                      type: string
+                                    gmsaCredentialSpecName:
+                                      type: string
+                                    hostProcess:
+                                      type: boolean
+                                    runAsUserName:
+                                      type: string
+                            serviceAccount:
+                              type: string
+                            serviceAccountName:
+                              type: string
+                            setHostnameAsFQDN:
+                              type: boolean
+                            shareProcessNamespace:
+                              type: boolean
+                            subdomain:
+                              type: string
+                            terminationGracePeriodSeconds:
+                              type: integer
+                              format: int64
+                            tolerations:
+                              type: array
+                              items:
+                                type: object
+                                properties:
+                                  effect:
+                                    type: string
+                                  key:
+                                    type: string
+                                  operator:
+                                    type: string
+                                  tolerationSeconds:
+                                    type: integer
+                                    format: int64
+                                  value:
+                                    type: string
+                            topologySpreadConstraints:
+                              type: array
+                              items:
+                                type: object
+                                properties:
+                                  labelSelector:
+                                    type: object
+                                    properties:
+                                      matchExpressions:
+                                        type: array
+                                        items:
+                                          type: object
+                                          properties:
+                                            key:
+                                              type: string
+                                            operator:
+                                              type: string
+                                            values:
+                                              type: array
+                                              items:
+                                                type: string
+                                      matchLabels:
+                                        type: object
+                                        additionalProperties:
+                                          type: string
+                                  matchLabelKeys:
+                                    type: array
+                                    items:
+                                      type: string
+                                  maxSkew:
+                                    type: integer
+                                    format: int32
+                                  minDomains:
+                                    type: integer
+                                    format: int32
+                                  nodeAffinityPolicy:
+                                    type: string
+                                  nodeTaintsPolicy:
+                                    type: string
+                                  topologyKey:
+                                    type: string
+                                  whenUnsatisfiable:
+                                    type: string
+                            volumes:
+                              type: array
+                              items:
+                                type: object
+                                properties:
+                                  awsElasticBlockStore:
+                                    type: object
+                                    properties:
+                                      fsType:
+                                        type: string
+                                      partition:
+                                        type: integer
+                                        format: int32
+                                      readOnly:
+                                        type: boolean
+                                      volumeID:
+                                        type: string
+                                  azureDisk:
+                                    type: object
+                                    properties:
+                                      cachingMode:
+                                        type: string
+                                      diskName:
+                                        type: string
+                                      diskURI:
+                                        type: string
+                                      fsType:
+                                        type: string
+                                      kind:
+                                        type: string
+                                      readOnly:
+                                        type: boolean
+                                  azureFile:
+                                    type: object
+                                    properties:
+                                      readOnly:
+                                        type: boolean
+                                      secretName:
+                                        type: string
+                                      shareName:
+                                        type: string
+                                  cephfs:
+                                    type: object
+                                    properties:
+                                      monitors:
+                                        type: array
+                                        items:
+                                          type: string
+                                      path:
+                                        type: string
+                                      readOnly:
+                                        type: boolean
+                                      secretFile:
+                                        type: string
+                                      secretRef:
+                                        type: object
+                                        properties:
+                                          name:
+                                            type: string
+                                      user:
+                                        type: string
+                                  cinder:
+                                    type: object
+                                    properties:
+                                      fsType:
+                                        type: string
+                                      readOnly:
+                                        type: boolean
+                                      secretRef:
+                                        type: object
+                                        properties:
+                                          name:
+                                            type: string
+                                      volumeID:
+                                        type: string
+                                  configMap:
+                                    type: object
+                                    properties:
+                                      defaultMode:
+                                        type: integer
+                                        format: int32
+                                      items:
+                                        type: array
+                                        items:
+                                          type: object
+                                          properties:
+                                            key:
+                                              type: string
+                                            mode:
+                                              type: integer
+                                              format: int32
+                                            path:
+                                              type: string
+                                      name:
+                                        type: string
+                                      optional:
+                                        type: boolean
+                                  csi:
+                                    type: object
+                                    properties:
+                                      driver:
+                                        type: string
+                                      fsType:
+                                        type: string
+                                      nodePublishSecretRef:
+                                        type: object
+                                        properties:
+                                          name:
+                                            type: string
+                                      readOnly:
+                                        type: boolean
+                                      volumeAttributes:
+                                        type: object
+                                        additionalProperties:
+                                          type: string
+                                  downwardAPI:
+                                    type: object
+                                    properties:
+                                      defaultMode:
+                                        type: integer
+                                        format: int32
+                                      items:
+                                        type: array
+                                        items:
+                                          type: object
+                                          properties:
+                                            fieldRef:
+                                              type: object
+                                              properties:
+                                                apiVersion:
+                                                  type: string
+                                                fieldPath:
+                                                  type: string
+                                            mode:
+                                              type: integer
+                                              format: int32
+                                            path:
+                                              type: string
+                                            resourceFieldRef:
+                                              type: object
+                                              properties:
+                                                containerName:
+                                                  type: string
+                                                divisor:
+                                                  x-kubernetes-preserve-unknown-fields: true
+                                                resource:
+                                                  type: string
+                                  emptyDir:
+                                    type: object
+                                    properties:
+                                      medium:
+                                        type: string
+                                      sizeLimit:
+                                        x-kubernetes-preserve-unknown-fields: true
+                                  ephemeral:
+                                    type: object
+                                    properties:
+                                      volumeClaimTemplate:
+                                        type: object
+                                        properties:
+                                          metadata:
+                                            type: object
+                                            properties:
+                                              annotations:
+                                                type: object
+                                                additionalProperties:
+                                                  type: string
+                                              creationTimestamp:
+                                                type: string
+                                              labels:
+                                                type: object
+                                                additionalProperties:
+                                                  type: string
+                                              name:
+                                                type: string
+                                          spec:
+                                            type: object
+                                            properties:
+                                              accessModes:
+                                                type: array
+                                                items:
+                                                  type: string
+                                              dataSource:
+                                                type: object
+                                                properties:
+                                                  apiGroup:
+                                                    type: string
+                                                  kind:
+                                                    type: string
+                                                  name:
+                                                    type: string
+                                              dataSourceRef:
+                                                type: object
+                                                properties:
+                                                  apiGroup:
+                                                    type: string
+                                                  kind:
+                                                    type: string
+                                                  name:
+                                                    type: string
+                                                  namespace:
+                                                    type: string
+                                              resources:
+                                                type: object
+                                                properties:
+                                                  limits:
+                                                    type: object
+                                                    additionalProperties:
+                                                      x-kubernetes-preserve-unknown-fields: true
+                                                  requests:
+                                                    type: object
+                                                    additionalProperties:
+                                                      x-kubernetes-preserve-unknown-fields: true
+                                              selector:
+                                                type: object
+                                                properties:
+                                                  matchExpressions:
+                                                    type: array
+                                                    items:
+                                                      type: object
+                                                      properties:
+                                                        key:
+                                                          type: string
+                                                        operator:
+                                                          type: string
+                                                        values:
+                                                          type: array
+                                                          items:
+                                                            type: string
+                                                  matchLabels:
+                                                    type: object
+                                                    additionalProperties:
+                                                      type: string
+                                              storageClassName:
+                                                type: string
+                                              volumeAttributesClassName:
+                                                type: string
+                                              volumeMode:
+                                                type: string
+                                              volumeName:
+                                                type: string
+                                  fc:
+                                    type: object
+                                    properties:
+                                      fsType:
+                                        type: string
+                                      lun:
+                                        type: integer
+                                        format: int32
+                                      readOnly:
+                                        type: boolean
+                                      targetWWNs:
+                                        type: array
+                                        items:
+                                          type: string
+                                      wwids:
+                                        type: array
+                                        items:
+                                          type: string
+                                  flexVolume:
+                                    type: object
+                                    properties:
+                                      driver:
+                                        type: string
+                                      fsType:
+                                        type: string
+                                      options:
+                                        type: object
+                                        additionalProperties:
+                                          type: string
+                                      readOnly:
+                                        type: boolean
+                                      secretRef:
+                                        type: object
+                                        properties:
+                                          name:
+                                            type: string
+                                  flocker:
+                                    type: object
+                                    properties:
+                                      datasetName:
+                                        type: string
+                                      datasetUUID:
+                                        type: string
+                                  gcePersistentDisk:
+                                    type: object
+                                    properties:
+                                      fsType:
+                                        type: string
+                                      partition:
+                                        type: integer
+                                        format: int32
+                                      pdName:
+                                        type: string
+                                      readOnly:
+                                        type: boolean
+                                  gitRepo:
+                                    type: object
+                                    properties:
+                                      directory:
+                                        type: string
+                                      repository:
+                                        type: string
+                                      revision:
+                                        type: string
+                                  glusterfs:
+                                    type: object
+                                    properties:
+                                      endpoints:
+                                        type: string
+                                      path:
+                                        type: string
+                                      readOnly:
+                                        type: boolean
+                                  hostPath:
+                                    type: object
+                                    properties:
+                                      path:
+                                        type: string
+                                      type:
+                                        type: string
+                                  image:
+                                    type: object
+                                    properties:
+                                      pullPolicy:
+                                        type: string
+                                      reference:
+                                        type: string
+                                  iscsi:
+                                    type: object
+                                    properties:
+                                      chapAuthDiscovery:
+                                        type: boolean
+                                      chapAuthSession:
+                                        type: boolean
+                                      fsType:
+                                        type: string
+                                      initiatorName:
+                                        type: string
+                                      iqn:
+                                        type: string
+                                      iscsiInterface:
+                                        type: string
+                                      lun:
+                                        type: integer
+                                        format: int32
+                                      portals:
+                                        type: array
+                                        items:
+                                          type: string
+                                      readOnly:
+                                        type: boolean
+                                      secretRef:
+                                        type: object
+                                        properties:
+                                          name:
+                                            type: string
+                                      targetPortal:
+                                        type: string
+                                  name:
+                                    type: string
+                                  nfs:
+                                    type: object
+                                    properties:
+                                      path:
+                                        type: string
+                                      readOnly:
+                                        type: boolean
+                                      server:
+                                        type: string
+                                  persistentVolumeClaim:
+                                    type: object
+                                    properties:
+                                      claimName:
+                                        type: string
+                                      readOnly:
+                                        type: boolean
+                                  photonPersistentDisk:
+                                    type: object
+                                    properties:
+                                      fsType:
+                                        type: string
+                                      pdID:
+                                        type: string
+                                  portworxVolume:
+                                    type: object
+                                    properties:
+                                      fsType:
+                                        type: string
+                                      readOnly:
+                                        type: boolean
+                                      volumeID:
+                                        type: string
+                                  projected:
+                                    type: object
+                                    properties:
+                                      defaultMode:
+                                        type: integer
+                                        format: int32
+                                      sources:
+                                        type: array
+                                        items:
+                                          type: object
+                                          properties:
+                                            clusterTrustBundle:
+                                              type: object
+                                              properties:
+                                                labelSelector:
+                                                  type: object
+                                                  properties:
+                                                    matchExpressions:
+                                                      type: array
+                                                      items:
+                                                        type: object
+                                                        properties:
+                                                          key:
+                                                            type: string
+                                                          operator:
+                                                            type: string
+                                                          values:
+                                                            type: array
+                                                            items:
+                                                              type: string
+                                                    matchLabels:
+                                                      type: object
+                                                      additionalProperties:
+                                                        type: string
+                                                name:
+                                                  type: string
+                                                optional:
+                                                  type: boolean
+                                                path:
+                                                  type: string
+                                                signerName:
+                                                  type: string
+                                            configMap:
+                                              type: object
+                                              properties:
+                                                items:
+                                                  type: array
+                                                  items:
+                                                    type: object
+                                                    properties:
+                                                      key:
+                                                        type: string
+                                                      mode:
+                                                        type: integer
+                                                        format: int32
+                                                      path:
+                                                        type: string
+                                                name:
+                                                  type: string
+                                                optional:
+                                                  type: boolean
+                                            downwardAPI:
+                                              type: object
+                                              properties:
+                                                items:
+                                                  type: array
+                                                  items:
+                                                    type: object
+                                                    properties:
+                                                      fieldRef:
+                                                        type: object
+                                                        properties:
+                                                          apiVersion:
+                                                            type: string
+                                                          fieldPath:
+                                                            type: string
+                                                      mode:
+                                                        type: integer
+                                                        format: int32
+                                                      path:
+                                                        type: string
+                                                      resourceFieldRef:
+                                                        type: object
+                                                        properties:
+                                                          containerName:
+                                                            type: string
+                                                          divisor:
+                                                            x-kubernetes-preserve-unknown-fields: true
+                                                          resource:
+                                                            type: string
+                                            podCertificate:
+                                              type: object
+                                              properties:
+                                                certificateChainPath:
+                                                  type: string
+                                                credentialBundlePath:
+                                                  type: string
+                                                keyPath:
+                                                  type: string
+                                                keyType:
+                                                  type: string
+                                                maxExpirationSeconds:
+                                                  type: integer
+                                                  format: int32
+                                                signerName:
+                                                  type: string
+                                                userAnnotations:
+                                                  type: object
+                                                  additionalProperties:
+                                                    type: string
+                                            secret:
+                                              type: object
+                                              properties:
+                                                items:
+                                                  type: array
+                                                  items:
+                                                    type: object
+                                                    properties:
+                                                      key:
+                                                        type: string
+                                                      mode:
+                                                        type: integer
+                                                        format: int32
+                                                      path:
+                                                        type: string
+                                                name:
+                                                  type: string
+                                                optional:
+                                                  type: boolean
+                                            serviceAccountToken:
+                                              type: object
+                                              properties:
+                                                audience:
+                                                  type: string
+                                                expirationSeconds:
+                                                  type: integer
+                                                  format: int64
+                                                path:
+                                                  type: string
+                                  quobyte:
+                                    type: object
+                                    properties:
+                                      group:
+                                        type: string
+                                      readOnly:
+                                        type: boolean
+                                      registry:
+                                        type: string
+                                      tenant:
+                                        type: string
+                                      user:
+                                        type: string
+                                      volume:
+                                        type: string
+                                  rbd:
+                                    type: object
+                                    properties:
+                                      fsType:
+                                        type: string
+                                      image:
+                                        type: string
+                                      keyring:
+                                        type: string
+                                      monitors:
+                                        type: array
+                                        items:
+                                          type: string
+                                      pool:
+                                        type: string
+                                      readOnly:
+                                        type: boolean
+                                      secretRef:
+                                        type: object
+                                        properties:
+                                          name:
+                                            type: string
+                                      user:
+                                        type: string
+                                  scaleIO:
+                                    type: object
+                                    properties:
+                                      fsType:
+                                        type: string
+                                      gateway:
+                                        type: string
+                                      protectionDomain:
+                                        type: string
+                                      readOnly:
+                                        type: boolean
+                                      secretRef:
+                                        type: object
+                                        properties:
+                                          name:
+                                            type: string
+                                      sslEnabled:
+                                        type: boolean
+                                      storageMode:
+                                        type: string
+                                      storagePool:
+                                        type: string
+                                      system:
+                                        type: string
+                                      volumeName:
+                                        type: string
+                                  secret:
+                                    type: object
+                                    properties:
+                                      defaultMode:
+                                        type: integer
+                                        format: int32
+                                      items:
+                                        type: array
+                                        items:
+                                          type: object
+                                          properties:
+                                            key:
+                                              type: string
+                                            mode:
+                                              type: integer
+                                              format: int32
+                                            path:
+                                              type: string
+                                      optional:
+                                        type: boolean
+                                      secretName:
+                                        type: string
+                                  storageos:
+                                    type: object
+                                    properties:
+                                      fsType:
+                                        type: string
+                                      readOnly:
+                                        type: boolean
+                                      secretRef:
+                                        type: object
+                                        properties:
+                                          name:
+                                            type: string
+                                      volumeName:
+                                        type: string
+                                      volumeNamespace:
+                                        type: string
+                                  vsphereVolume:
+                                    type: object
+                                    properties:
+                                      fsType:
+                                        type: string
+                                      storagePolicyID:
+                                        type: string
+                                      storagePolicyName:
+                                        type: string
+                                      volumePath:
+                                        type: string
+                      description: A whole PodTemplateSpec. The other fields are merged over it; the worker is the container
+                        named worker, else the first.
                   description: How the workers are deployed; the manager's defaults if unset.
                 virtualNodes:
                   type: integer
@@ -497,6 +2872,8 @@ spec:
                     - type
                   description: The config's conditions.
               description: The observed state.
+              default:
+                observedGeneration: 0
       subresources:
         status: {}
       additionalPrinterColumns:
