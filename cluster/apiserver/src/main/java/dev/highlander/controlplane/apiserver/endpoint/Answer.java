@@ -4,9 +4,11 @@ import dev.highlander.controlplane.apiserver.http.Exchange;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.zip.Deflater;
 import java.util.zip.GZIPOutputStream;
 
@@ -17,6 +19,7 @@ final class Answer {
 
     private final Exchange exchange;
     private final Map<String, String> headers = new LinkedHashMap<>();
+    private final List<List<String>> warnings = new ArrayList<>();
     private int status;
 
     Answer(Exchange exchange, String auditId) {
@@ -29,15 +32,9 @@ final class Answer {
         headers.put(name, value);
     }
 
-    /** Adds warnings for the user; kubectl prints them. */
-    void warnings(List<String> warnings) {
-        if (!warnings.isEmpty()) {
-            StringBuilder all = new StringBuilder(headers.getOrDefault("Warning", ""));
-            for (String warning : warnings) {
-                all.append(all.isEmpty() ? "" : ", ").append("299 - \"").append(escape(warning)).append('"');
-            }
-            headers.put("Warning", all.toString());
-        }
+    /** Adds warnings for the user; kubectl prints them. The list is read when the response begins, be that an error. */
+    void warnings(List<String> source) {
+        warnings.add(source);
     }
 
     /** Whether an answer has begun. */
@@ -68,7 +65,7 @@ final class Answer {
             sent = gzip(body);
             encoded();
         }
-        exchange.respond(status, headers, sent);
+        exchange.respond(status, allHeaders(), sent);
     }
 
     /** Whether a body of about this size is worth sending by {@link #large}. */
@@ -94,14 +91,23 @@ final class Answer {
     Exchange.Stream stream(int status, String contentType) throws IOException {
         headers.put("Content-Type", contentType);
         this.status = status;
-        return exchange.stream(status, headers);
+        return exchange.stream(status, allHeaders());
     }
 
     /** Begins an answer whose pieces each arrive at once. */
     Exchange.Stream live(int status, String contentType) throws IOException {
         headers.put("Content-Type", contentType);
         this.status = status;
-        return exchange.live(status, headers);
+        return exchange.live(status, allHeaders());
+    }
+
+    /** Each warning is sent once. */
+    private Map<String, String> allHeaders() {
+        if (!warnings.stream().allMatch(List::isEmpty)) {
+            headers.put("Warning", warnings.stream().flatMap(List::stream).distinct()
+                    .map(warning -> "299 - \"" + escape(warning) + "\"").collect(Collectors.joining(", ")));
+        }
+        return headers;
     }
 
     private static boolean accepts(Exchange exchange, String encoding) {

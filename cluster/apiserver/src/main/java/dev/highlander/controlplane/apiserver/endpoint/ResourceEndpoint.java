@@ -72,10 +72,12 @@ final class ResourceEndpoint {
             case "watch" -> watches.handle(request, exchange, answer, representation);
             case "create" -> {
                 WriteRequest write = Writes.read(request, registry, user, exchange, "CreateOptions");
+                answer.warnings(write.warnings());
                 results.send(write, verbs.create(write, Writes.decode(write, exchange)), exchange, answer);
             }
             case "update" -> {
                 WriteRequest write = Writes.read(request, registry, user, exchange, "UpdateOptions");
+                answer.warnings(write.warnings());
                 results.send(write, verbs.update(write, Writes.decode(write, exchange)), exchange, answer);
             }
             case "patch" -> patch(request, registry, user, exchange, answer);
@@ -106,6 +108,7 @@ final class ResourceEndpoint {
             Answer answer) throws IOException {
         PatchForm form = PatchForm.of(exchange, request.kind());
         WriteRequest write = Writes.patch(request, registry, user, exchange, form);
+        answer.warnings(write.warnings());
         if (form == PatchForm.APPLY) {
             results.send(write, verbs.apply(write, Configurations.read(write, write.kind(), exchange)), exchange,
                     answer);

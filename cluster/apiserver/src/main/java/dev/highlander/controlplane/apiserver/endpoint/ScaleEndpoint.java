@@ -47,16 +47,17 @@ final class ScaleEndpoint {
                 request.query().flag("pretty"),
                 Set.of(Form.OBJECT));
         ObjectNode scale = switch (request.verb()) {
-            case "get" -> ScaleForm.of(ObjectCodec.decode(verbs.get(kind, request.namespace(), request.name()), kind),
-                    paths);
+            case "get" -> read(request, paths);
             case "update" -> {
                 WriteRequest write = Writes.read(request, registry, user, exchange, "UpdateOptions");
+                answer.warnings(write.warnings());
                 ObjectNode wanted = Bodies.decode(scaleKind, exchange, write);
                 yield replicate(write, paths, _ -> wanted);
             }
             case "patch" -> {
                 PatchForm form = PatchForm.of(exchange, scaleKind);
                 WriteRequest write = Writes.patch(request, registry, user, exchange, form);
+                answer.warnings(write.warnings());
                 if (form == PatchForm.APPLY) {
                     ObjectNode wanted = applied(write, scaleKind, exchange);
                     yield replicate(write, paths, _ -> wanted);
@@ -67,6 +68,16 @@ final class ScaleEndpoint {
             default -> throw ApiStatus.methodNotAllowed();
         };
         answer.send(200, representation.encoding().mediaType(), ObjectPresenter.bytes(scale, representation));
+    }
+
+    private ObjectNode read(RequestInfo.Resource request, ScalePaths paths) {
+        Kind kind = request.kind();
+        ObjectNode object = ObjectCodec.decode(verbs.get(kind, request.namespace(), request.name()), kind);
+        if (kind.custom() && object.at(paths.specReplicas()).isMissingNode()) {
+            throw ApiStatus.internal(
+                    "the spec replicas field \"" + paths.specReplicas().replace('/', '.') + "\" does not exist");
+        }
+        return ScaleForm.of(object, paths);
     }
 
     /** A scale has nothing to apply but its number. */
@@ -96,7 +107,8 @@ final class ScaleEndpoint {
                         ObjectVerbs.MODIFIED);
             }
             int replicas = wanted.path("spec").path("replicas").asInt(0);
-            if (replicas < 0) {
+            // A custom resource reports this with its own errors.
+            if (replicas < 0 && !write.kind().custom()) {
                 Problems problems = new Problems();
                 problems.invalid(FieldPath.of("spec", "replicas"), TextNode.valueOf(Integer.toString(replicas)),
                         "must be greater than or equal to 0");

@@ -1,6 +1,7 @@
 package dev.highlander.controlplane.apiserver.expressions;
 
 import dev.highlander.controlplane.apiserver.schema.Addresses;
+import dev.highlander.controlplane.apiserver.schema.internal.GoSyntax;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
@@ -21,7 +22,8 @@ record Address(InetAddress inet) {
         boolean six = Addresses.isV6(text);
         if ((!six && !Addresses.isV4(text)) || (six && text.indexOf('.') >= 0)) {
             throw new IllegalArgumentException(
-                    "IP Address \"" + text + "\" parse error during conversion from string: unable to parse IP");
+                    "IP Address " + GoSyntax.quote(text)
+                    + " parse error during conversion from string: " + unparsable(text));
         }
         try {
             Address address = new Address(InetAddress.getByName(text));
@@ -32,6 +34,11 @@ record Address(InetAddress inet) {
         } catch (UnknownHostException e) {
             throw new IllegalArgumentException("unable to parse IP \"" + text + "\"", e);
         }
+    }
+
+    /** Go's message for a text that is no address. */
+    static String unparsable(String text) {
+        return "ParseAddr(" + GoSyntax.quote(text) + "): unable to parse IP";
     }
 
     static Address of(byte[] bytes) {

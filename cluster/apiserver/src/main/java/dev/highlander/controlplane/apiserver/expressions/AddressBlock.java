@@ -1,5 +1,8 @@
 package dev.highlander.controlplane.apiserver.expressions;
 
+import dev.highlander.controlplane.apiserver.schema.Addresses;
+import dev.highlander.controlplane.apiserver.schema.internal.GoSyntax;
+
 /**
  * A block of network addresses.
  *
@@ -13,25 +16,30 @@ record AddressBlock(Address address, int prefix) {
      * @throws IllegalArgumentException if it is none
      */
     static AddressBlock parse(String text) {
-        int slash = text.indexOf('/');
-        String length = text.substring(slash + 1);
-        boolean number = length.length() <= 3 && !length.isEmpty() && length.chars().allMatch(c -> c >= '0' && c <= '9')
-                && (length.length() == 1 || length.charAt(0) != '0');
-        if (slash < 0 || !number) {
-            throw malformed(text);
+        int slash = text.lastIndexOf('/');
+        if (slash < 0) {
+            throw malformed(text, "no '/'");
         }
-        Address address = Address.parse(text.substring(0, slash));
+        String given = text.substring(0, slash);
+        if (!Addresses.isV4(given) && !Addresses.isV6(given)) {
+            throw malformed(text, Address.unparsable(given));
+        }
+        String length = text.substring(slash + 1);
+        if (!length.matches("0|[1-9]\\d{0,8}")) {
+            throw malformed(text, "bad bits after slash: " + GoSyntax.quote(length));
+        }
+        Address address = Address.parse(given);
         int prefix = Integer.parseInt(length);
         if (prefix > address.bytes().length * 8) {
-            throw malformed(text);
+            throw malformed(text, "prefix length out of range");
         }
         return new AddressBlock(address, prefix);
     }
 
-    private static IllegalArgumentException malformed(String text) {
-        return new IllegalArgumentException(
-                "CIDR \"" + text
-                        + "\" parse error during conversion from string: it is no address with a prefix length");
+    /** Kubernetes says the first part twice. */
+    private static IllegalArgumentException malformed(String text, String why) {
+        return new IllegalArgumentException("network address parse error during conversion from string: ".repeat(2)
+                + "netip.ParsePrefix(" + GoSyntax.quote(text) + "): " + why);
     }
 
     boolean contains(Address other) {

@@ -9,6 +9,7 @@ import dev.cel.common.types.MapType;
 import dev.cel.common.types.SimpleType;
 import dev.cel.common.types.StructType;
 import dev.highlander.controlplane.apiserver.schema.Schema;
+import dev.highlander.controlplane.apiserver.schema.internal.Correlation;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.Map;
@@ -51,6 +52,9 @@ final class DeclaredTypes {
             case OBJECT -> struct(schema, path);
             case MAP -> {
                 Schema values = schema.values();
+                if (values != null && values.custom() && !Correlation.isDeclared(values)) {
+                    yield struct(schema, path);
+                }
                 CelType value = values == null ? null : declare(values, path + ".*");
                 yield value == null ? null : MapType.create(SimpleType.STRING, value);
             }

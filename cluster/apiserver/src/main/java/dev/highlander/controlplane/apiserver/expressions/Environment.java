@@ -5,6 +5,7 @@ import dev.cel.common.CelOptions;
 import dev.cel.common.CelValidationException;
 import dev.cel.common.types.CelType;
 import dev.cel.common.types.OptionalType;
+import dev.cel.common.types.SimpleType;
 import dev.cel.compiler.CelCompiler;
 import dev.cel.compiler.CelCompilerBuilder;
 import dev.cel.compiler.CelCompilerFactory;
@@ -13,6 +14,8 @@ import dev.cel.parser.CelStandardMacro;
 import dev.cel.runtime.CelEvaluationException;
 import dev.cel.runtime.CelRuntime;
 import dev.cel.runtime.CelRuntimeFactory;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** CEL with the functions that Kubernetes gives to its expressions. Made when the first expression is met: it takes a second. */
 final class Environment {
@@ -21,7 +24,7 @@ final class Environment {
     /** The value that stood there before. */
     static final String OLD_SELF = "oldSelf";
 
-    private static final CelOptions OPTIONS = CelOptions.current()
+    static final CelOptions OPTIONS = CelOptions.current()
             .enableOptionalSyntax(true)
             .enableHeterogeneousNumericComparisons(true)
             .comprehensionMaxIterations(Budget.OF_RULE)
@@ -44,14 +47,22 @@ final class Environment {
                         CelExtensions.bindings())
                 .addFunctionDeclarations(functions.declarations())
                 .build();
-        RUNTIME = CelRuntimeFactory.legacyCelRuntimeBuilder()
+        RUNTIME = Operators.addTo(CelRuntimeFactory.legacyCelRuntimeBuilder())
                 .setOptions(OPTIONS)
                 .addLibraries(CelExtensions.strings(), CelExtensions.optional(), CelExtensions.sets(OPTIONS))
                 .addFunctionBindings(functions.bindings())
                 .build();
     }
 
-    private final CelCompiler compiler;
+    private static final int MOST_SHARED = 1_000;
+    /** Compiling takes milliseconds, and rules on scalars recur: in a CRD's fields and versions, and at its first use. */
+    private static final Map<Shared, Expression> SHARED = new ConcurrentHashMap<>();
+
+    private final DeclaredTypes types;
+    private final CelType self;
+    private final boolean optionalOld;
+
+    private record Shared(CelType self, boolean optionalOld, String source, CelType result) {}
 
     /** A compiler with all functions and no variables yet. */
     static CelCompilerBuilder compiler() {
@@ -72,8 +83,10 @@ final class Environment {
         }
     }
 
-    private Environment(CelCompiler compiler) {
-        this.compiler = compiler;
+    private Environment(DeclaredTypes types, CelType self, boolean optionalOld) {
+        this.types = types;
+        this.self = self;
+        this.optionalOld = optionalOld;
     }
 
     /**
@@ -84,11 +97,7 @@ final class Environment {
      * @param optionalOld whether what stood there before may be asked for even if nothing did
      */
     static Environment of(DeclaredTypes types, CelType self, boolean optionalOld) {
-        CelCompilerBuilder builder = COMPILER.toCompilerBuilder();
-        builder.setTypeProvider(types.provider())
-                .addVar(SELF, self)
-                .addVar(OLD_SELF, optionalOld ? OptionalType.create(self) : self);
-        return new Environment(builder.build());
+        return new Environment(types, self, optionalOld);
     }
 
     /**
@@ -98,6 +107,24 @@ final class Environment {
      * @throws MalformedExpressionException if it makes no sense, or has a value of another type
      */
     Expression compile(String source, CelType result) {
+        if (!(self instanceof SimpleType)) {
+            return compileNow(source, result);
+        }
+        Shared key = new Shared(self, optionalOld, source, result);
+        Expression expression = SHARED.get(key);
+        if (expression == null) {
+            expression = compileNow(source, result);
+            if (SHARED.size() >= MOST_SHARED) {
+                SHARED.clear();
+            }
+            SHARED.put(key, expression);
+        }
+        return expression;
+    }
+
+    private Expression compileNow(String source, CelType result) {
+        CelCompiler compiler = COMPILER.toCompilerBuilder().setTypeProvider(types.provider()).addVar(SELF, self)
+                .addVar(OLD_SELF, optionalOld ? OptionalType.create(self) : self).build();
         try {
             CelAbstractSyntaxTree tree = compiler.compile(source).getAst();
             if (!tree.getResultType().equals(result)) {

@@ -18,7 +18,13 @@ import java.util.regex.Pattern;
  */
 record Expression(CelAbstractSyntaxTree tree, CelRuntime.Program program, boolean usesOld) {
     private static final Pattern PLACE = Pattern.compile("^evaluation error(?: at <input>:\\d+)?: ");
-    private static final Pattern NO_KEY = Pattern.compile("key '(.*)' is not present in map\\.");
+    /** The messages of the Java library, each with that of Kubernetes' Go library. */
+    private static final Map<Pattern, String> GO_WORDING = Map.of(
+            Pattern.compile("key '(.*)' is not present in map\\."), "no such key: $1",
+            Pattern.compile("Index out of bounds: (.*)"), "index out of bounds: $1",
+            Pattern.compile("long overflow"), "integer overflow",
+            Pattern.compile("/ by zero"), "division by zero",
+            Pattern.compile("No matching overload .*"), "no such overload");
 
     /** An evaluation that has come to no value. */
     static final class FailedException extends Exception {
@@ -60,7 +66,12 @@ record Expression(CelAbstractSyntaxTree tree, CelRuntime.Program program, boolea
             }
         }
         String message = PLACE.matcher(String.valueOf(failure.getMessage())).replaceFirst("");
-        Matcher noKey = NO_KEY.matcher(message);
-        return noKey.matches() ? "no such key: " + noKey.group(1) : message;
+        for (Map.Entry<Pattern, String> wording : GO_WORDING.entrySet()) {
+            Matcher matcher = wording.getKey().matcher(message);
+            if (matcher.matches()) {
+                return matcher.replaceFirst(wording.getValue());
+            }
+        }
+        return message;
     }
 }

@@ -30,6 +30,15 @@ record Rule(String source, Expression condition, boolean optionalOld, String mes
         return condition.usesOld() && !optionalOld;
     }
 
+    /** What to say if it has come to no value. */
+    String failure(String error) {
+        String name = message.isEmpty() ? source.strip() : message.strip();
+        return error.startsWith("no such overload")
+                ? "'" + error + "': call arguments did not match a supported operator, function or macro signature "
+                        + "for rule: " + name
+                : error + " evaluating rule: " + name;
+    }
+
     /** What to call it. */
     String words() {
         return message.isEmpty() ? "failed rule: " + source.strip() : message;

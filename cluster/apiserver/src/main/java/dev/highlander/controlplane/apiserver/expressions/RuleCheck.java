@@ -3,18 +3,20 @@ package dev.highlander.controlplane.apiserver.expressions;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import dev.cel.runtime.CelVariableResolver;
 import dev.highlander.controlplane.apiserver.schema.FieldPath;
 import dev.highlander.controlplane.apiserver.schema.FieldProblem;
 import dev.highlander.controlplane.apiserver.schema.Problems;
 import dev.highlander.controlplane.apiserver.schema.Schema;
+import dev.highlander.controlplane.apiserver.schema.internal.Correlation;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One walk through an object with all its rules. A rule that a value broke before already does not hinder changes elsewhere: it is
- * told only where the value has changed, or if it speaks of changes.
+ * One walk through an object with all its rules. A rule that an unchanged value fails is ratcheted to a warning, unless it is a
+ * transition rule or cannot be evaluated. A value without an old partner is unchanged if its nearest parent with one is.
  */
 final class RuleCheck {
     private static final int MAX_MESSAGE = 5 * 1024;
@@ -28,95 +30,100 @@ final class RuleCheck {
         this.problems = problems;
     }
 
-    void check(ValidationRules.Node root, ObjectNode object, @Nullable ObjectNode old) {
-        value(root, object, old, FieldPath.ROOT);
+    void check(ValidationRules.Node root, ObjectNode object, @Nullable ObjectNode old, boolean ratchet) {
+        Correlation whole = new Correlation(root.schema(), object, old);
+        value(root, whole, ratchet ? whole : null, FieldPath.ROOT);
     }
 
+    /** A default must be able to stay as it is, and to be new. */
     void checkDefault(ValidationRules.Node node, JsonNode value, FieldPath path) {
-        value(node, value, null, path);
+        Correlation fresh = new Correlation(node.schema(), value, null);
+        int before = problems.all().size();
+        value(node, new Correlation(node.schema(), value, value), null, path);
+        if (problems.all().size() == before) {
+            value(node, fresh, null, path);
+        }
     }
 
-    private void value(ValidationRules.Node node, JsonNode value, @Nullable JsonNode old, FieldPath path) {
-        if (value.isNull() || budget.isExhausted()) {
+    /** {@code parent} is the nearest one that has a partner, or null if nothing is ratcheted. */
+    private void value(ValidationRules.Node node, Correlation at, @Nullable Correlation parent, FieldPath path) {
+        JsonNode value = at.value();
+        if (value.isNull() || value.isMissingNode() || budget.isExhausted()) {
             return;
         }
-        JsonNode before = old == null || old.isNull() || old.isMissingNode() ? null : old;
-        if (!node.rules().isEmpty()) {
-            rules(node, value, before, path);
-        }
-        node.fields().forEach((name, field) -> {
-            JsonNode inner = value.get(name);
-            if (inner != null) {
-                value(field, inner, before == null ? null : before.get(name), path.field(name));
-            }
-        });
+        Correlation nearest = parent != null && at.old() != null ? at : parent;
+        rules(node, at, nearest, path);
+        node.fields().forEach((name, field) -> value(field, at.field(name, field.schema()), nearest, path.field(name)));
         ValidationRules.Node items = node.items();
-        if (items != null) {
-            int index = 0;
-            for (JsonNode item : value) {
-                value(items, item, ValidationRules.counterpart(node.schema(), item, before), path.index(index++));
-            }
+        for (int i = 0; items != null && value.isArray() && i < value.size(); i++) {
+            value(items, at.item(i, items.schema()), nearest, path.index(i));
         }
         ValidationRules.Node values = node.values();
         if (values != null) {
-            for (Map.Entry<String, JsonNode> entry : value.properties()) {
-                value(values, entry.getValue(), before == null ? null : before.get(entry.getKey()),
-                        path.key(entry.getKey()));
-            }
+            value.fieldNames()
+                    .forEachRemaining(key -> value(values, at.field(key, values.schema()), nearest, path.key(key)));
         }
     }
 
-    private void rules(ValidationRules.Node node, JsonNode value, @Nullable JsonNode old, FieldPath path) {
-        Map<String, Object> variables = new HashMap<>();
-        Object before;
-        try {
-            variables.put(Environment.SELF, Values.of(value, node.schema()));
-            before = old == null ? null : Values.of(old, node.schema());
-        } catch (IllegalArgumentException e) {
-            report(FieldProblem.Kind.INVALID, path, node.schema(), String.valueOf(e.getMessage()));
-            return;
-        }
+    private void rules(ValidationRules.Node node, Correlation at, @Nullable Correlation nearest, FieldPath path) {
+        JsonNode old = at.old() == null || at.old().isNull() ? null : at.old();
+        Map<String, Object> converted = new HashMap<>();
         for (Rule rule : node.rules()) {
-            if (rule.needsOld() && before == null) {
+            if (rule.needsOld() && old == null) {
                 continue;
             }
-            if (rule.optionalOld()) {
-                variables.put(Environment.OLD_SELF, Optional.ofNullable(before));
-            } else if (before != null) {
-                variables.put(Environment.OLD_SELF, before);
-            }
-            rule(rule, node.schema(), variables, path, old != null && old.equals(value));
+            CelVariableResolver variables = name -> {
+                boolean self = name.equals(Environment.SELF);
+                JsonNode source = self ? at.value() : old;
+                if (!self && !name.equals(Environment.OLD_SELF)) {
+                    return Optional.empty();
+                }
+                Optional<Object> value = Optional.ofNullable(source)
+                        .map(given -> converted.computeIfAbsent(name, _ -> TypedValues.of(given, node.schema())));
+                return !self && rule.optionalOld() ? Optional.of(value) : value;
+            };
+            rule(rule, node.schema(), variables, path, nearest);
             if (budget.isExhausted()) {
-                report(FieldProblem.Kind.INVALID, path, node.schema(), OUT_OF_BUDGET);
+                report(problems, FieldProblem.Kind.INVALID, path, node.schema(), OUT_OF_BUDGET);
                 return;
             }
         }
     }
 
-    private void rule(Rule rule, Schema schema, Map<String, Object> variables, FieldPath path, boolean unchanged) {
+    private void rule(Rule rule, Schema schema, CelVariableResolver variables, FieldPath path,
+            @Nullable Correlation nearest) {
         budget.beginRule();
-        FieldProblem.Kind kind = rule.kind();
-        String words;
         try {
             if (Boolean.TRUE.equals(rule.condition().evaluate(variables, budget))) {
                 return;
             }
-            words = message(rule, variables);
         } catch (Expression.FailedException e) {
-            kind = FieldProblem.Kind.INVALID;
-            words = e.getMessage() + " evaluating rule: " + rule.words();
-        }
-        if (!budget.isExhausted() && !(unchanged && !rule.condition().usesOld())) {
-            FieldPath at = path;
-            for (Rule.Step step : rule.at()) {
-                at = step.key() ? at.key(step.name()) : at.field(step.name());
+            if (!budget.isExhausted()) {
+                report(problems, FieldProblem.Kind.INVALID, path, schema, rule.failure(String.valueOf(e.getMessage())));
             }
-            report(kind, at, schema, words);
+            return;
+        }
+        String words = message(rule, variables);
+        if (budget.isExhausted()) {
+            return;
+        }
+        FieldPath below = FieldPath.ROOT;
+        for (Rule.Step step : rule.at()) {
+            below = step.key() ? below.key(step.name()) : below.field(step.name());
+        }
+        // Kubernetes appends the steps as one name, so a leading key gets a dot too: spec.map.[key].
+        FieldPath at = rule.at().isEmpty() ? path : path.field(below.toString());
+        if (!rule.condition().usesOld() && nearest != null && nearest.isUnchanged()) {
+            Problems ratcheted = new Problems();
+            report(ratcheted, rule.kind(), at, schema, words);
+            problems.warn(ratcheted.all().getFirst().line());
+        } else {
+            report(problems, rule.kind(), at, schema, words);
         }
     }
 
     /** A message that cannot be made up, or that is none, gives way to the one that is written down. */
-    private String message(Rule rule, Map<String, Object> variables) {
+    private String message(Rule rule, CelVariableResolver variables) {
         Expression expression = rule.messageExpression();
         if (expression != null) {
             try {
@@ -131,7 +138,7 @@ final class RuleCheck {
         return rule.words();
     }
 
-    private void report(FieldProblem.Kind kind, FieldPath path, Schema schema, String words) {
+    private static void report(Problems problems, FieldProblem.Kind kind, FieldPath path, Schema schema, String words) {
         FieldPath shown = path.toString().isEmpty() ? FieldPath.of("<nil>") : path;
         TextNode type = TextNode.valueOf(schema.type().word());
         switch (kind) {

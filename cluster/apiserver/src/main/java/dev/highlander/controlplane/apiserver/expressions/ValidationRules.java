@@ -77,15 +77,26 @@ public final class ValidationRules {
      */
     public void validate(ObjectNode object, @Nullable ObjectNode old, Problems problems) {
         if (any) {
-            Node root = compiled;
-            if (root == null) {
-                // Definitions with rules that make no sense have been refused.
-                root = LargeStack.call(
-                        () -> compile(schema, FieldPath.ROOT, null, new RuleCompiler(schema, new Problems())));
-                compiled = root;
-            }
-            new RuleCheck(problems).check(root, object, old);
+            new RuleCheck(problems).check(root(), object, old, true);
         }
+    }
+
+    /** Like {@link #validate}, but unchanged values count too: Kubernetes 1.32 does not ratchet a write to the status. */
+    public void validateWithoutRatcheting(ObjectNode object, ObjectNode old, Problems problems) {
+        if (any) {
+            new RuleCheck(problems).check(root(), object, old, false);
+        }
+    }
+
+    private Node root() {
+        Node root = compiled;
+        if (root == null) {
+            // Definitions with rules that make no sense have been refused.
+            root = LargeStack
+                    .call(() -> compile(schema, FieldPath.ROOT, null, new RuleCompiler(schema, new Problems())));
+            compiled = root;
+        }
+        return root;
     }
 
     private static boolean has(Schema schema) {
@@ -105,12 +116,11 @@ public final class ValidationRules {
 
     private static Node compile(Schema schema, FieldPath path, @Nullable FieldPath loose, RuleCompiler compiler) {
         List<Rule> rules = compiler.compile(schema, path, loose);
-        FieldPath looseBelow = loose == null && schema.atomicMap() ? path : loose;
         Map<String, Node> fields = new LinkedHashMap<>();
         for (Map.Entry<String, Schema> field : schema.fields().entrySet()) {
             if (isOwn(schema, field) && has(field.getValue())) {
                 FieldPath below = path.field("properties").key(field.getKey());
-                fields.put(field.getKey(), compile(field.getValue(), below, looseBelow, compiler));
+                fields.put(field.getKey(), compile(field.getValue(), below, loose, compiler));
             }
         }
         Schema values = schema.values();
@@ -119,20 +129,7 @@ public final class ValidationRules {
         return new Node(schema, rules, fields,
                 items != null && has(items) ? compile(items, path.field("items"), looseItems, compiler) : null,
                 values != null && has(values)
-                        ? compile(values, path.field("additionalProperties"), looseBelow, compiler)
+                        ? compile(values, path.field("additionalProperties"), loose, compiler)
                         : null);
-    }
-
-    /** The item of an old list that is the same as one of the new list: the one with the same keys. */
-    static @Nullable JsonNode counterpart(Schema list, JsonNode item, @Nullable JsonNode old) {
-        if (old == null || list.listType() != Schema.ListType.MAP) {
-            return null;
-        }
-        for (JsonNode candidate : old) {
-            if (list.listKeys().stream().allMatch(key -> candidate.path(key).equals(item.path(key)))) {
-                return candidate;
-            }
-        }
-        return null;
     }
 }

@@ -89,7 +89,7 @@ public final class WriteFacts implements CelVariableResolver {
     }
 
     private static Object value(@Nullable JsonNode node) {
-        return Values.of(node == null ? NullNode.getInstance() : node, null);
+        return Values.of(node == null ? NullNode.getInstance() : node);
     }
 
     private static ResourceCheck requested(Subject subject, JsonNode request) {

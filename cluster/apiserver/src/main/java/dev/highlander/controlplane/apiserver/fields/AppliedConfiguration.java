@@ -6,16 +6,10 @@ import dev.highlander.controlplane.apiserver.schema.Schema;
 import dev.highlander.controlplane.apiserver.status.ApiStatus;
 import dev.highlander.controlplane.apiserver.status.StatusException;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /** What must be true of an applied configuration so that it can be told who owns what: known fields, and items with keys of their own. */
 public final class AppliedConfiguration {
-    private final List<String> faults = new ArrayList<>();
-
     private AppliedConfiguration() {}
 
     /**
@@ -27,57 +21,26 @@ public final class AppliedConfiguration {
      * @throws StatusException 400 with all that is wrong
      */
     public static void check(ObjectNode configuration, Schema schema, List<String> unknownFields) {
-        AppliedConfiguration checked = new AppliedConfiguration();
-        unknownFields.forEach(field -> checked.faults.add("." + field + ": field not declared in schema"));
-        checked.value(configuration, schema, "");
-        if (!checked.faults.isEmpty()) {
-            throw checked.refusal(configuration);
+        List<String> faults = new ArrayList<>();
+        unknownFields.forEach(field -> faults.add("." + field + ": field not declared in schema"));
+        faults.addAll(TypeCheck.ofConfiguration(configuration, schema));
+        if (!faults.isEmpty()) {
+            throw refusal("failed to create typed patch object", configuration, faults);
         }
     }
 
-    private StatusException refusal(ObjectNode configuration) {
-        JsonNode metadata = configuration.path("metadata");
-        String namespace = metadata.path("namespace").asText("");
-        String object = (namespace.isEmpty() ? "" : namespace + "/") + metadata.path("name").asText("") + "; "
-                + configuration.path("apiVersion").asText() + ", Kind=" + configuration.path("kind").asText();
-        String all = faults.size() == 1 ? faults.getFirst() : "errors:\n  " + String.join("\n  ", faults);
-        return ApiStatus.badRequest("failed to create typed patch object (" + object + "): " + all);
-    }
-
-    private void value(JsonNode value, @Nullable Schema schema, String path) {
-        switch (Ownable.of(schema, value)) {
-            case WHOLE -> {
-                // nothing inside is owned by itself
-            }
-            case FIELDS -> {
-                for (Map.Entry<String, JsonNode> entry : value.properties()) {
-                    value(entry.getValue(), Ownable.field(schema, entry.getKey()), path + "." + entry.getKey());
-                }
-            }
-            case ITEMS -> {
-                if (schema != null) {
-                    items(value, schema, path);
-                }
-            }
+    /** Refuses to apply anything to a custom resource that does not have the types of its schema, which has changed since. */
+    static void checkLive(ObjectNode live, Schema schema) {
+        List<String> faults = TypeCheck.ofObject(live, schema);
+        if (!faults.isEmpty()) {
+            throw refusal("failed to create typed live object", live, faults);
         }
     }
 
-    private void items(JsonNode list, Schema schema, String path) {
-        Set<String> seen = new HashSet<>();
-        int position = 0;
-        for (JsonNode item : list) {
-            String missing = PathElements.missingKey(schema, item);
-            String element = PathElements.item(schema, item, position);
-            if (missing != null) {
-                faults.add(
-                        path + ": element " + position + ": associative list with keys has an element that omits key "
-                                + "field \"" + missing + "\" (and doesn't have default value)");
-            } else if (!seen.add(element)) {
-                faults.add(path + ": duplicate entries for key " + PathElements.readable(element));
-            } else {
-                value(item, schema.items(), path + PathElements.readable(element));
-            }
-            position++;
-        }
+    private static StatusException refusal(String what, ObjectNode object, List<String> faults) {
+        JsonNode metadata = object.path("metadata");
+        return ApiStatus.badRequest(what + " (" + metadata.path("namespace").asText("") + "/"
+                + metadata.path("name").asText("") + "; " + object.path("apiVersion").asText() + ", Kind="
+                + object.path("kind").asText() + "): " + TypeCheck.message(faults));
     }
 }

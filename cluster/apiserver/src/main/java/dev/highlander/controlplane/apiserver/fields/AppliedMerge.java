@@ -16,6 +16,10 @@ import org.jspecify.annotations.Nullable;
 final class AppliedMerge {
     /** The merged value; neither argument is changed. */
     JsonNode merge(@Nullable JsonNode live, JsonNode applied, @Nullable Schema schema) {
+        if (applied.isNull() && live != null && !live.isEmpty() && Ownable.of(schema, live) != Ownable.WHOLE) {
+            // A null names no part, so it changes none.
+            return live.deepCopy();
+        }
         if (live == null || live.isNull() || live.getNodeType() != applied.getNodeType()) {
             return applied.deepCopy();
         }

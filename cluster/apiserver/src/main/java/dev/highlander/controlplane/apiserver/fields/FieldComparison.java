@@ -119,7 +119,14 @@ final class FieldComparison {
 
     private void value(@Nullable JsonNode before, @Nullable JsonNode after, @Nullable Schema schema, Cursor at) {
         Ownable ownable = Ownable.of(schema, after != null && !after.isNull() ? after : before);
-        if (ownable == Ownable.WHOLE || (isEmpty(before) && isEmpty(after)) || mixed(before, after)) {
+        if (mixed(before, after)) {
+            at.found(Change.MODIFIED);
+            // The fields of an object come or go with it.
+            fields(Ownable.of(schema, before) == Ownable.FIELDS ? before : null,
+                    Ownable.of(schema, after) == Ownable.FIELDS ? after : null, schema, at);
+            return;
+        }
+        if (ownable == Ownable.WHOLE || (isEmpty(before) && isEmpty(after))) {
             whole(before, after, at);
             return;
         }

@@ -10,8 +10,6 @@ import java.util.Map;
 /** The fields that others own and an apply would change. */
 final class FieldConflicts {
     private final Map<Owner, List<String>> byOwner = new LinkedHashMap<>();
-    private final Map<Owner, String> times = new LinkedHashMap<>();
-
     private FieldConflicts() {}
 
     static FieldConflicts find(ManagedFields managed, Owner applier, FieldSet taken) {
@@ -22,7 +20,6 @@ final class FieldConflicts {
                 List<String> paths = new ArrayList<>();
                 collect(contested, "", paths);
                 conflicts.byOwner.put(entry.owner(), paths);
-                conflicts.times.put(entry.owner(), entry.time());
             }
         }
         return conflicts;
@@ -65,17 +62,13 @@ final class FieldConflicts {
                 .exception();
     }
 
-    private String words(Owner owner) {
+    private static String words(Owner owner) {
         StringBuilder text = new StringBuilder("\"").append(owner.name()).append('"');
         if (!owner.subresource().isEmpty()) {
             text.append(" with subresource \"").append(owner.subresource()).append('"');
         }
         if (owner.operation() == Owner.Operation.UPDATE) {
             text.append(" using ").append(owner.apiVersion());
-            String time = times.getOrDefault(owner, "");
-            if (!time.isEmpty()) {
-                text.append(" at ").append(time);
-            }
         }
         return text.toString();
     }

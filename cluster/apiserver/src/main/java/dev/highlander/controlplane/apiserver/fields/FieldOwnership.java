@@ -47,7 +47,7 @@ public final class FieldOwnership {
     /** What writes to the main resource never set, where the kind keeps status apart. */
     public static final FieldSet STATUS = FieldSet.ofFields(List.of(List.of("status")));
 
-    /** What writes to the status of custom resources never set. */
+    /** Metadata and spec together. */
     public static final FieldSet METADATA_AND_SPEC = FieldSet.ofFields(List.of(List.of("metadata"), List.of("spec")));
 
     /** What writes to status never set. */
@@ -69,14 +69,17 @@ public final class FieldOwnership {
         if (live != null && isReset(sent) && owner.subresource().isEmpty()) {
             return;
         }
+        if (!canTrack(updated) || (live != null && !canTrack(live))) {
+            return;
+        }
         JsonNode start = sent == null || sent.isEmpty() || !owner.subresource().isEmpty() ? known : sent;
-        FieldComparison.Result changes = compare(live == null ? Normalizer.zero(schema) : live, updated);
+        FieldComparison.Result changes = compare(live == null ? Normalizer.zero(schema) : live, updated).without(reset);
         boolean untouched = known != null && known.equals(start) && changes.isEmpty();
         if (untouched) {
             metadata.set(MANAGED_FIELDS, known);
             return;
         }
-        ManagedFields managed = choose(start, known);
+        ManagedFields managed = current(choose(start, known));
         if (live != null && managed.entries().isEmpty()) {
             // Nobody tracked this object so far, and one update is not the whole story.
             return;
@@ -84,6 +87,11 @@ public final class FieldOwnership {
         record(managed, changes, owner, time);
         managed.capUpdaters();
         write(metadata, managed);
+    }
+
+    /** As in Kubernetes, a custom resource that does not have the types of its schema loses its owners. */
+    boolean canTrack(ObjectNode object) {
+        return TypeCheck.ofObject(object, schema).isEmpty();
     }
 
     /** All that the owned fields of a new object depend on: objects with equal outlines have the same. */
@@ -111,7 +119,7 @@ public final class FieldOwnership {
 
     /**
      * Records a change of the number of replicas through the scale subresource, in place. As Kubernetes does it: the writer of a
-     * new number owns it alone and without a time; a zero that stays zero loses its owners, because a scale does not show it.
+     * new number owns it alone and without a time, if it had an owner; a zero has none, because a scale does not show it.
      *
      * @param live the object as it stands
      * @param updated the object as it shall be
@@ -121,16 +129,16 @@ public final class FieldOwnership {
     public static void scale(ObjectNode live, ObjectNode updated, List<String> replicas, Owner writer) {
         JsonNode known = live.path(METADATA).get(MANAGED_FIELDS);
         ManagedFields managed = choose(known, known);
-        if (managed.entries().isEmpty()) {
+        FieldSet path = FieldSet.ofFields(List.of(replicas));
+        if (managed.entries().stream().allMatch(entry -> entry.fields().intersection(path).isEmpty())) {
             return;
         }
         String pointer = "/" + String.join("/", replicas);
         int before = live.at(pointer).asInt();
         int after = updated.at(pointer).asInt();
         if (before != after || after == 0) {
-            FieldSet path = FieldSet.ofFields(List.of(replicas));
             managed.changeOthers(null, fields -> fields.difference(path));
-            if (before != after) {
+            if (after != 0) {
                 ManagedFields.Entry previous = managed.find(writer);
                 managed.put(
                         new ManagedFields.Entry(writer, "", previous == null ? path : path.union(previous.fields())));
@@ -201,13 +209,14 @@ public final class FieldOwnership {
     public ObjectNode apply(@Nullable ObjectNode live, ObjectNode configuration, Owner owner, boolean force,
             String time) {
         ObjectNode before = withoutManagedFields(live == null ? Normalizer.zero(schema) : live);
+        AppliedConfiguration.checkLive(before, schema);
         ObjectNode wanted = withoutManagedFields(configuration);
         JsonNode known = live == null ? null : live.path(METADATA).get(MANAGED_FIELDS);
-        ManagedFields managed = choose(known, known);
+        ManagedFields managed = current(choose(known, known));
         if (live != null && managed.entries().isEmpty()) {
             managed.put(new ManagedFields.Entry(
-                    new Owner("before-first-apply", Owner.Operation.UPDATE, owner.apiVersion(), ""), "",
-                    ObjectFields.of(before, schema).recursiveDifference(reset).difference(SYSTEM_FIELDS)));
+                    new Owner("before-first-apply", Owner.Operation.UPDATE, owner.apiVersion(), owner.subresource()), "",
+                    compare(Normalizer.zero(schema), before).added().recursiveDifference(reset).difference(SYSTEM_FIELDS)));
         }
         ManagedFields.Entry last = managed.find(owner);
         FieldSet wantedFields = ObjectFields.of(wanted, schema).recursiveDifference(reset);
@@ -244,6 +253,14 @@ public final class FieldOwnership {
         }
         FieldSet lost = taken.union(changes.removed());
         managed.changeOthers(owner, fields -> fields.difference(lost));
+    }
+
+    /** Adapts owners to a CRD that may have changed since they were recorded. */
+    private ManagedFields current(ManagedFields managed) {
+        if (schema.custom()) {
+            managed.changeOthers(null, fields -> AtomicFields.collapse(fields, schema));
+        }
+        return managed;
     }
 
     private FieldComparison.Result compare(ObjectNode before, ObjectNode after) {

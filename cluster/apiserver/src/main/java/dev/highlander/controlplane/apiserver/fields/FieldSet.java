@@ -114,6 +114,13 @@ public final class FieldSet {
         return child;
     }
 
+    /** Forgets the children that hold no member, which would be written as if they were members. */
+    void dropEmptyChildren() {
+        if (!children.isEmpty()) {
+            children.values().removeIf(FieldSet::isEmpty);
+        }
+    }
+
     // Reading.
 
     /** Whether the path that led here is in the set. */

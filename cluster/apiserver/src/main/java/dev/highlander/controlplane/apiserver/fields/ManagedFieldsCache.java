@@ -26,7 +26,7 @@ public final class ManagedFieldsCache {
     public void record(FieldOwnership ownership, ObjectNode object, Owner owner, String time) {
         ObjectNode metadata = object.withObjectProperty("metadata");
         List<Object> outline = ownership.outline(object);
-        if (metadata.has("managedFields") || outline.size() > LARGEST) {
+        if (metadata.has("managedFields") || outline.size() > LARGEST || !ownership.canTrack(object)) {
             ownership.update(null, object, owner, time);
             return;
         }

@@ -40,6 +40,7 @@ final class ObjectFields {
                 below.makeMember();
             }
         }
+        at.dropEmptyChildren();
     }
 
     private static void items(JsonNode list, Schema schema, FieldSet at) {

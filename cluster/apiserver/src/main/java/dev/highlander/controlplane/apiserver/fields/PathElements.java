@@ -104,7 +104,7 @@ final class PathElements {
 
     private static @Nullable JsonNode keyValue(Schema list, JsonNode item, String name) {
         JsonNode value = item.get(name);
-        if (value != null && !value.isNull()) {
+        if (value != null) {
             return value;
         }
         Schema items = list.items();

@@ -2,6 +2,7 @@ package dev.highlander.controlplane.apiserver.fields;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.controlplane.apiserver.schema.Schema;
 import java.util.Map;
@@ -65,7 +66,7 @@ final class Pruning {
         return (ObjectNode) remove(object, doomed, schema);
     }
 
-    private static JsonNode remove(JsonNode value, FieldSet doomed, @Nullable Schema at) {
+    private JsonNode remove(JsonNode value, FieldSet doomed, @Nullable Schema at) {
         return switch (Ownable.of(at, value)) {
             case WHOLE -> value.deepCopy();
             case FIELDS -> fields(value, doomed, at);
@@ -73,7 +74,13 @@ final class Pruning {
         };
     }
 
-    private static JsonNode fields(JsonNode value, FieldSet doomed, @Nullable Schema at) {
+    /** In Kubernetes, what has lost all its parts becomes null. Only a custom resource can tell that from an empty value. */
+    private JsonNode rest(JsonNode value, FieldSet doomed, @Nullable Schema at) {
+        JsonNode rest = remove(value, doomed, at);
+        return schema.custom() && rest.isContainerNode() && rest.isEmpty() ? NullNode.instance : rest;
+    }
+
+    private JsonNode fields(JsonNode value, FieldSet doomed, @Nullable Schema at) {
         if (!(value instanceof ObjectNode object)) {
             return value.deepCopy();
         }
@@ -83,13 +90,13 @@ final class Pruning {
             if (below == null) {
                 left.set(entry.getKey(), entry.getValue().deepCopy());
             } else if (!below.isMember()) {
-                left.set(entry.getKey(), remove(entry.getValue(), below, Ownable.field(at, entry.getKey())));
+                left.set(entry.getKey(), rest(entry.getValue(), below, Ownable.field(at, entry.getKey())));
             }
         }
         return left;
     }
 
-    private static JsonNode items(JsonNode value, FieldSet doomed, Schema at) {
+    private JsonNode items(JsonNode value, FieldSet doomed, Schema at) {
         if (!(value instanceof ArrayNode list)) {
             return value.deepCopy();
         }
@@ -100,7 +107,7 @@ final class Pruning {
             if (below == null) {
                 left.add(item.deepCopy());
             } else if (!below.isMember()) {
-                left.add(remove(item, below, at.items()));
+                left.add(rest(item, below, at.items()));
             }
         }
         return left;

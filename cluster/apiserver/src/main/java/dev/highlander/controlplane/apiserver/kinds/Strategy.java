@@ -51,6 +51,11 @@ public interface Strategy {
      */
     default void validateByRules(ObjectNode object, @Nullable ObjectNode old, Problems problems) {}
 
+    /** Like {@link #validateByRules}, for a write to the status subresource. */
+    default void validateStatusByRules(ObjectNode object, ObjectNode old, Problems problems) {
+        validateByRules(object, old, problems);
+    }
+
     /** What the user should hear about an accepted object. */
     default List<String> warnings(ObjectNode object) {
         return List.of();

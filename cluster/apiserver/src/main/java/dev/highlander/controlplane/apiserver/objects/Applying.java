@@ -36,7 +36,12 @@ final class Applying {
             ObjectNode merged = ownership.apply(live, configuration, manager, request.options().force(),
                     rules.now().toString());
             try {
-                return decoder.convert(merged, FieldValidation.IGNORE).object();
+                if (!kind.custom()) {
+                    return decoder.convert(merged, FieldValidation.IGNORE).object();
+                }
+                // Kubernetes does not prune what is applied: a null in a field that is not nullable is an error.
+                ObjectNode head = merged.objectNode().set("metadata", merged.get("metadata"));
+                return decoder.convert(head, FieldValidation.IGNORE).object().setAll(merged.<ObjectNode>without("metadata"));
             } catch (DocumentException e) {
                 throw ApiStatus.badRequest(e.getMessage());
             }

@@ -85,7 +85,8 @@ final class ObjectRules {
         metadata.node().remove("generation");
         metadata.node().put("uid", uids.next());
         metadata.node().put("creationTimestamp", stamp());
-        if (kind.hasStatus() && !kind.strategy().keepsStatusOnCreate()) {
+        boolean dropsStatus = kind.hasStatus() && !kind.strategy().keepsStatusOnCreate();
+        if (dropsStatus && !kind.custom()) {
             object.remove("status");
         }
         dropRepeatedOwners(request, object);
@@ -97,6 +98,10 @@ final class ObjectRules {
         if (kind.strategy().hasGeneration()) {
             metadata.setGeneration(1);
         }
+        if (dropsStatus && kind.custom()) {
+            // With its defaults, which are not validated and come back below.
+            object.remove("status");
+        }
         kind.strategy().prepareForCreate(object);
         Normalizer.normalize(kind.schema(), object);
 
@@ -105,8 +110,7 @@ final class ObjectRules {
         Validator.validate(kind.schema(), object, problems);
         kind.strategy().validateByRules(object, null, problems);
         refuse(kind, metadata, problems.all());
-        admission.validate(admitted);
-        request.warnings().addAll(kind.strategy().warnings(object));
+        accept(request, admitted, object);
     }
 
     /**
@@ -124,17 +128,16 @@ final class ObjectRules {
         Metadata before = Metadata.of(old);
         metadata.keepSystemFieldsOf(before);
         metadata.keepField("resourceVersion", before);
-        if (status) {
-            keepAllButStatus(object, old, kind);
-            if (KEEP_LABELS.contains(kind.storage().collection())) {
-                Metadata.of(object).keepField("labels", before);
-            }
-        } else if (kind.hasStatus() && !own) {
-            keep(object, old, "status");
+        if (!kind.custom()) {
+            keepOtherParts(object, old, kind, status, own);
         }
         dropRepeatedOwners(request, object);
         Defaulter.fill(kind.schema(), object);
         recordOwners(request, object, old);
+        if (kind.custom()) {
+            // Its owners are worked out from all that was sent.
+            keepOtherParts(object, old, kind, status, own);
+        }
         AdmissionRequest admitted = admission(request, Operation.UPDATE, object, old);
         admission.mutate(admitted);
         Problems problems = new Problems();
@@ -157,11 +160,26 @@ final class ObjectRules {
             kind.strategy().validate(object, problems);
             kind.strategy().validateUpdate(object, old, problems);
         }
-        Validator.validate(kind.schema(), object, problems);
-        kind.strategy().validateByRules(object, old, problems);
+        if (status) {
+            Validator.validateStatusUpdate(kind.schema(), object, old, problems);
+            kind.strategy().validateStatusByRules(object, old, problems);
+        } else {
+            Validator.validateUpdate(kind.schema(), object, old, problems);
+            kind.strategy().validateByRules(object, old, problems);
+        }
+        request.warnings().addAll(problems.warnings());
         refuse(kind, metadata, introduced(kind, problems, old));
+        accept(request, admitted, object);
+    }
+
+    /** Lets admission refuse a valid object, which then takes the form in which it is read. */
+    private void accept(WriteRequest request, AdmissionRequest admitted, ObjectNode object) {
+        Kind kind = request.kind();
         admission.validate(admitted);
         request.warnings().addAll(kind.strategy().warnings(object));
+        if (kind.custom()) {
+            Normalizer.conform(kind.schema(), object);
+        }
     }
 
     /** Lets admission refuse a deletion. */
@@ -218,9 +236,7 @@ final class ObjectRules {
     static FieldOwnership ownership(WriteRequest request) {
         Kind kind = request.kind();
         FieldSet untouched = switch (request.subresource()) {
-            case Subresource.STATUS -> kind.custom()
-                    ? FieldOwnership.METADATA_AND_SPEC
-                    : KEEP_LABELS.contains(kind.storage().collection()) ? LABELS_AND_SPEC : FieldOwnership.SPEC;
+            case Subresource.STATUS -> KEEP_LABELS.contains(kind.storage().collection()) ? LABELS_AND_SPEC : FieldOwnership.SPEC;
             default -> kind.hasStatus() ? FieldOwnership.STATUS : FieldSet.EMPTY;
         };
         return new FieldOwnership(kind.schema(), untouched);
@@ -245,8 +261,12 @@ final class ObjectRules {
         }
         Problems before = new Problems();
         kind.strategy().validate(old, before);
-        Validator.validate(kind.schema(), old, before);
+        if (!kind.custom()) {
+            Validator.validate(kind.schema(), old, before);
+        }
         Set<FieldProblem> known = new HashSet<>(before.all());
+        // The rest of a custom resource has been ratcheted as in Kubernetes.
+        known.removeIf(problem -> kind.custom() && !problem.field().startsWith("metadata"));
         // These do not show the value, so a worse one would look the same.
         known.removeIf(problem -> problem.kind() == FieldProblem.Kind.TOO_LONG
                 || problem.kind() == FieldProblem.Kind.TOO_MANY);
@@ -258,6 +278,18 @@ final class ObjectRules {
     private static void refuse(Kind kind, Metadata metadata, List<FieldProblem> problems) {
         if (!problems.isEmpty()) {
             throw ApiStatus.invalid(kind.group(), kind.names().kind(), metadata.name(), problems);
+        }
+    }
+
+    /** Takes from the old object what this write cannot change. */
+    private static void keepOtherParts(ObjectNode object, ObjectNode old, Kind kind, boolean status, boolean own) {
+        if (status) {
+            keepAllButStatus(object, old, kind);
+            if (KEEP_LABELS.contains(kind.storage().collection())) {
+                Metadata.of(object).keepField("labels", Metadata.of(old));
+            }
+        } else if (kind.hasStatus() && !own) {
+            keep(object, old, "status");
         }
     }
 
@@ -277,11 +309,8 @@ final class ObjectRules {
         } else {
             object.set("status", status);
         }
-        if (kind.custom()) {
-            JsonNode managed = metadata == null ? null : metadata.get("managedFields");
-            if (managed != null) {
-                Metadata.of(object).node().set("managedFields", managed);
-            }
+        if (kind.custom() && metadata instanceof ObjectNode sent) {
+            Metadata.of(object).keepField("managedFields", new Metadata(sent));
         } else if (metadata instanceof ObjectNode changed) {
             new Metadata(changed).keepField("ownerReferences", Metadata.of(old));
             object.set("metadata", changed);

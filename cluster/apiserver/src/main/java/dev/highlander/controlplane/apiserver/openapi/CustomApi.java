@@ -12,6 +12,7 @@ import java.util.Locale;
 
 /** Definitions and paths of custom resources, in the form in which those of the built-in kinds were recorded. */
 final class CustomApi {
+    private static final String DESCRIPTION = "description";
     private static final String OBJECT_META = "io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta";
     private static final String LIST_META = "io.k8s.apimachinery.pkg.apis.meta.v1.ListMeta";
 
@@ -49,7 +50,8 @@ final class CustomApi {
         object.put("type", "object");
         ObjectNode properties = object.withObject("/properties");
         addTypeFields(properties);
-        properties.putObject("metadata").put("$ref", OBJECT_META);
+        properties.putObject("metadata").put("$ref", OBJECT_META).put(DESCRIPTION,
+                "The object's name, namespace, labels, annotations, owners and finalizers.");
         addIdentity(object, groupVersion, kind);
         return object;
     }
@@ -59,16 +61,19 @@ final class CustomApi {
         list.putArray("required").add("items");
         ObjectNode properties = list.putObject("properties");
         addTypeFields(properties);
-        properties.putObject("metadata").put("$ref", LIST_META);
-        ObjectNode items = properties.putObject("items").put("type", "array");
+        properties.putObject("metadata").put("$ref", LIST_META).put(DESCRIPTION,
+                "The list's resource version, and the token for its next page.");
+        ObjectNode items = properties.putObject("items").put("type", "array").put(DESCRIPTION, "The " + kind + " objects of the list.");
         items.putObject("items").put("$ref", name(groupVersion, kind));
         addIdentity(list, groupVersion, listKind);
         return list;
     }
 
     private static void addTypeFields(ObjectNode properties) {
-        properties.putObject("apiVersion").put("type", "string");
-        properties.putObject("kind").put("type", "string");
+        properties.putObject("apiVersion").put("type", "string").put(DESCRIPTION,
+                "The API group and version whose schema the object follows, written as group/version.");
+        properties.putObject("kind").put("type", "string").put(DESCRIPTION,
+                "The object's type within its API group, in CamelCase. It cannot be changed.");
     }
 
     private static void addIdentity(ObjectNode definition, GroupVersion groupVersion, String kind) {

@@ -160,8 +160,8 @@ public final class JsonPatch {
         }
     }
 
+    /** Against RFC 6902, Kubernetes adds a field that is not there. */
     private static void replace(ObjectNode document, Pointer path, JsonNode value) {
-        existing(document, path);
         switch (holder(document, path)) {
             case ObjectNode object -> object.set(path.last(), value);
             case ArrayNode array -> array.set(index(path, array.size() - 1), value);

@@ -29,9 +29,18 @@ public final class MergePatch {
             } else if (value instanceof ObjectNode changes) {
                 merge(objectAt(target, name), changes);
             } else {
-                target.set(name, value.deepCopy());
+                target.set(name, withoutNullFields(value.deepCopy()));
             }
         }
+    }
+
+    /** Against the RFC, Kubernetes also drops the null fields of objects inside a list. */
+    private static JsonNode withoutNullFields(JsonNode value) {
+        if (value instanceof ObjectNode object) {
+            object.properties().removeIf(field -> field.getValue().isNull());
+        }
+        value.forEach(MergePatch::withoutNullFields);
+        return value;
     }
 
     private static ObjectNode objectAt(ObjectNode target, String name) {

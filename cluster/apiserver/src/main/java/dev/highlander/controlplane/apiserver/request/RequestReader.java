@@ -78,6 +78,10 @@ public final class RequestReader {
     }
 
     private static @Nullable String verb(String method, Kind kind, String name, String subresource, boolean watch) {
+        if (subresource.equals("proxy") && method.equals("OPTIONS")) {
+            // Kubernetes has no verb for it either, so only a role with the verb "*" allows it.
+            return "options";
+        }
         if (!subresource.isEmpty()) {
             Verb verb = switch (method) {
                 case "GET" -> Verb.GET;

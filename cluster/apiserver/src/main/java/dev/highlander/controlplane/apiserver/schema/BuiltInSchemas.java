@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  * as null when missing). For any number of threads.
  */
 public final class BuiltInSchemas {
+    /** The key of the behaviour that validates the metadata of a resource embedded in a custom resource. */
+    public static final String EMBEDDED_METADATA = "embedded metadata";
+
     private static final String OBJECT_META = "io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta";
     private static final String QUANTITY = "io.k8s.apimachinery.pkg.api.resource.Quantity";
     private static final String INT_OR_STRING = "io.k8s.apimachinery.pkg.util.intstr.IntOrString";
@@ -93,6 +96,7 @@ public final class BuiltInSchemas {
         fields.computeIfPresent("creationTimestamp",
                 (_, time) -> time.as(time.use().withPresence(Presence.AS_GIVEN)));
         parts.fields = fields;
+        parts.behavior = behaviors.getOrDefault(EMBEDDED_METADATA, TypeBehavior.NONE);
         return new SchemaNode(Structure.of(OBJECT_META, new Structure.Body(parts)), SchemaNode.Use.PLAIN);
     }
 

@@ -132,6 +132,13 @@ public final class Decoder {
         identify(object);
         List<String> faults = new ArrayList<>(earlierFaults);
         faults.addAll(reader.faults());
+        if (complete && schema.custom()) {
+            Pruner pruned = Pruner.prune((SchemaNode) schema, object);
+            if (!pruned.malformed().isEmpty()) {
+                throw cannotHandle(kind, version(apiVersion), pruned.malformed().getFirst());
+            }
+            pruned.warnings().stream().limit(TreeReader.MAX_FAULTS).forEach(faults::add);
+        }
         return new Decoded(headFirst(object), accepted(faults, validation));
     }
 

@@ -1,11 +1,13 @@
 package dev.highlander.controlplane.apiserver.schema;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.controlplane.apiserver.schema.Structure.Body;
 import dev.highlander.controlplane.apiserver.schema.Structure.Body.Slot;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +39,9 @@ public final class Defaulter {
             SchemaNode field = body.fields().get(entry.getKey());
             SchemaNode inner = field != null ? field : body.values();
             if (inner != null) {
+                if (replacesNull(inner, entry.getValue())) {
+                    entry.setValue(Objects.requireNonNull(inner.defaultValue()).deepCopy());
+                }
                 value(inner, entry.getValue());
             }
         }
@@ -48,14 +53,20 @@ public final class Defaulter {
         }
         if (value instanceof ObjectNode object) {
             object(schema, object);
-        } else {
+        } else if (value instanceof ArrayNode list) {
             SchemaNode items = schema.items();
-            if (items != null) {
-                for (JsonNode item : value) {
-                    value(items, item);
+            for (int i = 0; items != null && i < list.size(); i++) {
+                if (replacesNull(items, list.get(i))) {
+                    list.set(i, Objects.requireNonNull(items.defaultValue()).<JsonNode>deepCopy());
                 }
+                value(items, list.get(i));
             }
         }
+    }
+
+    /** In a custom resource, a map's values and a list's items can have defaults too. */
+    private static boolean replacesNull(SchemaNode schema, JsonNode value) {
+        return value.isNull() && !schema.nullable() && schema.defaultValue() != null;
     }
 
     /** Go cannot tell a zero that was given from one that was not, unless it is held by pointer. */
@@ -96,6 +107,7 @@ public final class Defaulter {
         }
         SchemaNode values = body.values();
         SchemaNode items = body.items();
-        return (values != null && search(values.body(), seen)) || (items != null && search(items.body(), seen));
+        return (values != null && (values.defaultValue() != null || search(values.body(), seen)))
+                || (items != null && (items.defaultValue() != null || search(items.body(), seen)));
     }
 }

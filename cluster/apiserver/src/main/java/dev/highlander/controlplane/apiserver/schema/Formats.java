@@ -1,5 +1,6 @@
 package dev.highlander.controlplane.apiserver.schema;
 
+import dev.highlander.controlplane.apiserver.schema.internal.GoUrl;
 import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
 import java.time.LocalDate;
@@ -28,10 +29,6 @@ public final class Formats {
     private static final String MAILBOX = "(?:" + DOTTED + "|" + QUOTED + ")@ *+(?:" + DOTTED + "|\\[[0-9a-fA-F:.]++])";
     private static final Pattern EMAIL = Pattern.compile("[ \\t]*+(?:" + MAILBOX + "|(?:" + ATOM + "|" + QUOTED
             + "|[. \\t])*+<" + MAILBOX + ">)[ \\t]*+(?:\\([^()]*+\\)[ \\t]*+)*+");
-    private static final Pattern REQUEST_URI = Pattern.compile("(?s)\\*|/.*|[A-Za-z][-+.A-Za-z0-9]*+:(?!/).*"
-            + "|[A-Za-z][-+.A-Za-z0-9]*+:(?:/(?!/).*|//(?:[-\\w.:~!$&'()*+,;=%@]*@)?"
-            + "(?:\\[[^]/?]*+]|[^ #/:?@\\[\\\\^`{|}]*+(?::[^ #/:?@]*+(?=:))*+)(?::\\d*+)?(?:[/?].*)?)");
-    private static final Pattern BAD_IN_URI = Pattern.compile("[\\x00-\\x1f\\x7f]|^[^?]*?%(?!\\p{XDigit}{2})");
     private static final Pattern TIME = Pattern
             .compile("(?i)([01]\\d|2[0-3]):[0-5]\\d:[0-5]\\d(.\\d++)?(z|[-+]\\d\\d:\\d\\d)(t.*)?");
     private static final Pattern HEX_COLOR = Pattern.compile("(?i)#?([0-9a-f]{3}|[0-9a-f]{6})");
@@ -54,7 +51,7 @@ public final class Formats {
             Map.entry("ipv6", Addresses::isV6),
             Map.entry("cidr", Addresses::isLenientCidr),
             Map.entry("mac", MAC.asMatchPredicate()),
-            Map.entry("uri", text -> REQUEST_URI.matcher(text).matches() && !BAD_IN_URI.matcher(text).find()),
+            Map.entry("uri", GoUrl::isValid),
             Map.entry("email", EMAIL.asMatchPredicate()),
             Map.entry("hostname", Formats::hostname),
             Map.entry("uuid", text -> uuid(text, '\0')),
@@ -72,6 +69,11 @@ public final class Formats {
             Map.entry("creditcard", Formats::card));
 
     private Formats() {}
+
+    /** Whether Kubernetes knows a format; it ignores all others. */
+    static boolean isKnown(String format) {
+        return !format.isEmpty() && (format.equals("password") || CHECKS.containsKey(format.replace("-", "")));
+    }
 
     /** Whether a text has a format; every text has an unknown one. */
     public static boolean matches(String format, String text) {

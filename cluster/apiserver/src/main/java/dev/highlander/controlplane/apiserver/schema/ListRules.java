@@ -2,61 +2,40 @@ package dev.highlander.controlplane.apiserver.schema;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.util.HashSet;
+import dev.highlander.controlplane.apiserver.schema.internal.GoSyntax;
+import java.util.HashMap;
 import java.util.Map;
-import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /** Lists of custom resources that are sets or maps: no value, and no key, may stand twice. */
 final class ListRules {
     private ListRules() {}
 
-    static void check(SchemaNode schema, JsonNode value, FieldPath path, Problems problems) {
-        if (value.isObject()) {
-            for (Map.Entry<String, JsonNode> entry : value.properties()) {
-                SchemaNode field = schema.body().fields().get(entry.getKey());
-                SchemaNode inner = field != null ? field : schema.values();
-                if (inner != null && inner.custom() && entry.getValue().isContainerNode()) {
-                    check(inner, entry.getValue(), path.field(entry.getKey()), problems);
-                }
-            }
-        } else if (value.isArray()) {
-            array(schema, value, path, problems);
+    /** Each repeated value or key is reported once, at its second occurrence. */
+    static void check(SchemaNode schema, JsonNode list, FieldPath path, Problems problems) {
+        if (!list.isArray() || schema.listType() == Schema.ListType.ATOMIC) {
+            return;
         }
-    }
-
-    private static void array(SchemaNode schema, JsonNode array, FieldPath path, Problems problems) {
-        SchemaNode items = schema.items();
-        Set<JsonNode> seen = new HashSet<>();
-        int index = 0;
-        for (JsonNode item : array) {
-            FieldPath at = path.index(index++);
-            JsonNode identity = switch (schema.listType()) {
-                case ATOMIC -> null;
-                case SET -> item;
-                case MAP -> key(schema, item);
-            };
-            if (identity != null && !seen.add(identity)) {
-                problems.duplicate(at, identity);
+        boolean map = schema.listType() == Schema.ListType.MAP;
+        for (int i = 0; map && i < list.size(); i++) {
+            if (!list.get(i).isObject() && !list.get(i).isNull()) {
+                problems.add(FieldProblem.Kind.INVALID, path.index(i), "Invalid value: "
+                        + GoSyntax.badValue(list.get(i)) + ": must be an object for an array of list-type map");
+                return;
             }
-            if (items != null && item.isContainerNode()) {
-                check(items, item, at, problems);
+        }
+        Map<JsonNode, Integer> occurrences = new HashMap<>();
+        for (int i = 0; i < list.size(); i++) {
+            JsonNode identity = map ? keys(schema, list.get(i)) : list.get(i);
+            if (occurrences.merge(identity, 1, Integer::sum) == 2) {
+                problems.add(FieldProblem.Kind.DUPLICATE, path.index(i),
+                        "Duplicate value: " + GoSyntax.badValue(identity));
             }
         }
     }
 
-    /** The keys of an item with their values; what is missing counts as its default. */
-    private static @Nullable JsonNode key(SchemaNode list, JsonNode item) {
-        if (!item.isObject()) {
-            return null;
-        }
-        ObjectNode key = Documents.JSON.createObjectNode();
-        for (String name : list.listKeys()) {
-            JsonNode part = item.get(name);
-            if (part != null) {
-                key.set(name, part);
-            }
-        }
-        return key;
+    private static JsonNode keys(SchemaNode list, JsonNode item) {
+        ObjectNode keys = Documents.JSON.createObjectNode();
+        list.listKeys().stream().filter(item::has).forEach(name -> keys.set(name, item.get(name)));
+        return keys;
     }
 }

@@ -20,6 +20,15 @@ public final class Normalizer {
         }
     }
 
+    /**
+     * Gives a custom resource the form that it has when it is read from storage, in place: what the schema does not keep is
+     * pruned without a warning, and defaults are filled in.
+     */
+    public static void conform(Schema schema, ObjectNode object) {
+        Pruner.prune((SchemaNode) schema, object);
+        Defaulter.fill(schema, object);
+    }
+
     /** What an object of this type looks like before anything is set; the caller owns the answer. */
     public static ObjectNode zero(Schema schema) {
         return schema instanceof SchemaNode node && !node.custom()

@@ -12,6 +12,7 @@ import java.util.List;
  */
 public final class Problems {
     private List<FieldProblem> found = List.of();
+    private List<String> warnings = List.of();
     private boolean settled;
 
     /** Whether nothing is wrong. */
@@ -35,6 +36,19 @@ public final class Problems {
     /** Says that a kind's own rules speak again. */
     public void unsettle() {
         settled = false;
+    }
+
+    /** Notes something that the user should hear and that does not make the document invalid. */
+    public void warn(String warning) {
+        if (warnings.isEmpty()) {
+            warnings = new ArrayList<>();
+        }
+        warnings.add(warning);
+    }
+
+    /** All warnings in the order in which they were noted. */
+    public List<String> warnings() {
+        return List.copyOf(warnings);
     }
 
     /** A needed value is missing; {@code detail} may be empty. */

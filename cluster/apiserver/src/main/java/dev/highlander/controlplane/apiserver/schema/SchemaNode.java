@@ -59,6 +59,23 @@ final class SchemaNode implements Schema {
         return body().fields().get(name);
     }
 
+    /** The schema of a field or of a map's entry, or null. */
+    @Nullable
+    SchemaNode child(String name) {
+        SchemaNode field = known(name);
+        return field != null ? field : values();
+    }
+
+    /** Like {@link #child}, but only what a CRD itself says: every resource has apiVersion, kind and metadata without that. */
+    @Nullable
+    SchemaNode declared(String name) {
+        SchemaNode child = child(name);
+        if (child == null || child.custom()) {
+            return child;
+        }
+        return name.equals("metadata") ? body().declaredMetadata() : null;
+    }
+
     @Override
     public Type type() {
         return body().type();

@@ -13,6 +13,14 @@ import org.jspecify.annotations.Nullable;
 
 /** Compiles the structural schemas of custom resource definitions, which have been validated before. */
 public final class StructuralSchemas {
+    /** An {@code apiVersion} or {@code kind} that the definition does not declare. */
+    private static final SchemaNode TYPE_FIELD = new SchemaNode(
+            Structure.of("", Structure.Body.of(Schema.Type.STRING, "")), SchemaNode.Use.PLAIN);
+    /** A value under {@code additionalProperties: true}: anything, null too, but the fields of an object are pruned. */
+    private static final SchemaNode UNDESCRIBED = new SchemaNode(
+            Structure.of("", undescribed()),
+            new SchemaNode.Use(Presence.AS_GIVEN, null, true, ListType.ATOMIC, List.of(), false, null, false, false));
+
     private final SchemaNode metadata;
 
     private StructuralSchemas(SchemaNode metadata) {
@@ -37,6 +45,12 @@ public final class StructuralSchemas {
         return new SchemaNode(Structure.of("", new Structure.Body(parts)), compiler.use(source));
     }
 
+    private static Structure.Body undescribed() {
+        Structure.Parts parts = new Structure.Parts(Schema.Type.ANY);
+        parts.custom = true;
+        return new Structure.Body(parts);
+    }
+
     private SchemaNode node(JsonNode source) {
         return new SchemaNode(Structure.of("", new Structure.Body(parts(source, false))), use(source));
     }
@@ -49,17 +63,20 @@ public final class StructuralSchemas {
         parts.embeddedObject = whole || source.path("x-kubernetes-embedded-resource").asBoolean();
         parts.required = texts(source.path("required"));
         parts.fields = fields(source.path("properties"), parts.embeddedObject);
+        if (parts.embeddedObject && source.path("properties").has("metadata")) {
+            parts.declaredMetadata = node(source.path("properties").path("metadata"));
+        }
         JsonNode additional = source.path("additionalProperties");
         if (additional.isObject()) {
             parts.values = node(additional);
         } else if (additional.asBoolean()) {
-            parts.values = node(Documents.JSON.createObjectNode().put("x-kubernetes-preserve-unknown-fields", true));
+            parts.values = UNDESCRIBED;
         }
         JsonNode items = source.path("items");
         if (items.isObject()) {
             parts.items = node(items);
         }
-        parts.rules = rules(source, parts.embeddedObject);
+        parts.rules = rules(source);
         return parts;
     }
 
@@ -67,9 +84,8 @@ public final class StructuralSchemas {
         Map<String, SchemaNode> fields = new LinkedHashMap<>();
         properties.properties().forEach(entry -> fields.put(entry.getKey(), node(entry.getValue())));
         if (embedded) {
-            SchemaNode text = node(Documents.JSON.createObjectNode().put("type", "string"));
-            fields.putIfAbsent("apiVersion", text);
-            fields.putIfAbsent("kind", text);
+            fields.putIfAbsent("apiVersion", TYPE_FIELD);
+            fields.putIfAbsent("kind", TYPE_FIELD);
             fields.put("metadata", metadata);
         }
         return fields;
@@ -103,7 +119,7 @@ public final class StructuralSchemas {
         };
     }
 
-    private ValueRules rules(JsonNode source, boolean embedded) {
+    private ValueRules rules(JsonNode source) {
         JsonNode pattern = source.path("pattern");
         JsonNode not = source.path("not");
         return new ValueRules(decimal(source.path("minimum")), source.path("exclusiveMinimum").asBoolean(),
@@ -115,21 +131,9 @@ public final class StructuralSchemas {
                 source.path("uniqueItems").asBoolean(),
                 source.path("minProperties").asLong(-1), source.path("maxProperties").asLong(-1),
                 list(source.path("enum")),
-                allOf(source, embedded), alternatives(source.path("anyOf")),
+                alternatives(source.path("allOf")), alternatives(source.path("anyOf")),
                 alternatives(source.path("oneOf")),
                 not instanceof ObjectNode ? node(not) : null, list(source.path("x-kubernetes-validations")));
-    }
-
-    /** The schema of metadata is the API server's own; what a definition demands of names there is demanded beside it. */
-    private List<Schema> allOf(JsonNode source, boolean embedded) {
-        List<Schema> all = alternatives(source.path("allOf"));
-        JsonNode names = source.path("properties").path("metadata").path("properties");
-        if (embedded && !names.isEmpty()) {
-            ObjectNode demands = Documents.JSON.createObjectNode();
-            demands.putObject("properties").putObject("metadata").set("properties", names);
-            all.add(node(demands));
-        }
-        return all;
     }
 
     private List<Schema> alternatives(JsonNode sources) {

@@ -51,6 +51,7 @@ final class Structure {
         private final Map<String, SchemaNode> fields;
         private final @Nullable SchemaNode values;
         private final @Nullable SchemaNode items;
+        private final @Nullable SchemaNode declaredMetadata;
         private final List<String> required;
         private final List<String> enumValues;
         private final boolean preservesUnknown;
@@ -74,6 +75,7 @@ final class Structure {
             this.fields = parts.fields;
             this.values = parts.values;
             this.items = parts.items;
+            this.declaredMetadata = parts.declaredMetadata;
             this.required = List.copyOf(parts.required);
             this.enumValues = List.copyOf(parts.enumValues);
             this.preservesUnknown = parts.preservesUnknown;
@@ -132,6 +134,12 @@ final class Structure {
         @Nullable
         SchemaNode items() {
             return items;
+        }
+
+        /** What a CRD demands of the metadata of a whole object, or null. */
+        @Nullable
+        SchemaNode declaredMetadata() {
+            return declaredMetadata;
         }
 
         List<String> required() {
@@ -199,6 +207,8 @@ final class Structure {
         SchemaNode values;
         @Nullable
         SchemaNode items;
+        @Nullable
+        SchemaNode declaredMetadata;
         List<String> required = List.of();
         List<String> enumValues = List.of();
         boolean preservesUnknown;

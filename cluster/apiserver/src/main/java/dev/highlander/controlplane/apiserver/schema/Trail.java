@@ -68,9 +68,16 @@ final class Trail {
 
     private String names() {
         StringBuilder text = new StringBuilder();
+        SchemaNode at = root;
         for (int i = 0; i < depth; i++) {
             if (steps[i] instanceof String name) {
-                text.append(text.isEmpty() ? "" : ".").append(name);
+                // Go names the fields of structs, but not the keys of maps.
+                if (at == null || at.type() != Schema.Type.MAP) {
+                    text.append(text.isEmpty() ? "" : ".").append(name);
+                }
+                at = at == null ? null : at.child(name);
+            } else {
+                at = at == null ? null : at.items();
             }
         }
         return text.toString();

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class TreeReader {
     /** As many faults as Kubernetes reports before it stops counting. */
-    private static final int MAX_FAULTS = 100;
+    static final int MAX_FAULTS = 100;
 
     /** How a fault begins that tells of a field which the schema does not know; its path follows in quotes. */
     static final String UNKNOWN_FIELD = "unknown field";
@@ -61,11 +61,18 @@ final class TreeReader {
         return object(schema);
     }
 
+    /** Reads the value at the current token as a struct of its own, which is empty if the token is null. */
+    JsonNode struct(SchemaNode schema) throws IOException {
+        trail.owner(schema);
+        return element(schema);
+    }
+
     /** Reads the value at the current token. */
     private JsonNode value(SchemaNode schema) throws IOException {
         JsonToken token = parser.currentToken();
         if (schema.custom()) {
-            return custom(schema, token);
+            // Wrong types in a custom resource are found by validation, and unknown fields by the Pruner.
+            return anything();
         }
         if (token == JsonToken.VALUE_NULL) {
             return NullNode.instance;
@@ -91,21 +98,6 @@ final class TreeReader {
         };
     }
 
-    /** Custom resources are read whatever their types are; what is wrong is told by validation. */
-    private JsonNode custom(SchemaNode schema, JsonToken token) throws IOException {
-        boolean structured = !schema.body().fields().isEmpty() || schema.type() == Schema.Type.OBJECT;
-        if (token == JsonToken.START_OBJECT && structured) {
-            return object(schema);
-        }
-        if (token == JsonToken.START_OBJECT && schema.values() != null) {
-            return map(schema);
-        }
-        if (token == JsonToken.START_ARRAY && schema.items() != null) {
-            return array(schema);
-        }
-        return anything();
-    }
-
     private ObjectNode object(SchemaNode schema) throws IOException {
         Body body = schema.body();
         ObjectNode object = NODES.objectNode();
@@ -120,7 +112,7 @@ final class TreeReader {
                 put(object, name, value);
             } else if (body.values() != null) {
                 put(object, name, element(body.values()));
-            } else if (body.preservesUnknown()) {
+            } else if (body.preservesUnknown() || body.custom()) {
                 put(object, name, anything());
             } else {
                 fault(UNKNOWN_FIELD, trail.toString());

@@ -27,10 +27,33 @@ public final class Validator {
     public static void validate(Schema schema, ObjectNode object, Problems problems) {
         SchemaNode node = (SchemaNode) schema;
         if (node.custom()) {
-            CustomValidator.validate(node, object, problems);
+            CustomValidator.validate(node, object, null, problems);
         } else {
             new Validator(problems).object(node, object, FieldPath.ROOT, true);
         }
+    }
+
+    /** Reports what is wrong with an object that replaces {@code old}. A custom resource may keep errors that it had. */
+    public static void validateUpdate(Schema schema, ObjectNode object, ObjectNode old, Problems problems) {
+        if (schema.custom()) {
+            CustomValidator.validate((SchemaNode) schema, object, old, problems);
+        } else {
+            validate(schema, object, problems);
+        }
+    }
+
+    /** Like {@link #validateUpdate}, for a write to the status subresource. */
+    public static void validateStatusUpdate(Schema schema, ObjectNode object, ObjectNode old, Problems problems) {
+        if (schema.custom()) {
+            CustomValidator.validateStatus((SchemaNode) schema, object, old, problems);
+        } else {
+            validate(schema, object, problems);
+        }
+    }
+
+    /** Reports what is wrong with the default of a custom resource's field, which has this schema and stands at this path. */
+    public static void validateDefault(Schema schema, JsonNode value, FieldPath path, Problems problems) {
+        CustomValidator.validateDefault((SchemaNode) schema, value, path, problems);
     }
 
     /** Whether what is wrong with an object is such that rules written for objects of its schema cannot be asked. */

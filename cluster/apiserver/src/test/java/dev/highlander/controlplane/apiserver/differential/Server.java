@@ -21,7 +21,11 @@ import javax.net.ssl.TrustManagerFactory;
 /** An API server, asked as an administrator. */
 @FunctionalInterface
 interface Server {
-    Response send(String method, String path, byte[] body) throws IOException;
+    Response send(String method, String path, String mediaType, byte[] body) throws IOException;
+
+    default Response send(String method, String path, byte[] body) throws IOException {
+        return send(method, path, "application/json", body);
+    }
 
     /** A server over HTTPS; {@code credentials} holds its certificate {@code server.crt} and a {@code token}. */
     static Server at(String url, Path credentials) throws IOException, GeneralSecurityException {
@@ -38,10 +42,10 @@ interface Server {
         HttpClient client = HttpClient.newBuilder().sslContext(tls).version(HttpClient.Version.HTTP_1_1)
                 .proxy(HttpClient.Builder.NO_PROXY).build();
         String token = Files.readString(credentials.resolve("token")).strip();
-        return (method, path, body) -> {
+        return (method, path, mediaType, body) -> {
             try {
                 HttpResponse<byte[]> response = client.send(HttpRequest.newBuilder(URI.create(url + path))
-                        .header("Authorization", "Bearer " + token).header("Content-Type", "application/json")
+                        .header("Authorization", "Bearer " + token).header("Content-Type", mediaType)
                         .method(method, HttpRequest.BodyPublishers.ofByteArray(body)).build(),
                         HttpResponse.BodyHandlers.ofByteArray());
                 return new Response(response.statusCode(), Json.readObject(response.body()),

@@ -1,5 +1,6 @@
 /**
- * The differential test: valid objects are mutated by a seed and sent to this API server and to a real one.
+ * The differential test: valid objects of built-in kinds are mutated by a seed, and custom resources are generated with their
+ * schemas; both are sent to this API server and to a real one.
  *
  * <p>{@code scripts/differential} runs it. The real server's verdicts on a selection of cases are recorded, and replayed in every build.
  */

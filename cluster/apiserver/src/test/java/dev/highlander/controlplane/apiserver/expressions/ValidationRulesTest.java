@@ -90,7 +90,7 @@ class ValidationRulesTest {
         "quantity('1500m').isLessThan(quantity('2')) && quantity('1Ki').asInteger() == 1024",
         "quantity('1').add(quantity('500m')) == quantity('1500m') && quantity('3').sub(1).compareTo(quantity('2')) == 0",
         "isQuantity('1Gi') && !isQuantity('x') && quantity('-1').sign() == -1 && !quantity('1m').isInteger()",
-        "url('https://u@h:80/a%20b?q=1&q=2').getHost() == 'u@h:80'",
+        "url('https://u@h:80/a%20b?q=1&q=2').getHost() == 'h:80'",
         "url('https://[::1]:80/a%20b').getHostname() == '::1' && url('https://h:80/a%20b').getEscapedPath() == '/a%20b'",
         "url('https://h:80/?q=1&q=2').getQuery()['q'] == ['1', '2'] && !isURL('../x')",
         "ip('10.0.0.1').family() == 4 && isIP('::1') && !isIP('10.0.0.256')",
@@ -131,7 +131,7 @@ class ValidationRulesTest {
     void aRuleThatComesToNothingIsBroken() {
         assertThat(lines(SPEC.formatted(rule("self.name == 'x'")), "{spec: {}}", null))
                 .containsExactly("spec: Invalid value: \"object\": no such key: name evaluating rule: "
-                        + "failed rule: self.name == 'x'");
+                        + "self.name == 'x'");
         assertThat(lines(SPEC.formatted(rule("ip(self.name).family() == 4")), "{spec: {name: nowhere}}", null))
                 .singleElement().asString().contains("unable to parse IP");
         assertThat(lines(SPEC.formatted(rule("self.size / 0 == 1")), "{spec: {size: 1}}", null)).hasSize(1);

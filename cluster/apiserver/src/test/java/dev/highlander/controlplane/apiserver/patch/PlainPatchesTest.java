@@ -30,17 +30,18 @@ class PlainPatchesTest {
         "{'a':[1,2]} | [{'op':'add','path':'/a/1','value':9}] | {'a':[1,9,2]}",
         "{'a':[1]} | [{'op':'add','path':'/a/-','value':null}] | {'a':[1,null]}",
         "{'a':1} | [{'op':'replace','path':'/a','value':{'b':2}}] | {'a':{'b':2}}",
+        "{'a':1} | [{'op':'replace','path':'/b','value':2}] | {'a':1,'b':2}",
         "{'a/b':1,'m~n':2} | [{'op':'remove','path':'/a~1b'},{'op':'remove','path':'/m~0n'}] | {}",
         "{'a':1} | [{'op':'copy','from':'/a','path':'/b'},{'op':'move','from':'/a','path':'/c'}] | {'b':1,'c':1}",
         "{'a':1} | [{'op':'test','path':'/a','value':1.0}] | {'a':1}",
         "{'a':[1,2,3]} | [{'op':'move','from':'/a/0','path':'/a/2'}] | {'a':[2,3,1]}"})
-    void operationsDoWhatTheStandardSays(String document, String patch, String expected) {
+    void operationsDoWhatTheyDoInKubernetes(String document, String patch, String expected) {
         assertThat(json(document, patch)).isEqualTo(object(expected));
     }
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', value = {"422 | [{'op':'remove','path':'/none'}]",
-        "422 | [{'op':'replace','path':'/none','value':1}]", "422 | [{'op':'test','path':'/a','value':2}]",
+        "422 | [{'op':'replace','path':'/none/a','value':1}]", "422 | [{'op':'replace','path':'/l/1','value':1}]", "422 | [{'op':'test','path':'/a','value':2}]",
         "422 | [{'op':'add','path':'/l/5','value':2}]", "422 | [{'op':'add','path':'/l/01','value':2}]",
         "422 | [{'op':'add','path':'/a/b','value':2}]", "422 | [{'op':'add','path':'nowhere','value':2}]",
         "422 | [{'op':'remove','path':''}]", "422 | [{'op':'dance','path':'/a'}]",

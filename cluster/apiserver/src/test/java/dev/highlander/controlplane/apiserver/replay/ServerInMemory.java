@@ -48,7 +48,12 @@ public final class ServerInMemory implements AutoCloseable {
 
     /** Sends a request in JSON, whatever comes of it. */
     public Response send(String method, String path, byte[] body) throws IOException {
-        RecordedExchange exchange = ask(method, path, "application/json", "application/json", body);
+        return send(method, path, "application/json", body);
+    }
+
+    /** Sends a request with a body of this media type, whatever comes of it. */
+    public Response send(String method, String path, String mediaType, byte[] body) throws IOException {
+        RecordedExchange exchange = ask(method, path, mediaType, "application/json", body);
         return new Response(exchange.status(), Json.readObject(exchange.answerBytes()),
                 Objects.requireNonNullElse(exchange.answerHeader("Warning"), ""));
     }

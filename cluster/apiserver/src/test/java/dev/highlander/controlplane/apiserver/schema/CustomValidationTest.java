@@ -32,13 +32,12 @@ class CustomValidationTest {
         "{'type':'number','multipleOf':0.5} | 0.7 | should be a multiple of 0.5",
         "{'type':'string','minLength':3} | 'ab' | should be at least 3 chars long",
         "{'type':'string','pattern':'^a+$'} | 'b' | should match '^a+$'",
-        "{'type':'array','items':{'type':'string'},'minItems':1} | [] | should have at least 1 items",
+        "{'type':'array','items':{'type':'string'},'minItems':1} | [] | Invalid value: 0: x in body should have at least 1 items",
         "{'type':'array','items':{'type':'integer'},'maxItems':1} | [1,2] | TOO_MANY x: Too many: 2: must have at most 1 items",
         "{'type':'object','additionalProperties':{'type':'integer'}} | {'k':'v'} | x.k in body must be of type integer: \"string\"",
         "{'type':'object','additionalProperties':{'type':'integer'},'minProperties':1} | {} | should have at least 1 properties",
         "{'type':'string','enum':['a','b']} | 'c' | Unsupported value: \"c\": supported values: \"a\", \"b\"",
         "{'type':'integer','oneOf':[{'minimum':1},{'minimum':2}]} | 3 | must validate one and only one schema (oneOf)",
-        "{'type':'integer','anyOf':[{'minimum':10},{'maximum':0}]} | 3 | must validate at least one schema (anyOf)",
         "{'type':'integer','not':{'minimum':1}} | 3 | must not validate the schema (not)",
         "{'type':'string'} | null | must be of type string: \"null\"",
         "{'x-kubernetes-int-or-string':true} | true | must be of type integer,string: \"boolean\"",
@@ -62,6 +61,13 @@ class CustomValidationTest {
         String property = "{'type':'string','format':'" + format + "'}";
         assertThat(faults(property, "'" + good + "'")).isEmpty();
         assertThat(faults(property, "'" + bad + "'")).singleElement().asString().contains("must be of type " + format);
+    }
+
+    @Test
+    void aFailedAnyOfGivesTheReasonOfOneAlternative() {
+        assertThat(faults("{'type':'integer','anyOf':[{'minimum':10},{'maximum':0}]}", "3")).containsExactly(
+                "INVALID <nil>: Invalid value: \"\": \"x\" must validate at least one schema (anyOf)",
+                "INVALID x: Invalid value: 3: x in body should be greater than or equal to 10");
     }
 
     @Test
@@ -96,9 +102,9 @@ class CustomValidationTest {
         assertThat(decoded.object().path("keep")).isEqualTo(object("{'any':1,'known':{}}"));
         assertThat(decoded.object().path("inner"))
                 .isEqualTo(object("{'apiVersion':'v1','kind':'Y','metadata':{'name':'n'},'spec':{}}"));
-        assertThat(decoded.warnings()).containsExactly("unknown field \"keep.known.gone\"",
-                "unknown field \"inner.metadata.odd\"",
-                "unknown field \"inner.spec.gone\"", "unknown field \"inner.gone\"");
+        assertThat(decoded.warnings()).containsExactly("unknown field \"inner.gone\"",
+                "unknown field \"inner.spec.gone\"", "unknown field \"keep.known.gone\"",
+                "unknown field \"inner.metadata.odd\"");
     }
 
     @Test

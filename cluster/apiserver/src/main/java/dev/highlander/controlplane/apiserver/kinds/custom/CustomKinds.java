@@ -104,11 +104,12 @@ public final class CustomKinds {
         JsonNode subresources = version.path("subresources");
         List<String> selectable = new ArrayList<>();
         version.path("selectableFields").forEach(field -> selectable.add(field.path("jsonPath").asText().substring(1)));
+        ScalePaths scale = scale(subresources.path("scale"));
         return new Kind(own, names, scope, VERBS, subresources(own, kind, subresources), schema,
-                new CustomStrategy(scope == Scope.NAMESPACED, new ValidationRules(schema),
+                new CustomStrategy(scope == Scope.NAMESPACED, new ValidationRules(schema), scale,
                         deprecation(own, kind, version)),
                 CustomPrinter.of(version.path("additionalPrinterColumns")), List.copyOf(selectable),
-                scale(subresources.path("scale")), NameRule.DNS_SUBDOMAIN,
+                scale, NameRule.DNS_SUBDOMAIN,
                 storage(names.plural(), own, storage, mixed, converter),
                 true);
     }

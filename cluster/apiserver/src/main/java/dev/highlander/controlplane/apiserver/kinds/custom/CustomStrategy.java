@@ -3,6 +3,7 @@ package dev.highlander.controlplane.apiserver.kinds.custom;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.controlplane.apiserver.expressions.ValidationRules;
 import dev.highlander.controlplane.apiserver.kinds.NameRule;
+import dev.highlander.controlplane.apiserver.kinds.ScalePaths;
 import dev.highlander.controlplane.apiserver.kinds.Strategy;
 import dev.highlander.controlplane.apiserver.kinds.rules.MetadataRules;
 import dev.highlander.controlplane.apiserver.kinds.rules.Tree;
@@ -16,15 +17,20 @@ import org.jspecify.annotations.Nullable;
  *
  * @param namespaced whether its objects live in namespaces
  * @param rules what its definition demands besides its schema
+ * @param scale where its scale subresource reads, or null
  * @param deprecation what to tell users of a deprecated version, or null
  */
-record CustomStrategy(boolean namespaced, ValidationRules rules, @Nullable String deprecation)
+record CustomStrategy(boolean namespaced, ValidationRules rules, @Nullable ScalePaths scale, @Nullable String deprecation)
         implements
             Strategy {
     @Override
     public void validate(ObjectNode object, Problems problems) {
         MetadataRules.validate(Tree.view(object, "metadata"), FieldPath.of("metadata"), namespaced,
                 NameRule.DNS_SUBDOMAIN, problems);
+        if (scale != null) {
+            ScaleRules.validateSpec(object, scale, problems);
+            ScaleRules.validateStatus(object, scale, problems);
+        }
     }
 
     @Override
@@ -35,12 +41,22 @@ record CustomStrategy(boolean namespaced, ValidationRules rules, @Nullable Strin
     @Override
     public void validateStatusUpdate(ObjectNode updated, ObjectNode old, Problems problems) {
         MetadataRules.validateUpdate(updated, old, problems);
+        if (scale != null) {
+            ScaleRules.validateStatus(updated, scale, problems);
+        }
     }
 
     @Override
     public void validateByRules(ObjectNode object, @Nullable ObjectNode old, Problems problems) {
         if (!Validator.blocksRules(problems)) {
             rules.validate(object, old, problems);
+        }
+    }
+
+    @Override
+    public void validateStatusByRules(ObjectNode object, ObjectNode old, Problems problems) {
+        if (!Validator.blocksRules(problems)) {
+            rules.validateWithoutRatcheting(object, old, problems);
         }
     }
 

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.controlplane.apiserver.schema.BuiltInSchemas;
 import dev.highlander.controlplane.apiserver.schema.Decoder;
+import dev.highlander.controlplane.apiserver.schema.DocumentException;
 import dev.highlander.controlplane.apiserver.schema.FieldPath;
 import dev.highlander.controlplane.apiserver.schema.FieldProblem;
 import dev.highlander.controlplane.apiserver.schema.FieldValidation;
@@ -13,9 +14,10 @@ import dev.highlander.controlplane.apiserver.schema.Schema;
 import dev.highlander.controlplane.apiserver.schema.StructuralSchemas;
 import dev.highlander.controlplane.apiserver.schema.TextPattern;
 import dev.highlander.controlplane.apiserver.schema.Validator;
-import java.util.ArrayList;
+import dev.highlander.controlplane.apiserver.schema.internal.GoSyntax;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -55,7 +57,7 @@ final class StructuralRules {
             problems.forbidden(path.field("nullable"), "nullable cannot be true at the root");
         }
         metadata(schema.path("properties").path("metadata"), path.field("properties").key("metadata"));
-        node(schema, path, 0, "");
+        node(schema, path, 0, "", false);
     }
 
     private void metadata(JsonNode metadata, FieldPath path) {
@@ -69,8 +71,11 @@ final class StructuralRules {
         }
     }
 
-    /** {@code role} is how the value is held: as a field, an item or a value of a map; empty at the root. */
-    private void node(JsonNode schema, FieldPath path, int depth, String role) {
+    /**
+     * {@code role} is how the value is held: as a field, an item or a value of a map; empty at the root. Kubernetes checks
+     * no default {@code inMap}, that is anywhere below {@code additionalProperties}.
+     */
+    private void node(JsonNode schema, FieldPath path, int depth, String role, boolean inMap) {
         if (depth > MAX_DEPTH) {
             problems.forbidden(path, "is nested too deeply");
             return;
@@ -82,20 +87,22 @@ final class StructuralRules {
         if (schema.path("x-kubernetes-embedded-resource").asBoolean()) {
             embedded(schema, path);
         }
-        defaultValue(schema, path);
+        if (!inMap) {
+            defaultValue(schema, path);
+        }
         new TreeMap<>(children(schema.path("properties"))).forEach((name, property) -> node(property,
-                path.field("properties").key(name), depth + 1, "object fields"));
+                path.field("properties").key(name), depth + 1, "object fields", inMap));
         JsonNode additional = schema.path("additionalProperties");
         if (additional.isObject()) {
             if (!schema.path("properties").isEmpty()) {
                 problems.forbidden(path.field("additionalProperties"), "must not be used together with properties");
             }
-            node(additional, path.field("additionalProperties"), depth + 1, "object fields");
+            node(additional, path.field("additionalProperties"), depth + 1, "object fields", true);
         } else if (additional.isBoolean() && !additional.asBoolean()) {
             problems.forbidden(path.field("additionalProperties"), "additionalProperties cannot be set to false");
         }
         if (schema.path("items").isObject()) {
-            node(schema.path("items"), path.field("items"), depth + 1, "array items");
+            node(schema.path("items"), path.field("items"), depth + 1, "array items", inMap);
         }
         for (String junctor : List.of("allOf", "anyOf", "oneOf")) {
             if (junctor.equals("anyOf") && isIntOrString(schema)) {
@@ -275,25 +282,23 @@ final class StructuralRules {
         holder.putObject("properties").set("value", schema);
         ObjectNode document = holder.objectNode();
         document.set("value", value.deepCopy());
-        List<FieldProblem> found = new ArrayList<>();
+        Schema compiled;
         try {
-            Problems inside = new Problems();
-            Schema compiled = StructuralSchemas.compile(holder, false, schemas);
-            Validator.validate(compiled, document, inside);
-            found.addAll(inside.all());
-            Decoder decoder = new Decoder(compiled, "v1", "Default");
-            for (String fault : decoder.convert(document, FieldValidation.WARN).warnings()) {
-                problems.invalid(path.field("default"), value, "must not have unknown fields: " + fault);
-            }
+            compiled = StructuralSchemas.compile(holder, false, schemas);
         } catch (IllegalArgumentException e) {
+            // A malformed pattern, which is reported where it stands.
             return;
         }
-        for (FieldProblem problem : found) {
-            if (!problem.field().equals("<nil>")) {
-                problems.add(problem.kind(), path.field("default"),
-                        problem.message().replace("value in body", "default"));
+        try {
+            if (!new Decoder(compiled, "v1", "Default").convert(document, FieldValidation.WARN).warnings().isEmpty()) {
+                problems.add(FieldProblem.Kind.INVALID, path.field("default"),
+                        "Invalid value: " + GoSyntax.badValue(value) + ": must not have unknown fields");
             }
+        } catch (DocumentException e) {
+            problems.invalid(path.field("default"), value, "must result in valid metadata: " + e.getMessage());
         }
+        Validator.validateDefault(Objects.requireNonNull(compiled.field("value")), value, path.field("default"),
+                problems);
     }
 
     /** Within junctors values are constrained, not typed; fields named there must be known outside. */

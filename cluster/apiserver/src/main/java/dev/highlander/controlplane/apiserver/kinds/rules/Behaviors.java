@@ -1,6 +1,9 @@
 package dev.highlander.controlplane.apiserver.kinds.rules;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.highlander.controlplane.apiserver.schema.BuiltInSchemas;
+import dev.highlander.controlplane.apiserver.schema.FieldPath;
+import dev.highlander.controlplane.apiserver.schema.Problems;
 import dev.highlander.controlplane.apiserver.schema.TypeBehavior;
 import java.util.HashMap;
 import java.util.Map;
@@ -56,6 +59,12 @@ public final class Behaviors {
         add(all, RBAC + "RoleRef", reference -> Tree.orTextIfEmpty(reference, "apiGroup", "rbac.authorization.k8s.io"));
         add(all, "io.k8s.api.flowcontrol.v1.FlowSchemaSpec",
                 spec -> Tree.orNumberIfZero(spec, "matchingPrecedence", 1000));
+        all.put(BuiltInSchemas.EMBEDDED_METADATA, new TypeBehavior() {
+            @Override
+            public void validate(ObjectNode metadata, FieldPath path, Problems problems) {
+                MetadataRules.validateEmbedded(metadata, path, problems);
+            }
+        });
         return all;
     }
 

@@ -1,0 +1,76 @@
+package dev.highlander.controlplane.apiserver.expressions;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.highlander.controlplane.apiserver.schema.Schema;
+import java.util.AbstractList;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * A list of a custom resource, whose items are converted when they are read. If it is a set or a map, the order of its items does
+ * not count in a comparison, and a concatenation merges.
+ */
+final class TypedList extends AbstractList<Object> {
+    private final List<JsonNode> items;
+    private final Schema schema;
+
+    TypedList(List<JsonNode> items, Schema schema) {
+        this.items = items;
+        this.schema = schema;
+    }
+
+    boolean isOrdered() {
+        return schema.listType() == Schema.ListType.ATOMIC;
+    }
+
+    /** For a set or a map. */
+    boolean hasSameItemsAs(List<?> other) {
+        if (size() != other.size()) {
+            return false;
+        }
+        Map<Object, Object> byIdentity = new HashMap<>();
+        forEach(item -> byIdentity.put(identity(item), item));
+        return other.stream().allMatch(item -> {
+            Object own = byIdentity.get(identity(item));
+            return own != null && Operators.equal(own, item);
+        });
+    }
+
+    /** For a set or a map: an item of {@code other} takes the place of the one with its identity, or else is appended. */
+    List<Object> merged(List<?> other) {
+        List<Object> merged = new ArrayList<>(this);
+        Map<Object, Integer> places = new HashMap<>();
+        for (int i = 0; i < merged.size(); i++) {
+            places.put(identity(merged.get(i)), i);
+        }
+        for (Object item : other) {
+            Integer place = places.putIfAbsent(identity(item), merged.size());
+            if (place == null) {
+                merged.add(item);
+            } else {
+                merged.set(place, item);
+            }
+        }
+        return merged;
+    }
+
+    @Override
+    public Object get(int index) {
+        return TypedValues.of(items.get(index), schema.items());
+    }
+
+    @Override
+    public int size() {
+        return items.size();
+    }
+
+    private Object identity(Object item) {
+        return schema.listType() == Schema.ListType.MAP && item instanceof Map<?, ?> fields
+                ? schema.listKeys().stream().map(key -> Optional.ofNullable(fields.get(PropertyNames.escape(key))))
+                        .toList()
+                : item;
+    }
+}

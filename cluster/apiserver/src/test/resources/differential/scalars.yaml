@@ -1,0 +1,71 @@
+# The scalar schemas that RandomSchemas draws from. "example" lists values that the schema accepts.
+# Editing this file changes what every seed generates, so custom-resources.jsonl must be recorded again.
+- {type: string, example: ["", a, ab, abc, Abc, abcdefgh, "é\"<\n", "10"]}
+- {type: string, minLength: 2, example: [ab, abc, éé]}
+- {type: string, maxLength: 2, example: ["", a, éé]}
+- {type: string, maxLength: 1, example: [a, b]}
+- {type: string, minLength: 1, maxLength: 4, pattern: "^[a-z]+$", example: [a, ab, abcd]}
+- {type: string, pattern: "b+", example: [ab, abc, b]}
+- {type: string, enum: [a, ab, Abc], example: [a, ab, Abc]}
+- {type: string, format: date-time, example: ["2024-02-29T10:00:00Z", "2024-01-01T00:00:00.5+02:00"]}
+- {type: string, format: date, example: ["2024-02-29"]}
+- {type: string, format: duration, example: [1h30m, 5s]}
+- {type: string, format: byte, example: [YQ==, abcd]}
+- {type: string, format: uuid, example: [6ba7b810-9dad-11d1-80b4-00c04fd430c8]}
+- {type: string, format: hostname, maxLength: 20, example: [example.com, ab]}
+- {type: string, format: cidr, example: [10.0.0.0/8, "fd00::/8"]}
+- {type: string, format: uri, example: ["https://example.com/a b", /a]}
+- {type: string, format: email, example: [a@example.com]}
+- {type: string, format: unheard-of, example: [a, "%zz", "http://a b/", "http://[::1", "http://a:b/", ":a", "http://a/%zz", "a/b:c"]}
+- {type: string, anyOf: [{format: ipv4}, {format: ipv6}], example: [10.0.0.1, "::1"]}
+- {type: string, anyOf: [{maxLength: 1}, {pattern: ^A, minLength: 3}, {enum: [ab]}], example: [a, Abc, ab]}
+- {type: string, oneOf: [{minLength: 3}, {pattern: ^a}], example: [a, ab, Abc]}
+- {type: string, oneOf: [{enum: [a]}, {format: ipv4}], example: [a, 10.0.0.1]}
+- {type: string, allOf: [{minLength: 2}, {pattern: ^a}], example: [ab, abc]}
+- {type: string, allOf: [{maxLength: 2}], not: {enum: [""]}, example: [a, ab]}
+- {type: string, not: {pattern: ^a}, example: [b, Abc]}
+- {type: string, maxLength: 40, x-kubernetes-validations: [{rule: "self.startsWith('a')"}], example: [a, ab]}
+- {type: string, maxLength: 40, x-kubernetes-validations: [{rule: "self.size() < 3", messageExpression: "'too long: ' + self"}], example: [a, ab]}
+- {type: string, maxLength: 40, x-kubernetes-validations: [{rule: "self.matches('^[a-z]*$')", message: lower case, reason: FieldValueForbidden}], example: ["", abc]}
+- {type: string, maxLength: 40, x-kubernetes-validations: [{rule: "int(self) > 5"}], example: ["10", "77"]}
+- {type: string, maxLength: 60, x-kubernetes-validations: [{rule: "isURL(self)"}], example: ["https://example.com/a b", "/a?b=c", "http://my_host:80/{x}", "mailto:a@b"]}
+- {type: string, maxLength: 60, x-kubernetes-validations: [{rule: "url(self).getScheme() == 'https'", message: must be https}], example: ["https://example.com", "HTTPS://u:p@[::1]:8443/a?b=c#d"]}
+- type: string
+  maxLength: 60
+  x-kubernetes-validations:
+  - {rule: "!isURL(self) || url(self).getPort() == '443'", messageExpression: "url(self).getHost()"}
+  - {rule: "!isURL(self) || url(self).getHostname() == 'example.com'", messageExpression: "url(self).getEscapedPath()"}
+  example: [a, "https://example.com:443/é"]
+- {type: string, maxLength: 40, x-kubernetes-validations: [{rule: "isIP(self) && ip(self).family() == 4"}], example: [10.0.0.1]}
+- {type: string, maxLength: 40, x-kubernetes-validations: [{rule: "cidr(self).prefixLength() <= 8"}], example: [10.0.0.0/8]}
+- {type: string, maxLength: 40, x-kubernetes-validations: [{rule: "quantity(self).isLessThan(quantity('1Gi'))"}], example: ["10", 500Mi]}
+- {type: string, maxLength: 40, x-kubernetes-validations: [{rule: "duration(self) >= duration('1m')"}], example: [1h30m]}
+- {type: string, format: date-time, x-kubernetes-validations: [{rule: "self > timestamp('2024-02-01T00:00:00Z')"}], example: ["2024-02-29T10:00:00Z"]}
+- {type: string, format: duration, x-kubernetes-validations: [{rule: "self < duration('1h')"}], example: [5s]}
+- {type: string, maxLength: 40, x-kubernetes-validations: [{rule: "self == oldSelf", message: is immutable}], example: [a, ab]}
+- {type: string, maxLength: 40, x-kubernetes-validations: [{rule: "self.size() < 3 || oldSelf.hasValue()", optionalOldSelf: true}], example: [a, ab]}
+- {type: integer, example: [0, 1, 2, 3, 10, -1, 5000000000]}
+- {type: integer, format: int32, example: [0, 1, 7]}
+- {type: integer, format: int64, minimum: 1, example: [1, 2, 5000000000]}
+- {type: integer, minimum: 0, maximum: 3, exclusiveMaximum: true, example: [0, 1, 2]}
+- {type: integer, minimum: 1, exclusiveMinimum: true, maximum: 10000000, example: [2, 10]}
+- {type: integer, multipleOf: 2, example: [0, 2, 10]}
+- {type: integer, enum: [1, 2], example: [1, 2]}
+- {type: integer, anyOf: [{maximum: 0}, {minimum: 10, multipleOf: 5}], example: [0, -1, 10]}
+- {type: integer, oneOf: [{multipleOf: 2}, {multipleOf: 5}], example: [2, 5]}
+- {type: integer, x-kubernetes-validations: [{rule: "10 / self > 2", reason: FieldValueRequired}], example: [1, 2, 3]}
+- {type: integer, x-kubernetes-validations: [{rule: "self * self < 50", reason: FieldValueDuplicate}, {rule: "self != 1"}], example: [0, 2, 3]}
+- {type: integer, x-kubernetes-validations: [{rule: "self >= oldSelf", messageExpression: "'was %d'.format([oldSelf])"}], example: [1, 2, 3]}
+- {type: number, example: [0, 1, 0.5, -2.25, 1.0e+21, 0.00001]}
+- {type: number, format: double, minimum: 0.5, maximum: 2.5, example: [0.5, 1, 2.5]}
+- {type: number, minimum: 0, exclusiveMinimum: true, multipleOf: 0.25, example: [0.5, 1.75]}
+- {type: number, enum: [0.5, 1], example: [0.5, 1]}
+- {type: number, x-kubernetes-validations: [{rule: "self < 1.5"}], example: [0.5, 1]}
+- {type: boolean, example: [true, false]}
+- {type: boolean, enum: [true], example: [true]}
+- {type: boolean, x-kubernetes-validations: [{rule: "self || !oldSelf"}], example: [true, false]}
+- {x-kubernetes-int-or-string: true, example: [1, 10, a, 50%]}
+- {x-kubernetes-int-or-string: true, anyOf: [{type: integer}, {type: string}], pattern: "^[0-9]+(Mi|%)?$", example: [1, 50%, 500Mi]}
+- {x-kubernetes-int-or-string: true, maxLength: 9, x-kubernetes-validations: [{rule: "type(self) == int ? self < 5 : self.endsWith('%')"}], example: [1, 50%]}
+- {x-kubernetes-int-or-string: true, x-kubernetes-validations: [{rule: "self > 0"}], example: [1, 10]}
+- {x-kubernetes-preserve-unknown-fields: true, example: [1, a, [1, null], {p: {q: null}, r: [{s: 1}]}, {p: {t: 2}}]}
