@@ -23,7 +23,7 @@ record Address(InetAddress inet) {
         if ((!six && !Addresses.isV4(text)) || (six && text.indexOf('.') >= 0)) {
             throw new IllegalArgumentException(
                     "IP Address " + GoSyntax.quote(text)
-                    + " parse error during conversion from string: " + unparsable(text));
+                            + " parse error during conversion from string: " + unparsable(text));
         }
         try {
             Address address = new Address(InetAddress.getByName(text));

@@ -25,7 +25,8 @@ final class Operators {
     private static final RuntimeEquality STANDARD = RuntimeEquality.create(RuntimeHelpers.create(),
             Environment.OPTIONS);
 
-    private static final Set<Object> REPLACED = Set.of(AddOverload.ADD_LIST, InOverload.IN_LIST, IntOverload.STRING_TO_INT64,
+    private static final Set<Object> REPLACED = Set.of(AddOverload.ADD_LIST, InOverload.IN_LIST,
+            IntOverload.STRING_TO_INT64,
             DoubleOverload.STRING_TO_DOUBLE, DurationOverload.STRING_TO_DURATION);
 
     private Operators() {}
@@ -62,7 +63,8 @@ final class Operators {
         return STANDARD.objectEquals(left, right);
     }
 
-    private static CelFunctionBinding conversion(String overload, String type, CelFunctionOverload.Unary<String> parser) {
+    private static CelFunctionBinding conversion(String overload, String type,
+            CelFunctionOverload.Unary<String> parser) {
         return CelFunctionBinding.from(overload, String.class, text -> {
             try {
                 return parser.apply(text);

@@ -111,7 +111,8 @@ final class TypedValues {
         if (!BASE64.matcher(text).matches()) {
             Matcher illegal = NOT_BASE64.matcher(text);
             throw new IllegalArgumentException("Invalid byte formatted string " + text
-                    + ": illegal base64 data at input byte " + (illegal.find() ? illegal.start() : text.length() / 4 * 4));
+                    + ": illegal base64 data at input byte "
+                    + (illegal.find() ? illegal.start() : text.length() / 4 * 4));
         }
         return CelByteString.of(Base64.getDecoder().decode(text.replace('-', '+').replace('_', '/')));
     }

@@ -215,8 +215,10 @@ public final class FieldOwnership {
         ManagedFields managed = current(choose(known, known));
         if (live != null && managed.entries().isEmpty()) {
             managed.put(new ManagedFields.Entry(
-                    new Owner("before-first-apply", Owner.Operation.UPDATE, owner.apiVersion(), owner.subresource()), "",
-                    compare(Normalizer.zero(schema), before).added().recursiveDifference(reset).difference(SYSTEM_FIELDS)));
+                    new Owner("before-first-apply", Owner.Operation.UPDATE, owner.apiVersion(), owner.subresource()),
+                    "",
+                    compare(Normalizer.zero(schema), before).added().recursiveDifference(reset)
+                            .difference(SYSTEM_FIELDS)));
         }
         ManagedFields.Entry last = managed.find(owner);
         FieldSet wantedFields = ObjectFields.of(wanted, schema).recursiveDifference(reset);

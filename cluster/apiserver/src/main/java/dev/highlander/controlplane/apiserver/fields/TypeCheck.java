@@ -76,7 +76,9 @@ final class TypeCheck {
                 if (!schema.format().isEmpty() && !schema.format().equals("byte")) {
                     yield value.isValueNode() ? "" : "any scalar, got &{" + GoSyntax.plain(value) + "}";
                 }
-                yield value.isTextual() ? "" : "string, got &value.valueUnstructured{Value:" + GoSyntax.badValue(value) + "}";
+                yield value.isTextual()
+                        ? ""
+                        : "string, got &value.valueUnstructured{Value:" + GoSyntax.badValue(value) + "}";
             }
             case INTEGER, NUMBER -> value.isNumber() ? "" : "numeric (int or float), got " + GoSyntax.type(value);
             case BOOLEAN -> value.isBoolean() ? "" : "boolean, got &{" + GoSyntax.plain(value) + "}";

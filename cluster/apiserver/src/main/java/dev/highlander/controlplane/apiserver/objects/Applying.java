@@ -41,7 +41,8 @@ final class Applying {
                 }
                 // Kubernetes does not prune what is applied: a null in a field that is not nullable is an error.
                 ObjectNode head = merged.objectNode().set("metadata", merged.get("metadata"));
-                return decoder.convert(head, FieldValidation.IGNORE).object().setAll(merged.<ObjectNode>without("metadata"));
+                return decoder.convert(head, FieldValidation.IGNORE).object()
+                        .setAll(merged.<ObjectNode>without("metadata"));
             } catch (DocumentException e) {
                 throw ApiStatus.badRequest(e.getMessage());
             }

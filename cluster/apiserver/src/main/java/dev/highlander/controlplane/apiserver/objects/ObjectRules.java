@@ -236,7 +236,8 @@ final class ObjectRules {
     static FieldOwnership ownership(WriteRequest request) {
         Kind kind = request.kind();
         FieldSet untouched = switch (request.subresource()) {
-            case Subresource.STATUS -> KEEP_LABELS.contains(kind.storage().collection()) ? LABELS_AND_SPEC : FieldOwnership.SPEC;
+            case Subresource.STATUS ->
+                KEEP_LABELS.contains(kind.storage().collection()) ? LABELS_AND_SPEC : FieldOwnership.SPEC;
             default -> kind.hasStatus() ? FieldOwnership.STATUS : FieldSet.EMPTY;
         };
         return new FieldOwnership(kind.schema(), untouched);

@@ -63,7 +63,8 @@ final class CustomApi {
         addTypeFields(properties);
         properties.putObject("metadata").put("$ref", LIST_META).put(DESCRIPTION,
                 "The list's resource version, and the token for its next page.");
-        ObjectNode items = properties.putObject("items").put("type", "array").put(DESCRIPTION, "The " + kind + " objects of the list.");
+        ObjectNode items = properties.putObject("items").put("type", "array").put(DESCRIPTION,
+                "The " + kind + " objects of the list.");
         items.putObject("items").put("$ref", name(groupVersion, kind));
         addIdentity(list, groupVersion, listKind);
         return list;

@@ -61,7 +61,8 @@ final class CustomValidator {
     private static void finish(SchemaNode schema, ObjectNode object, @Nullable ObjectNode old, Problems problems) {
         List<FieldProblem> duplicates = duplicates(schema, object);
         if (!duplicates.isEmpty() && (old == null || duplicates(schema, old).isEmpty())) {
-            duplicates.forEach(problem -> problems.add(problem.kind(), FieldPath.of(problem.field()), problem.message()));
+            duplicates
+                    .forEach(problem -> problems.add(problem.kind(), FieldPath.of(problem.field()), problem.message()));
         }
         if (Validator.blocksRules(problems) && hasRules(schema)) {
             problems.add(FieldProblem.Kind.INVALID, FieldPath.of("<nil>"), RULES_SKIPPED);

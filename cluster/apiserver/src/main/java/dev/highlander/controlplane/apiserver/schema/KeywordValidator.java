@@ -39,7 +39,8 @@ final class KeywordValidator {
             String below = failure.path.toString();
             String field = below.isEmpty() ? root.toString() : root.field(below).toString();
             return new FieldProblem(failure.kind, field.isEmpty() ? "<nil>" : field, failure.message);
-        }).distinct().forEach(problem -> problems.add(problem.kind(), FieldPath.of(problem.field()), problem.message()));
+        }).distinct()
+                .forEach(problem -> problems.add(problem.kind(), FieldPath.of(problem.field()), problem.message()));
     }
 
     private void value(Correlation at, FieldPath path) {

@@ -113,6 +113,7 @@ final class Pruner {
     }
 
     private void reject(ObjectNode object, String name, Place path, String why) {
-        malformed.add(path.keyed.field(name) + ": Invalid value: " + GoSyntax.badValue(object.remove(name)) + ": " + why);
+        malformed.add(
+                path.keyed.field(name) + ": Invalid value: " + GoSyntax.badValue(object.remove(name)) + ": " + why);
     }
 }

@@ -19,7 +19,8 @@ final class Comparison {
     private int schemas;
 
     /** A step whose outcomes differ: a line of the report. */
-    record Finding(long seed, int index, Difference difference, KnownDifference known, String step, Outcome real, Outcome ours) {}
+    record Finding(long seed, int index, Difference difference, KnownDifference known, String step, Outcome real,
+            Outcome ours) {}
 
     Comparison(Server server) throws IOException {
         this.ours = new ScenarioRunner(server, "ours");
@@ -70,7 +71,8 @@ final class Comparison {
     }
 
     String summary() {
-        return seeds + " seeds, " + schemas + " schemas, " + requests() + " requests; by difference: " + counts + "; by cause: "
+        return seeds + " seeds, " + schemas + " schemas, " + requests() + " requests; by difference: " + counts
+                + "; by cause: "
                 + findings.stream().collect(Collectors.groupingBy(finding -> finding.known + "/" + finding.difference,
                         TreeMap::new, Collectors.counting()));
     }

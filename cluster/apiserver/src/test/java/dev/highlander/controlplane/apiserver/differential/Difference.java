@@ -40,7 +40,8 @@ enum Difference {
             return MESSAGES;
         }
         // The HTTP client has read the header's UTF-8 as Latin-1.
-        return warnings(new String(real.warnings().getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8)).equals(warnings(ours.warnings())) ? NONE : WARNINGS;
+        return warnings(new String(real.warnings().getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8))
+                .equals(warnings(ours.warnings())) ? NONE : WARNINGS;
     }
 
     /** Whether the two servers may hold different objects from now on, so that later steps say nothing. */

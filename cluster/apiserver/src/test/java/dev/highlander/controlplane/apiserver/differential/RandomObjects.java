@@ -12,7 +12,8 @@ import java.util.Map;
 
 /** Generates values for the schemas of {@link RandomSchemas}. "Valid" ones ignore rules and junctors on containers. */
 final class RandomObjects {
-    private static final JsonNode ANY_TYPE = parse("{of: [null, null, a, 1, 1.5, true, [], [a], {}, {z: 1}]}").path("of");
+    private static final JsonNode ANY_TYPE = parse("{of: [null, null, a, 1, 1.5, true, [], [a], {}, {z: 1}]}")
+            .path("of");
     private static final ObjectNode FREE_FORM = parse("{example: [1, a, null, [b], {y: null}, {y: 1, x: 2}]}");
 
     private final Choices choices;
@@ -132,7 +133,8 @@ final class RandomObjects {
                     "{apiVersion: a/b/c}", "{apiVersion: ''}", "{metadata: {name: a/b}}", "{metadata: {name: ..}}",
                     "{metadata: {namespace: A, generateName: 'a%'}}", "{metadata: {labels: {'a b': c}}}",
                     "{metadata: {labels: {a: 1}}}", "{metadata: {unknown: 1, annotations: {}}}", "{metadata: null}",
-                    "{metadata: {finalizers: ['a b'], generation: -1}}", "{metadata: {ownerReferences: [{name: a}]}}")));
+                    "{metadata: {finalizers: ['a b'], generation: -1}}",
+                    "{metadata: {ownerReferences: [{name: a}]}}")));
         }
         return object;
     }

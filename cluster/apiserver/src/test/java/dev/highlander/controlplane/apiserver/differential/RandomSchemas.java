@@ -67,7 +67,8 @@ final class RandomSchemas {
         }
         if (choices.percent(4)) {
             root.withObject("/properties").set("metadata",
-                    parse("{type: object, properties: {name: {type: string, " + choices.of("maxLength: 3", "pattern: ^w")
+                    parse("{type: object, properties: {name: {type: string, "
+                            + choices.of("maxLength: 3", "pattern: ^w")
                             + "}}}"));
         }
         if (choices.percent(10)) {

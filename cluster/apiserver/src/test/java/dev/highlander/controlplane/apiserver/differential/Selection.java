@@ -30,7 +30,8 @@ final class Selection {
             features.add(steps.get(i).action() + steps.get(i).subresource() + outcome.status()
                     + outcome.warnings().contains("rule") + outcome.owners().size());
             outcome.causes().forEach(
-                    cause -> features.add(PARTICULARS.matcher(cause.substring(cause.lastIndexOf("|Field") + 1)).replaceAll("")));
+                    cause -> features
+                            .add(PARTICULARS.matcher(cause.substring(cause.lastIndexOf("|Field") + 1)).replaceAll("")));
         }
         candidates.add(new Candidate(line, features));
     }

@@ -41,7 +41,8 @@ class PlainPatchesTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', value = {"422 | [{'op':'remove','path':'/none'}]",
-        "422 | [{'op':'replace','path':'/none/a','value':1}]", "422 | [{'op':'replace','path':'/l/1','value':1}]", "422 | [{'op':'test','path':'/a','value':2}]",
+        "422 | [{'op':'replace','path':'/none/a','value':1}]", "422 | [{'op':'replace','path':'/l/1','value':1}]",
+        "422 | [{'op':'test','path':'/a','value':2}]",
         "422 | [{'op':'add','path':'/l/5','value':2}]", "422 | [{'op':'add','path':'/l/01','value':2}]",
         "422 | [{'op':'add','path':'/a/b','value':2}]", "422 | [{'op':'add','path':'nowhere','value':2}]",
         "422 | [{'op':'remove','path':''}]", "422 | [{'op':'dance','path':'/a'}]",

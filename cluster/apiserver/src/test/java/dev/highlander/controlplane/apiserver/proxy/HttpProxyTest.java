@@ -89,7 +89,8 @@ class HttpProxyTest {
                     json("{'method':'" + exchange.method() + "'}"));
         } else {
             exchange.respond(200,
-                    Map.of("Content-Type", exchange.rawPath().endsWith(".txt") ? "text/plain" : "text/html; charset=utf-8"),
+                    Map.of("Content-Type",
+                            exchange.rawPath().endsWith(".txt") ? "text/plain" : "text/html; charset=utf-8"),
                     PAGE.getBytes(StandardCharsets.UTF_8));
         }
     }

@@ -142,8 +142,9 @@ class AppliedRequestsTest {
     void itemsThatCannotBeToldApartAreRefused() throws Exception {
         RecordedExchange twice = apply(DEPLOYMENT, "team", WEB + "      - {name: main, image: web:2}\n");
         assertThat(twice.status()).isEqualTo(400);
-        assertThat(tree(twice).path("message").asText()).isEqualTo("failed to create typed patch object (/web; apps/v1, "
-                + "Kind=Deployment): .spec.template.spec.containers: duplicate entries for key [name=\"main\"]");
+        assertThat(tree(twice).path("message").asText())
+                .isEqualTo("failed to create typed patch object (/web; apps/v1, "
+                        + "Kind=Deployment): .spec.template.spec.containers: duplicate entries for key [name=\"main\"]");
 
         RecordedExchange nameless = apply(DEPLOYMENT, "team", WEB + "      - {image: web:2}\n");
         assertThat(nameless.status()).isEqualTo(400);

@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param scale where its scale subresource reads, or null
  * @param deprecation what to tell users of a deprecated version, or null
  */
-record CustomStrategy(boolean namespaced, ValidationRules rules, @Nullable ScalePaths scale, @Nullable String deprecation)
+record CustomStrategy(boolean namespaced, ValidationRules rules, @Nullable ScalePaths scale,
+        @Nullable String deprecation)
         implements
             Strategy {
     @Override

@@ -72,10 +72,13 @@ public final class MetadataRules {
 
     /** A resource that is embedded in a custom resource needs no name and no namespace. */
     static void validateEmbedded(ObjectNode metadata, FieldPath path, Problems problems) {
-        ObjectNode named = Tree.text(metadata, "name").isEmpty() ? metadata.deepCopy().put("name", "unnamed") : metadata;
+        ObjectNode named = Tree.text(metadata, "name").isEmpty()
+                ? metadata.deepCopy().put("name", "unnamed")
+                : metadata;
         validate(named, path, !Tree.text(metadata, "namespace").isEmpty(), NameRule.PATH_SEGMENT, problems);
         if (metadata.path("generation").asLong() < 0) {
-            problems.invalid(path.field("generation"), metadata.path("generation"), "must be greater than or equal to 0");
+            problems.invalid(path.field("generation"), metadata.path("generation"),
+                    "must be greater than or equal to 0");
         }
     }
 
