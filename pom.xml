@@ -89,6 +89,7 @@
     <spring-boot.version>3.5.16</spring-boot.version>
     <spring-boot-4.version>4.0.10</spring-boot-4.version>
     <spring-data-redis.version>3.5.13</spring-data-redis.version>
+    <mariadb.version>3.5.8</mariadb.version>
     <micrometer.version>1.15.12</micrometer.version>
     <shedlock.version>7.10.1</shedlock.version>
     <junit.version>6.1.3</junit.version>
@@ -176,6 +177,11 @@
       <dependency>
         <groupId>dev.highlander</groupId>
         <artifactId>highlander-ownership-postgres</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.highlander</groupId>
+        <artifactId>highlander-ownership-mysql</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -577,7 +583,7 @@
           <parameters>true</parameters>
           <showWarnings>true</showWarnings>
           <compilerArgs>
-            <arg>-Xlint:all,-path,-processing,-serial,-classfile,-requires-automatic,-this-escape,-try</arg>
+            <arg>-Xlint:all,-deprecation,-path,-processing,-serial,-classfile,-requires-automatic,-this-escape,-try</arg>
             <arg>${java.warnings}</arg>
             <arg>-XDcompilePolicy=simple</arg>
             <arg>--should-stop=ifError=FLOW</arg>
@@ -722,8 +728,10 @@
         </property>
       </activation>
       <modules>
+        <module>libraries/ownership-mysql</module>
         <module>libraries/spring-boot-starter</module>
         <module>libraries/shedlock</module>
+        <module>lab/bench/locks</module>
         <module>libraries/bom</module>
         <module>cluster/testkit-controllers</module>
       </modules>

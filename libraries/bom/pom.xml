@@ -38,6 +38,11 @@
       </dependency>
       <dependency>
         <groupId>dev.highlander</groupId>
+        <artifactId>highlander-ownership-mysql</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.highlander</groupId>
         <artifactId>highlander-ownership-kubernetes</artifactId>
         <version>${project.version}</version>
       </dependency>

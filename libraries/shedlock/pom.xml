@@ -17,6 +17,7 @@
 
   <properties>
     <java.release>${java.library.release}</java.release>
+    <shedlock-test-support.version>6.6.1</shedlock-test-support.version>
   </properties>
 
   <dependencies>
@@ -38,6 +39,19 @@
       <artifactId>highlander-ownership-core</artifactId>
       <type>test-jar</type>
       <scope>test</scope>
+    </dependency>
+    <!-- ShedLock's own suite for providers. -->
+    <dependency>
+      <groupId>net.javacrumbs.shedlock</groupId>
+      <artifactId>shedlock-test-support</artifactId>
+      <version>${shedlock-test-support.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>ch.qos.logback</groupId>

@@ -74,7 +74,7 @@ public final class ManualTime implements TimeSource {
      *
      * @param duration how much, zero or more
      */
-    public void pass(Duration duration) {
+    public void advance(Duration duration) {
         if (duration.isNegative()) {
             throw new IllegalArgumentException("time does not go back: " + duration);
         }
@@ -84,9 +84,31 @@ public final class ManualTime implements TimeSource {
         }
     }
 
-    /** Lets time pass as for a process that stood still meanwhile: the timers that fell due run late, with the next {@link #pass}. */
-    public synchronized void standStill(Duration duration) {
+    /**
+     * The former name.
+     *
+     * @deprecated use {@link #advance}
+     */
+    @Deprecated(since = "0.3.0")
+    @SuppressWarnings("InlineMeSuggester")
+    public void pass(Duration duration) {
+        advance(duration);
+    }
+
+    /** Advances the time as for a paused process: the timers that fell due run late, with the next {@link #advance}. */
+    public synchronized void pause(Duration duration) {
         elapsed += duration.toNanos();
+    }
+
+    /**
+     * The former name.
+     *
+     * @deprecated use {@link #pause}
+     */
+    @Deprecated(since = "0.3.0")
+    @SuppressWarnings("InlineMeSuggester")
+    public void standStill(Duration duration) {
+        pause(duration);
     }
 
     /** How many timers are set. */

@@ -101,18 +101,51 @@ public final class TestCluster implements AutoCloseable {
         }
 
         /** The same with other limits of the store. */
-        public Options remembering(StoreOptions other) {
+        public Options withStore(StoreOptions other) {
             return new Options(clock, time, other, namespaces, nodes, services);
         }
 
+        /**
+         * The former name.
+         *
+         * @deprecated use {@link #withStore}
+         */
+        @Deprecated(since = "0.3.0")
+        @SuppressWarnings("InlineMeSuggester")
+        public Options remembering(StoreOptions other) {
+            return withStore(other);
+        }
+
         /** The same with a way to nodes. */
-        public Options reaching(NodeStreams others) {
+        public Options withNodeStreams(NodeStreams others) {
             return new Options(clock, time, store, namespaces, others, services);
         }
 
+        /**
+         * The former name.
+         *
+         * @deprecated use {@link #withNodeStreams}
+         */
+        @Deprecated(since = "0.3.0")
+        @SuppressWarnings("InlineMeSuggester")
+        public Options reaching(NodeStreams others) {
+            return withNodeStreams(others);
+        }
+
         /** The same with other addresses for services: clusters whose services answer on one machine need different ones. */
-        public Options serving(ServiceAddresses others) {
+        public Options withServiceAddresses(ServiceAddresses others) {
             return new Options(clock, time, store, namespaces, nodes, others);
+        }
+
+        /**
+         * The former name.
+         *
+         * @deprecated use {@link #withServiceAddresses}
+         */
+        @Deprecated(since = "0.3.0")
+        @SuppressWarnings("InlineMeSuggester")
+        public Options serving(ServiceAddresses others) {
+            return withServiceAddresses(others);
         }
     }
 
@@ -186,8 +219,19 @@ public final class TestCluster implements AutoCloseable {
     }
 
     /** Forgets all history, as a compaction does: clients that come back with an old version must list again. */
-    public void forgetHistory() {
+    public void compact() {
         store.compact(store.view().revision());
+    }
+
+    /**
+     * The former name.
+     *
+     * @deprecated use {@link #compact}
+     */
+    @Deprecated(since = "0.3.0")
+    @SuppressWarnings("InlineMeSuggester")
+    public void forgetHistory() {
+        compact();
     }
 
     /** A kubeconfig of an administrator; the cluster listens from the first call of this or of {@link #url} on. Removed at the end. */

@@ -30,6 +30,22 @@ public record BatchLimits(Duration window, int batch, int lanes, int waiting, Du
         }
     }
 
+    /** How long the response to a batch is awaited. */
+    public Duration responseTimeout() {
+        return answerTime;
+    }
+
+    /**
+     * The former name.
+     *
+     * @deprecated use {@link #responseTimeout}
+     */
+    @Deprecated(since = "0.3.0")
+    @Override
+    public Duration answerTime() {
+        return answerTime;
+    }
+
     /** What suits a store on the network. */
     public static BatchLimits defaults() {
         return DEFAULTS;
@@ -56,8 +72,19 @@ public record BatchLimits(Duration window, int batch, int lanes, int waiting, Du
     }
 
     /** The same with this time for an answer. */
-    public BatchLimits withAnswerTime(Duration other) {
+    public BatchLimits withResponseTimeout(Duration other) {
         return new BatchLimits(window, batch, lanes, waiting, other);
+    }
+
+    /**
+     * The former name.
+     *
+     * @deprecated use {@link #withResponseTimeout}
+     */
+    @Deprecated(since = "0.3.0")
+    @SuppressWarnings("InlineMeSuggester")
+    public BatchLimits withAnswerTime(Duration other) {
+        return withResponseTimeout(other);
     }
 
     private static void within(String field, int value, int most) {

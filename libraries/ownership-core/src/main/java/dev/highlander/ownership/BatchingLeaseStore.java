@@ -219,8 +219,8 @@ public final class BatchingLeaseStore implements LeaseStore {
         }
         answers.whenComplete((heard, failure) -> land(flight, heard, failure));
         if (isUnderWay(flight)) {
-            flight.watch(time.after(limits.answerTime(), () -> land(flight, null, new LeaseStoreException(
-                    "batching lease store: no answer within " + limits.answerTime().toMillis() + " ms"))));
+            flight.watch(time.after(limits.responseTimeout(), () -> land(flight, null, new LeaseStoreException(
+                    "batching lease store: no answer within " + limits.responseTimeout().toMillis() + " ms"))));
         }
     }
 

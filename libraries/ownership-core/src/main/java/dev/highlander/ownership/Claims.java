@@ -6,10 +6,11 @@ final class Claims {
     private int number = 1;
     private HolderId holder;
     private Epoch epoch = Epoch.NONE;
-    private Epoch known = Epoch.NONE;
+    private Epoch known;
 
     Claims(ElectorRules rules) {
         this.rules = rules;
+        this.known = rules.highestSeen();
         this.holder = rules.claim(number);
     }
 
@@ -36,12 +37,14 @@ final class Claims {
     /** Notes that the present claim was granted; false if the epoch is not above what is known: the store has lost data. */
     boolean grant(Epoch granted) {
         epoch = granted;
+        rules.observe(granted);
         return granted.isAfter(known);
     }
 
     /** Notes that an epoch exists that is not the present claim's. */
     void learn(Epoch other) {
         known = known.max(other);
+        rules.observe(other);
     }
 
     /**

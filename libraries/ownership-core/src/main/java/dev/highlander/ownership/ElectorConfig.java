@@ -58,6 +58,22 @@ public record ElectorConfig(LeaseName lease, String holder, Duration ttl, Durati
         return new Builder(LeaseName.of(lease), holder);
     }
 
+    /** How long a released lease is reserved for the named successor. */
+    public Duration successorGracePeriod() {
+        return courtesy;
+    }
+
+    /**
+     * The former name.
+     *
+     * @deprecated use {@link #successorGracePeriod}
+     */
+    @Deprecated(since = "0.3.0")
+    @Override
+    public Duration courtesy() {
+        return courtesy;
+    }
+
     /** The same for another lease. */
     ElectorConfig on(LeaseName other) {
         return new ElectorConfig(other, holder, ttl, renewal, drift, margin, drain, courtesy, priority);
@@ -137,9 +153,20 @@ public record ElectorConfig(LeaseName lease, String holder, Duration ttl, Durati
         }
 
         /** How long a released lease is kept back for its named successor. */
-        public Builder courtesy(Duration value) {
+        public Builder successorGracePeriod(Duration value) {
             courtesy = value;
             return this;
+        }
+
+        /**
+         * The former name.
+         *
+         * @deprecated use {@link #successorGracePeriod}
+         */
+        @Deprecated(since = "0.3.0")
+        @SuppressWarnings("InlineMeSuggester")
+        public Builder courtesy(Duration value) {
+            return successorGracePeriod(value);
         }
 
         /** Who goes first when the lease becomes free. */

@@ -386,7 +386,7 @@ final class ElectorCore {
         calls.giveUp();
         releaseSent = true;
         agenda.ask = Agenda.NEVER;
-        Duration courtesy = successor == null ? Duration.ZERO : config.courtesy();
+        Duration courtesy = successor == null ? Duration.ZERO : config.successorGracePeriod();
         await(new LeaseRequest.Release(config.lease(), claims.holder(), claims.epoch(), successor, courtesy), now);
     }
 

@@ -48,6 +48,14 @@ class ElectorRules {
         return false;
     }
 
+    /** The highest epoch of the lease that this process saw before the elector started. */
+    Epoch highestSeen() {
+        return Epoch.NONE;
+    }
+
+    /** Called with each epoch that the elector is granted or hears of. */
+    void observe(Epoch epoch) {}
+
     /** Whether the owner must show its epoch to the target before it acts. */
     boolean raisesFence() {
         return true;
@@ -81,7 +89,7 @@ class ElectorRules {
 
     /** How long to leave the lease to others after handing it over: long beside a wake-up, and until a named successor had its chance. */
     long asideTime(boolean successorNamed) {
-        return Math.min(ttl / 3, LONGEST_ASIDE) + (successorNamed ? config.courtesy().toNanos() : 0);
+        return Math.min(ttl / 3, LONGEST_ASIDE) + (successorNamed ? config.successorGracePeriod().toNanos() : 0);
     }
 
     /** How long to try to raise the fence before leaving the lease to others, who may reach the target. */

@@ -10,5 +10,7 @@ import java.time.Duration;
  * @param epoch the epoch it was granted with
  * @param remaining how long, by the store's clock, it will be held unless it is renewed or released
  * @param here whether it is this process that owns it, and still did when the answer came
+ * @deprecated use {@link LeaseInfo}
  */
+@Deprecated(since = "0.3.0")
 public record Holding(LeaseName lease, HolderId holder, Epoch epoch, Duration remaining, boolean here) {}

@@ -3,6 +3,7 @@ package dev.highlander.ownership;
 import java.time.Duration;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -21,9 +22,9 @@ public final class LeaseLock implements AutoCloseable {
     private final Worker worker = new Worker();
 
     /** Begins the attempt. */
-    LeaseLock(ElectorConfig config, Surroundings around) {
+    LeaseLock(ElectorConfig config, Surroundings around, EpochCache epochs) {
         this.config = config;
-        this.elector = Elector.start(new OneAttempt(config, new SplittableRandom(around.random().nextLong())), around,
+        this.elector = Elector.start(new OneAttempt(config, epochs, new SplittableRandom(around.random().nextLong())), around,
                 new OwnershipListener() {
                     @Override
                     public void gained(Ownership ownership) {
@@ -65,12 +66,35 @@ public final class LeaseLock implements AutoCloseable {
      */
     boolean await() throws InterruptedException {
         try {
-            if (outcome() != null) {
-                return true;
-            }
+            awaitDecision();
         } catch (InterruptedException e) {
             elector.stop();
             throw e;
+        }
+        return wasGranted();
+    }
+
+    /** Completes when the lease is gained, or the attempt has ended without it. */
+    CompletionStage<?> decided() {
+        return gained;
+    }
+
+    /** Every other state ends by itself; a regression must run its course, or no later attempt could succeed. */
+    void stopIfWaiting() {
+        if (elector.status().state() == ElectorState.WAITING) {
+            elector.stop();
+        }
+    }
+
+    /** Whether the attempt was granted an epoch that had been used before. */
+    boolean foundDataLoss() {
+        return gained.getNow(null) == null && elector.status().regression() != null;
+    }
+
+    /** Like {@link #await}, once the attempt is {@linkplain #decided decided}. */
+    boolean wasGranted() {
+        if (gained.getNow(null) != null) {
+            return true;
         }
         ElectorStatus status = elector.status();
         if (status.lastLease() != null && !status.lastLease().isFree()) {
@@ -94,22 +118,20 @@ public final class LeaseLock implements AutoCloseable {
             ownership.require(Duration.ZERO);
             task.run(ownership);
         } catch (StaleEpochException e) {
-            ownership.refused(e);
+            ownership.markFenced(e);
             throw e;
         } finally {
             worker.exit();
         }
     }
 
-    private @Nullable Ownership outcome() throws InterruptedException {
+    private void awaitDecision() throws InterruptedException {
         while (true) {
             try {
-                return gained.get(config.ttl().toNanos(), TimeUnit.NANOSECONDS);
+                gained.get(config.ttl().toNanos(), TimeUnit.NANOSECONDS);
+                return;
             } catch (TimeoutException e) {
-                // Every other state ends by itself; a regression must run its course, or no later attempt could succeed.
-                if (elector.status().state() == ElectorState.WAITING) {
-                    elector.stop();
-                }
+                stopIfWaiting();
             } catch (ExecutionException e) {
                 throw new IllegalStateException("lease " + config.lease() + ": the attempt failed", e);
             }
@@ -117,8 +139,21 @@ public final class LeaseLock implements AutoCloseable {
     }
 
     private static final class OneAttempt extends ElectorRules {
-        OneAttempt(ElectorConfig config, RandomGenerator random) {
+        private final EpochCache epochs;
+
+        OneAttempt(ElectorConfig config, EpochCache epochs, RandomGenerator random) {
             super(config, random);
+            this.epochs = epochs;
+        }
+
+        @Override
+        Epoch highestSeen() {
+            return epochs.highest(config().lease());
+        }
+
+        @Override
+        void observe(Epoch epoch) {
+            epochs.observe(config().lease(), epoch);
         }
 
         @Override

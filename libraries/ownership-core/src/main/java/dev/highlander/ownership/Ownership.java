@@ -127,7 +127,7 @@ public final class Ownership {
 
     /**
      * Runs an action if the ownership lasts for it. A planned hand-over waits for it. If it ends with a target's refusal
-     * ({@link StaleEpochException}), that is {@linkplain #refused(StaleEpochException) reported}.
+     * ({@link StaleEpochException}), that is {@linkplain #markFenced(StaleEpochException) reported}.
      *
      * @param bound the longest time that the action's effects may take to happen
      * @param action what to do
@@ -139,7 +139,7 @@ public final class Ownership {
         try (Permit ignored = begin(bound)) {
             return action.run();
         } catch (StaleEpochException e) {
-            refused(e);
+            markFenced(e);
             throw e;
         }
     }
@@ -172,21 +172,43 @@ public final class Ownership {
      * @param seen the highest epoch that the target has seen. One that is not above this ownership's own is no reason to refuse it, and
      *            is ignored
      */
-    public void refused(Epoch seen) {
+    public void markFenced(Epoch seen) {
         if (seen.isAfter(epoch)) {
             refusalHeard.accept(seen);
         }
     }
 
     /**
-     * Like {@link #refused(Epoch)}, with what a fence throws.
+     * The former name.
+     *
+     * @deprecated use {@link #markFenced}
+     */
+    @Deprecated(since = "0.3.0")
+    @SuppressWarnings("InlineMeSuggester")
+    public void refused(Epoch seen) {
+        markFenced(seen);
+    }
+
+    /**
+     * Like {@link #markFenced(Epoch)}, with what a fence throws.
      *
      * @param refusal what was thrown; ignored if it is about another lease
      */
-    public void refused(StaleEpochException refusal) {
+    public void markFenced(StaleEpochException refusal) {
         if (refusal.lease().equals(lease)) {
-            refused(refusal.highest());
+            markFenced(refusal.highest());
         }
+    }
+
+    /**
+     * The former name.
+     *
+     * @deprecated use {@link #markFenced}
+     */
+    @Deprecated(since = "0.3.0")
+    @SuppressWarnings("InlineMeSuggester")
+    public void refused(StaleEpochException refusal) {
+        markFenced(refusal);
     }
 
     /** The reading of the elector's time source at which the ownership is over, unless the lease is renewed before. */

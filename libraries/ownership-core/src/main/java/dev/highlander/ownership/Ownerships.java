@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  *     Ownership ownership = ownerships.take("tenant/default");
  *     ownership.runWithin(Duration.ofSeconds(1), () -> database.write(value, ownership.epoch()));
  *     ownerships.runWhileOwner("reports/nightly", report -> writeReports(report));
- *     System.out.println(ownerships.holder("tenant/other"));
+ *     System.out.println(ownerships.leaseInfo("tenant/other"));
  * }
  * }</pre>
  *
@@ -54,6 +54,8 @@ public final class Ownerships implements AutoCloseable {
     private final Builder settings;
     private final BatchingLeaseStore store;
     private final Surroundings around;
+    private final EpochCache epochs = new EpochCache();
+    private final ScheduledRunner runner;
 
     /** Held while a candidate is started, so that there is one for each lease. */
     private final ReentrantLock starting = new ReentrantLock();
@@ -70,6 +72,7 @@ public final class Ownerships implements AutoCloseable {
         this.store = new BatchingLeaseStore(settings.store, settings.time, settings.limits);
         this.around = settings.surroundings.apply(
                 Surroundings.of(store, new CoarseTime(settings.time, GRAIN)).withFence(settings.fence));
+        this.runner = new ScheduledRunner(around.log());
     }
 
     /**
@@ -114,7 +117,8 @@ public final class Ownerships implements AutoCloseable {
      * @param lease the name of the lease
      * @return the lock, to be closed; nothing if the lease is held
      * @throws InterruptedException if interrupted; the attempt is given up
-     * @throws LeaseStoreException if the store or the fence doesn't answer within the lease's time to live
+     * @throws LeaseStoreException if the store or the fence doesn't answer within the lease's time to live, or the store has
+     *             lost an epoch that this process has seen; the call then waits one time to live and repairs the store
      * @throws IllegalStateException if this is closed
      */
     public Optional<LeaseLock> tryTake(String lease) throws InterruptedException {
@@ -144,14 +148,9 @@ public final class Ownerships implements AutoCloseable {
     /**
      * Runs a task at most once for a scheduled time, however many processes call this and however late, and never beside another run.
      *
-     * <ol>
-     * <li>The newest time that was started is kept, in milliseconds, as the epoch of the lease {@code <lease>/last-run}: an epoch is durable
-     * and only grows, on every store.
-     * <li>Under the lease, that time is read, and raised if it is earlier.
-     * <li>The task starts only if the lease is still held after that, so every later owner reads the new time.
-     * </ol>
-     *
-     * A run that fails, or whose process dies, is not repeated.
+     * <p>A run that fails, or whose process dies, is not repeated. The call returns at once if the time has been started or an earlier run
+     * is in progress. It waits, for about one time to live at most, while the lease is held by a process that is not running the task or
+     * has stopped renewing.
      *
      * @param lease the name of the lease, at most 244 characters
      * @param scheduled the time that the run was planned for, the same in all processes; not the current time
@@ -162,24 +161,31 @@ public final class Ownerships implements AutoCloseable {
      */
     public <E extends Exception> RunOutcome runOnce(String lease, Instant scheduled, ExclusiveTask<E> task)
             throws E, InterruptedException {
-        if (scheduled.toEpochMilli() <= 0) {
-            throw new IllegalArgumentException("scheduled: " + scheduled + ", expected a time after 1970-01-01");
-        }
-        Epoch time = new Epoch(scheduled.toEpochMilli());
-        LeaseName lastRun = LeaseName.of(lease + "/last-run");
-        Optional<LeaseLock> taken = tryTake(lease);
-        if (taken.isEmpty()) {
-            return RunOutcome.BUSY;
-        }
-        try (LeaseLock lock = taken.get()) {
-            Epoch started = answer(lastRun, "read", store.read(lastRun)).epoch();
-            if (!time.isAfter(started)) {
-                return time.equals(started) ? RunOutcome.ALREADY_STARTED : RunOutcome.OUTDATED;
-            }
-            answer(lastRun, "recorded " + scheduled, store.advance(lastRun, time));
-            lock.run(task);
-            return RunOutcome.RAN;
-        }
+        return runner.run(runAttempt(lease, scheduled, false), task);
+    }
+
+    /**
+     * Like {@link #runOnce}, but runs the task again, under a higher epoch, if the run for this time was
+     * {@linkplain LastRun.Status#ABANDONED abandoned}. A task that throws is not repeated. Somebody has to call again, and before any call for
+     * a later time: {@link #lastRun} tells which time is open.
+     */
+    public <E extends Exception> RunOutcome runAtLeastOnce(String lease, Instant scheduled, ExclusiveTask<E> task)
+            throws E, InterruptedException {
+        return runner.run(runAttempt(lease, scheduled, true), task);
+    }
+
+    /**
+     * The latest run that any process has started under a lease with {@link #runOnce} or {@link #runAtLeastOnce}.
+     *
+     * @throws LeaseStoreException if the store doesn't answer
+     */
+    public Optional<LastRun> lastRun(String lease) throws InterruptedException {
+        RunRecord.Names names = RunRecord.Names.of(lease);
+        RunRecord record = RunRecord.of(answer(names.lease(), "read its last run", store.submit(names.read())));
+        record.addTo(epochs, names);
+        // The cache is ahead of a store that has lost data.
+        RunRecord highest = RunRecord.cached(names, epochs);
+        return new RunRecord(highest.started(), highest.runEpoch(), highest.ended(), record.lease()).lastRun();
     }
 
     /**
@@ -190,8 +196,19 @@ public final class Ownerships implements AutoCloseable {
      * @return the elector, for those who want to know more; closed with this
      * @throws IllegalStateException if this process is a candidate for the lease already, or this is closed
      */
-    public Elector announce(String lease, OwnershipListener listener) {
+    public Elector campaign(String lease, OwnershipListener listener) {
         return start(LeaseName.of(lease), listener);
+    }
+
+    /**
+     * The former name.
+     *
+     * @deprecated use {@link #campaign}
+     */
+    @Deprecated(since = "0.3.0")
+    @SuppressWarnings("InlineMeSuggester")
+    public Elector announce(String lease, OwnershipListener listener) {
+        return campaign(lease, listener);
     }
 
     /**
@@ -203,9 +220,9 @@ public final class Ownerships implements AutoCloseable {
      * @throws IllegalStateException if this process is a candidate for the lease already, or this is closed
      */
     public Elector runWhileOwner(String lease, OwnedTask task) {
-        TaskRunner runner = new TaskRunner(task, around.log());
-        Elector elector = start(LeaseName.of(lease), runner);
-        runner.attach(elector);
+        TaskRunner listener = new TaskRunner(task, around.log());
+        Elector elector = start(LeaseName.of(lease), listener);
+        listener.attach(elector);
         return elector;
     }
 
@@ -223,13 +240,24 @@ public final class Ownerships implements AutoCloseable {
      * @throws InterruptedException if interrupted
      * @throws LeaseStoreException if the store doesn't answer
      */
-    public Optional<Holding> holder(String lease) throws InterruptedException {
+    public Optional<LeaseInfo> leaseInfo(String lease) throws InterruptedException {
         LeaseName name = LeaseName.of(lease);
         Lease found = answer(name, "asked for its holder", store.read(name));
         HolderId holder = found.holder();
         return holder == null
                 ? Optional.empty()
-                : Optional.of(new Holding(name, holder, found.epoch(), found.remaining(), isHere(name, holder)));
+                : Optional.of(new LeaseInfo(name, holder, found.epoch(), found.remaining(), isHere(name, holder)));
+    }
+
+    /**
+     * The former name.
+     *
+     * @deprecated use {@link #leaseInfo}
+     */
+    @Deprecated(since = "0.3.0")
+    @SuppressWarnings("InlineMeSuggester")
+    public Optional<Holding> holder(String lease) throws InterruptedException {
+        return leaseInfo(lease).map(info -> new Holding(info.lease(), info.holder(), info.epoch(), info.remaining(), info.local()));
     }
 
     /**
@@ -296,6 +324,7 @@ public final class Ownerships implements AutoCloseable {
         } finally {
             starting.unlock();
         }
+        runner.close();
         all.sort((one, other) -> Long.compare(other.number, one.number));
         CompletionStage<Void> stopped = CompletableFuture
                 .allOf(all.stream().map(Candidacy::stop).map(CompletionStage::toCompletableFuture)
@@ -314,7 +343,13 @@ public final class Ownerships implements AutoCloseable {
         store.close();
     }
 
-    private Lease answer(LeaseName lease, String attempted, CompletionStage<Lease> request)
+    RunAttempt runAttempt(String lease, Instant scheduled, boolean repeatAbandoned) {
+        LeaseName name = LeaseName.of(lease);
+        requireOpen(name);
+        return new RunAttempt(scheduled, repeatAbandoned, settings.config(name), around, epochs, () -> attempt(name));
+    }
+
+    private <T> T answer(LeaseName lease, String attempted, CompletionStage<T> request)
             throws InterruptedException {
         Duration longest = settings.config(lease).ttl();
         try {
@@ -330,7 +365,7 @@ public final class Ownerships implements AutoCloseable {
         starting.lock();
         try {
             requireOpen(lease);
-            LeaseLock lock = new LeaseLock(settings.config(lease), around);
+            LeaseLock lock = new LeaseLock(settings.config(lease), around, epochs);
             Candidacy attempt = new Candidacy(++begun, lock.elector(), null);
             attempts.add(attempt);
             lock.elector().stopped().whenComplete((ignored, failure) -> attempts.remove(attempt));

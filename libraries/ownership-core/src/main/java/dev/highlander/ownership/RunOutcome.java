@@ -8,6 +8,6 @@ public enum RunOutcome {
     ALREADY_STARTED,
     /** Skipped: a run for a later time has been started. If this persists, some process's clock is or was ahead. */
     OUTDATED,
-    /** Skipped: the lease is held, by a run for this time or by an earlier one that has not ended. */
+    /** Skipped: the lease is held by a run for an earlier time that has not ended, or as a plain lock. */
     BUSY
 }

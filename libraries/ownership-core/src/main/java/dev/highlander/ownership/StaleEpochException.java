@@ -2,7 +2,7 @@ package dev.highlander.ownership;
 
 /**
  * A target refused an effect because it has seen a higher epoch: whoever sent it is not the owner any more and must stop, and its
- * {@link Ownership#refused(StaleEpochException) ownership must hear of it}.
+ * {@link Ownership#markFenced(StaleEpochException) ownership must hear of it}.
  */
 public class StaleEpochException extends RuntimeException {
     private final LeaseName lease;

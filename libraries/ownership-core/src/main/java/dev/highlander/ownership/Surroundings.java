@@ -37,7 +37,18 @@ public record Surroundings(LeaseStore store, TimeSource time, Fence fence, Rando
     }
 
     /** The same with listeners run by this executor. */
-    public Surroundings withAnnouncer(Executor other) {
+    public Surroundings withListenerExecutor(Executor other) {
         return new Surroundings(store, time, fence, random, other, log);
+    }
+
+    /**
+     * The former name.
+     *
+     * @deprecated use {@link #withListenerExecutor}
+     */
+    @Deprecated(since = "0.3.0")
+    @SuppressWarnings("InlineMeSuggester")
+    public Surroundings withAnnouncer(Executor other) {
+        return withListenerExecutor(other);
     }
 }

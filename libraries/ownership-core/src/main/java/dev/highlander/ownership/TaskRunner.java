@@ -56,7 +56,7 @@ final class TaskRunner implements OwnershipListener {
         } catch (StaleEpochException e) {
             log.warn("lease={} epoch={} event=task-refused reason={}", ownership.lease(), ownership.epoch(),
                     e.getMessage());
-            ownership.refused(e);
+            ownership.markFenced(e);
             elector.join().handOver();
         } catch (Exception e) {
             log.error("lease={} epoch={} event=task-failed", ownership.lease(), ownership.epoch(), e);

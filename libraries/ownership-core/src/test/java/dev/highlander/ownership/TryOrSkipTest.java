@@ -177,6 +177,69 @@ class TryOrSkipTest {
         }
     }
 
+    @Test
+    void aTimeThatHasRunIsSkippedWithoutTakingTheLease() throws Exception {
+        ann.runOnce("job", NOON, runs::add);
+
+        assertThat(bob.runOnce("job", NOON, runs::add)).isEqualTo(RunOutcome.ALREADY_STARTED);
+        assertThat(store.read(JOB).toCompletableFuture().get().epoch()).isEqualTo(new Epoch(1));
+    }
+
+    @Test
+    void aHolderThatIsNotRunningTheTaskIsWaitedFor() throws Exception {
+        LeaseLock latecomer = ann.tryTake("job").orElseThrow();
+        CompletableFuture<RunAttempt.Decision> decision = bob.runAttempt("job", NOON, false).start();
+        assertThat(decision).isNotDone();
+
+        latecomer.close();
+
+        assertThat(decision.get().outcome()).isEqualTo(RunOutcome.RAN);
+    }
+
+    @Test
+    void theLastRunTellsHowItEndedAndOnlyAnAbandonedOneIsRepeated() throws Exception {
+        assertThat(bob.lastRun("job")).isEmpty();
+        assertThatThrownBy(() -> ann.runAtLeastOnce("job", NOON, ownership -> {
+            runs.add(bob.lastRun("job").orElseThrow());
+            throw new InterruptedException();
+        })).isInstanceOf(InterruptedException.class);
+        runs.add(bob.lastRun("job").orElseThrow());
+        assertThat(bob.runOnce("job", NOON, runs::add)).isEqualTo(RunOutcome.ALREADY_STARTED);
+        assertThatThrownBy(() -> bob.runAtLeastOnce("job", NOON, ownership -> {
+            throw new IOException("disk full");
+        })).isInstanceOf(IOException.class);
+        runs.add(ann.lastRun("job").orElseThrow());
+        assertThat(ann.runAtLeastOnce("job", NOON, runs::add)).isEqualTo(RunOutcome.ALREADY_STARTED);
+        ann.runOnce("job", NOON.plusMillis(1), ownership -> {});
+        runs.add(bob.lastRun("job").orElseThrow());
+
+        assertThat(runs).containsExactly(new LastRun(NOON, new Epoch(1), LastRun.Status.RUNNING, "ann"),
+                new LastRun(NOON, new Epoch(1), LastRun.Status.ABANDONED, null),
+                new LastRun(NOON, new Epoch(2), LastRun.Status.FAILED, null),
+                new LastRun(NOON.plusMillis(1), new Epoch(3), LastRun.Status.SUCCEEDED, null));
+    }
+
+    @Test
+    void aTimeThatTheLastReleaseRecordedIsNotRepeated() throws Exception {
+        store.advance(LeaseName.of("job/last-run"), new Epoch(NOON.toEpochMilli()));
+
+        assertThat(ann.runAtLeastOnce("job", NOON, runs::add)).isEqualTo(RunOutcome.ALREADY_STARTED);
+        assertThat(ann.lastRun("job")).map(LastRun::status).contains(LastRun.Status.UNKNOWN);
+    }
+
+    @Test
+    void aPlainLockRemembersItsEpochsWhenTheStoreLosesThem() throws Exception {
+        LeaseTable table = new LeaseTable();
+        try (Ownerships eve = open("eve", new InProcessLeaseStore(time, table), ofSeconds(2))) {
+            eve.tryRun("job", ownership -> runs.add(ownership.epoch()));
+            table.restore(new LeaseTable.Entry(JOB, Epoch.NONE, null, false, null, Duration.ZERO), time.nanos());
+
+            assertThatThrownBy(() -> eve.tryRun("job", runs::add)).isInstanceOf(LeaseStoreException.class);
+            eve.tryRun("job", ownership -> runs.add(ownership.epoch()));
+        }
+        assertThat(runs).containsExactly(new Epoch(1), new Epoch(2));
+    }
+
     private Ownerships open(String holder, LeaseStore over, Duration ttl) {
         return Ownerships.over(over, time).as(holder).with(config -> config.ttl(ttl)).open();
     }

@@ -1,17 +1,17 @@
 package dev.highlander.shedlock;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import dev.highlander.ownership.ElectorConfig;
 import dev.highlander.ownership.Epoch;
 import dev.highlander.ownership.HolderId;
+import dev.highlander.ownership.Lease;
 import dev.highlander.ownership.LeaseAnswer;
 import dev.highlander.ownership.LeaseName;
 import dev.highlander.ownership.LeaseRequest;
 import dev.highlander.ownership.LeaseStore;
+import dev.highlander.ownership.internal.LruMap;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
-import java.util.HexFormat;
+import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -19,6 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
 import net.javacrumbs.shedlock.core.AbstractSimpleLock;
 import net.javacrumbs.shedlock.core.ClockProvider;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
@@ -32,9 +33,11 @@ import org.slf4j.LoggerFactory;
  * ShedLock's locks as leases, with ShedLock's rules, timed by the store's clock, and each with an {@linkplain #epoch epoch} for fencing.
  *
  * <ol>
- * <li>Locking acquires the lease {@code shedlock/<name>} for {@code lockAtMostFor}, or for 500 ms if that is longer.
+ * <li>Locking acquires the lease {@code shedlock/<name>} for {@code lockAtMostFor}.
  * <li>Extending renews it. A lock is never shortened.
  * <li>Unlocking releases it, and keeps it from everybody for what remains of {@code lockAtLeastFor}.
+ * <li>A grant whose epoch this provider has seen before shows that the store has lost data. The provider then raises the epoch, and keeps
+ * the lock from everybody until its last known holder's time is over.
  * </ol>
  *
  * <p>Thread-safe. The store stays the caller's and is not closed.
@@ -45,10 +48,15 @@ public final class HighlanderLockProvider implements ExtensibleLockProvider {
     private static final String NOBODY = "lockAtLeastFor";
     private static final int TRIES = 3;
     private static final int TIMEOUT_SECONDS = 5;
+    private static final Duration SHORTEST = Duration.ofMillis(1);
+    private static final int KNOWN_LOCKS = 10_000;
 
     private final LeaseStore store;
     private final String holder;
     private final Map<Taken, Epoch> epochs = new ConcurrentHashMap<>();
+    private final LruMap<String, KnownLock> known = new LruMap<>(KNOWN_LOCKS);
+    private final String instance = UUID.randomUUID() + ".";
+    private final AtomicLong claims = new AtomicLong();
 
     /** By thread, so that a run that has outlived its lock never sees the epoch of the next. */
     private record Taken(Thread thread, String name) {}
@@ -78,12 +86,42 @@ public final class HighlanderLockProvider implements ExtensibleLockProvider {
      */
     @Override
     public Optional<SimpleLock> lock(LockConfiguration configuration) {
-        LeaseName lease = leaseOf(configuration.getName());
-        HolderId claim = HolderId.of(holder, UUID.randomUUID().toString());
-        if (!(submit(
-                new LeaseRequest.Acquire(lease, claim, ttl(configuration))) instanceof LeaseAnswer.Granted granted)) {
+        String name = configuration.getName();
+        // Read before the request: a store that keeps its data cannot grant less.
+        KnownLock before = known.get(name).orElseGet(() -> new KnownLock(LockNames.leaseOf(name), Epoch.NONE, Instant.EPOCH));
+        LeaseName lease = before.lease();
+        HolderId claim = newClaim();
+        LeaseAnswer response = submit(new LeaseRequest.Acquire(lease, claim, ttl(configuration)));
+        if (response instanceof LeaseAnswer.Granted(Epoch reused) && !reused.isAfter(before.epoch())) {
+            return repair(configuration, before, claim, reused);
+        }
+        return toLock(configuration, lease, claim, response);
+    }
+
+    private Optional<SimpleLock> repair(LockConfiguration configuration, KnownLock before, HolderId granted, Epoch reused) {
+        LeaseName lease = before.lease();
+        log.warn("lease={} event=epoch-regression granted={} known={} lockedUntil={}", lease, reused, before.epoch(),
+                before.lockedUntil());
+        Duration forgotten = Duration.between(ClockProvider.now(), before.lockedUntil());
+        HolderId claim = newClaim();
+        LeaseAnswer response = submit(List.of(new LeaseRequest.Release(lease, granted, reused, null, Duration.ZERO),
+                new LeaseRequest.Advance(lease, before.epoch()),
+                new LeaseRequest.Acquire(lease, claim, forgotten.isPositive() ? forgotten : ttl(configuration)))).getLast();
+        if (forgotten.isPositive() && response instanceof LeaseAnswer.Granted(Epoch blocking)) {
+            remember(configuration, lease, blocking, before.lockedUntil());
             return Optional.empty();
         }
+        return toLock(configuration, lease, claim, response);
+    }
+
+    private Optional<SimpleLock> toLock(LockConfiguration configuration, LeaseName lease, HolderId claim, LeaseAnswer response) {
+        if (response instanceof LeaseAnswer.Held(Lease held)) {
+            remember(configuration, lease, held.epoch(), ClockProvider.now().plus(held.remaining()));
+        }
+        if (!(response instanceof LeaseAnswer.Granted granted)) {
+            return Optional.empty();
+        }
+        remember(configuration, lease, granted.epoch(), configuration.getLockAtMostUntil());
         Taken taken = new Taken(Thread.currentThread(), configuration.getName());
         epochs.put(taken, granted.epoch());
         return Optional.of(new Lock(configuration, lease, claim, granted.epoch(), taken));
@@ -105,45 +143,45 @@ public final class HighlanderLockProvider implements ExtensibleLockProvider {
         return epoch;
     }
 
-    /** ShedLock allows any name. A byte that a lease's name cannot have becomes a colon and two hex digits. */
-    private static LeaseName leaseOf(String name) {
-        StringBuilder lease = new StringBuilder("shedlock/");
-        for (byte each : name.getBytes(UTF_8)) {
-            if (each > 0 && (Character.isLetterOrDigit(each) || "._/-".indexOf(each) >= 0)) {
-                lease.append((char) each);
-            } else {
-                lease.append(':').append(HexFormat.of().toHexDigits(each));
-            }
-        }
-        return LeaseName.of(lease.toString());
+    private void remember(LockConfiguration configuration, LeaseName lease, Epoch epoch, Instant lockedUntil) {
+        known.merge(configuration.getName(), new KnownLock(lease, epoch, lockedUntil), KnownLock::then);
+    }
+
+    private HolderId newClaim() {
+        return HolderId.of(holder, instance + claims.incrementAndGet());
     }
 
     private static Duration ttl(LockConfiguration configuration) {
         Duration ttl = configuration.getLockAtMostFor();
-        return ttl.compareTo(ElectorConfig.SHORTEST_TTL) < 0 ? ElectorConfig.SHORTEST_TTL : ttl;
+        return ttl.compareTo(SHORTEST) < 0 ? SHORTEST : ttl;
+    }
+
+    private LeaseAnswer submit(LeaseRequest request) {
+        return submit(List.of(request)).getFirst();
     }
 
     /** Every request may be repeated without harm; a grant whose response was lost would otherwise block the lock until it expires. */
-    private LeaseAnswer submit(LeaseRequest request) {
+    private List<LeaseAnswer> submit(List<LeaseRequest> requests) {
+        LeaseName lease = requests.getFirst().lease();
         // Tasks often end with their thread interrupted, and must still unlock.
         boolean interrupted = Thread.interrupted();
         try {
             for (int tried = 1;; tried++) {
                 try {
-                    return store.submit(request).toCompletableFuture().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+                    return store.submit(requests).toCompletableFuture().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
                 } catch (ExecutionException | TimeoutException e) {
                     String reason = e.getCause() != null
                             ? e.getCause().getMessage()
                             : "no response within " + TIMEOUT_SECONDS + " s";
                     if (tried == TRIES) {
-                        throw new LockException("lease " + request.lease() + ": " + reason, e);
+                        throw new LockException("lease " + lease + ": " + reason, e);
                     }
-                    log.debug("lease={} event=request-failed reason={}", request.lease(), reason);
+                    log.debug("lease={} event=request-failed reason={}", lease, reason);
                 }
             }
         } catch (InterruptedException e) {
             interrupted = true;
-            throw new LockException("lease " + request.lease() + ": interrupted while waiting for the store", e);
+            throw new LockException("lease " + lease + ": interrupted while waiting for the store", e);
         } finally {
             if (interrupted) {
                 Thread.currentThread().interrupt();
@@ -168,6 +206,7 @@ public final class HighlanderLockProvider implements ExtensibleLockProvider {
         @Override
         protected void doUnlock() {
             epochs.remove(taken, epoch);
+            remember(lockConfiguration, lease, epoch, lockConfiguration.getLockAtLeastUntil());
             Duration left = Duration.between(ClockProvider.now(), lockConfiguration.getLockAtLeastUntil());
             submit(left.isPositive()
                     ? new LeaseRequest.Release(lease, claim, epoch, NOBODY, left)
@@ -179,6 +218,7 @@ public final class HighlanderLockProvider implements ExtensibleLockProvider {
             // Some stores renew an expired lease that nobody has taken; ShedLock's contract is to refuse.
             if (ClockProvider.now().isBefore(lockConfiguration.getLockAtMostUntil())
                     && submit(new LeaseRequest.Renew(lease, claim, epoch, ttl(next))) instanceof LeaseAnswer.Renewed) {
+                remember(next, lease, epoch, next.getLockAtMostUntil());
                 return Optional.of(new Lock(next, lease, claim, epoch, taken));
             }
             epochs.remove(taken, epoch);

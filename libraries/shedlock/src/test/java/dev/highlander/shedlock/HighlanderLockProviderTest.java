@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.highlander.ownership.Epoch;
 import dev.highlander.ownership.InProcessLeaseStore;
+import dev.highlander.ownership.LeaseTable;
 import dev.highlander.ownership.time.ManualTime;
 import java.time.Clock;
 import java.time.Instant;
@@ -21,7 +22,8 @@ import org.junit.jupiter.api.Test;
 
 class HighlanderLockProviderTest {
     private final ManualTime time = new ManualTime();
-    private final InProcessLeaseStore store = new InProcessLeaseStore(time);
+    private final LeaseTable table = new LeaseTable();
+    private final InProcessLeaseStore store = new InProcessLeaseStore(time, table);
     private final HighlanderLockProvider ann = new HighlanderLockProvider(store, "ann");
     private final HighlanderLockProvider bob = new HighlanderLockProvider(store, "bob");
 
@@ -90,7 +92,8 @@ class HighlanderLockProviderTest {
 
     @Test
     void anyNameIsALockOfItsOwn() {
-        for (String name : new String[]{"send mail", "send:20mail", "send_mail", "Größe#1", " "}) {
+        for (String name : new String[]{"send mail", "send:20mail", "send_mail", "Größe#1", " ", "鍵".repeat(64),
+            "鍵".repeat(63) + "錠", "😀".repeat(64), "a".repeat(300)}) {
             assertThat(lock(ann, name, 60, 0)).as(name).isPresent();
             assertThat(lock(bob, name, 60, 0)).as(name).isEmpty();
         }
@@ -113,6 +116,34 @@ class HighlanderLockProviderTest {
 
         assertThatThrownBy(() -> lock(ann, "job", 60, 0)).isInstanceOf(LockException.class)
                 .hasMessageContaining("shedlock/job").hasMessageContaining("closed");
+    }
+
+    @Test
+    void afterTheStoreLosesItsDataAForgottenHolderIsWaitedOutAndTheEpochGrows() {
+        lock(ann, "job", 60, 0).orElseThrow().unlock();
+        lock(ann, "job", 60, 0).orElseThrow();
+        assertThat(lock(bob, "job", 60, 0)).isEmpty();
+        loseData();
+
+        assertThat(lock(bob, "job", 60, 0)).isEmpty();
+        pass(59);
+        assertThat(lock(new HighlanderLockProvider(store, "new"), "job", 60, 0)).isEmpty();
+        pass(1);
+        assertThat(lock(bob, "job", 60, 0)).isPresent();
+        assertThat(bob.epoch("job")).isGreaterThan(new Epoch(2));
+    }
+
+    @Test
+    void aLockThatWasFreeWhenTheStoreLostItIsTakenAtOnceWithAHigherEpoch() {
+        lock(ann, "job", 60, 0).orElseThrow().unlock();
+        loseData();
+
+        assertThat(lock(ann, "job", 60, 0)).isPresent();
+        assertThat(ann.epoch("job")).isEqualTo(new Epoch(2));
+    }
+
+    private void loseData() {
+        table.restore(new LeaseTable.Entry(LockNames.leaseOf("job"), Epoch.NONE, null, false, null, ofSeconds(0)), time.nanos());
     }
 
     private static Optional<SimpleLock> lock(HighlanderLockProvider provider, String name, int atMost, int atLeast) {

@@ -115,7 +115,7 @@ public final class FileFence implements Fence {
         try {
             run(ownership.lease(), ownership.epoch(), effect);
         } catch (StaleEpochException e) {
-            ownership.refused(e);
+            ownership.markFenced(e);
             throw e;
         }
     }

@@ -113,7 +113,7 @@ public final class RedisFence implements Fence {
                 String highest = message.substring(at + STALE.length() + 1).strip().split("\\D", 2)[0];
                 StaleEpochException refusal = new StaleEpochException(ownership.lease(), ownership.epoch(),
                         epoch(highest));
-                ownership.refused(refusal);
+                ownership.markFenced(refusal);
                 return Optional.of(refusal);
             }
         }

@@ -155,7 +155,7 @@ public final class SqlFence implements Fence {
         try {
             return inTransaction(ownership.lease(), ownership.epoch(), work);
         } catch (StaleEpochException e) {
-            ownership.refused(e);
+            ownership.markFenced(e);
             throw e;
         }
     }

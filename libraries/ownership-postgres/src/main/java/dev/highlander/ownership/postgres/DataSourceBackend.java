@@ -4,7 +4,9 @@ import dev.highlander.ownership.LeaseAnswer;
 import dev.highlander.ownership.LeaseName;
 import dev.highlander.ownership.LeaseRequest;
 import dev.highlander.ownership.LeaseStoreException;
+import dev.highlander.ownership.internal.StoreConnections;
 import dev.highlander.ownership.time.TimeSource;
+import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -15,13 +17,16 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Works on the application's data source and holds no connection between calls. So it cannot listen: it polls the leases that somebody
- * here waits for. Nor can it have a session: a pool closes connections whenever it likes, which would look like a crash.
+ * Works on the application's data source, through {@link StoreConnections}. It neither listens nor has a session, since the connections
+ * may pass a pooler or belong to a pool, which closes them whenever it likes. It polls the leases that somebody here waits for.
  */
 final class DataSourceBackend implements Backend, Backend.Channel {
     private final Database database;
+    private final StoreConnections connections;
     private final Schema schema;
     private final Subscriptions subscriptions;
     private final Status status;
@@ -29,9 +34,11 @@ final class DataSourceBackend implements Backend, Backend.Channel {
     /** The subscribed leases that were held by others when this process last asked. */
     private final Set<String> awaited = ConcurrentHashMap.newKeySet();
     private final CountDownLatch closed = new CountDownLatch(1);
+    private volatile @Nullable UncontendedCall calls;
 
-    DataSourceBackend(Database database, Schema schema, Subscriptions subscriptions, Status status, TimeSource time) {
+    DataSourceBackend(DataSource source, Database database, Schema schema, Subscriptions subscriptions, Status status, TimeSource time) {
         this.database = database;
+        this.connections = new StoreConnections(source, database.config().connections(), database.config().answerTimeout());
         this.schema = schema;
         this.subscriptions = subscriptions;
         this.status = status;
@@ -51,13 +58,12 @@ final class DataSourceBackend implements Backend, Backend.Channel {
     @Override
     public List<LeaseCall.Found> call(List<LeaseRequest> steps, Duration timeout, boolean afterFailure)
             throws SQLException {
-        List<LeaseCall.Found> found;
-        try (BorrowedConnection borrowed = database.borrow()) {
+        List<LeaseCall.Found> found = connections.use(connection -> {
             if (afterFailure) {
-                LeaseCall.requireNoneWaiting(borrowed.connection(), timeout);
+                LeaseCall.requireNoneWaiting(connection, timeout);
             }
-            found = new LeaseCall(database).carryOut(borrowed.connection(), steps, timeout, null);
-        }
+            return calls().carryOut(connection, steps, timeout);
+        });
         for (LeaseRequest step : steps) {
             if (step instanceof LeaseRequest.Release || step instanceof LeaseRequest.Advance) {
                 subscriptions.wake(step.lease().value());
@@ -68,7 +74,7 @@ final class DataSourceBackend implements Backend, Backend.Channel {
 
     @Override
     public boolean holdsConnection() {
-        return false;
+        return connections.hasIdle();
     }
 
     @Override
@@ -88,6 +94,17 @@ final class DataSourceBackend implements Backend, Backend.Channel {
     @Override
     public void close() {
         closed.countDown();
+        connections.close();
+    }
+
+    /** Made at the first call, when the schema is known. */
+    private UncontendedCall calls() {
+        UncontendedCall known = calls;
+        if (known == null) {
+            known = new UncontendedCall(database);
+            calls = known;
+        }
+        return known;
     }
 
     private void run() {
@@ -108,7 +125,7 @@ final class DataSourceBackend implements Backend, Backend.Channel {
     private void poll() {
         try {
             schema.ensure();
-            Set<String> free = freeAmong(Set.copyOf(awaited));
+            Set<String> free = connections.use(connection -> freeAmong(connection, Set.copyOf(awaited)));
             status.reached();
             free.forEach(subscriptions::wake);
         } catch (LeaseStoreException e) {
@@ -118,13 +135,13 @@ final class DataSourceBackend implements Backend, Backend.Channel {
         }
     }
 
-    private Set<String> freeAmong(Set<String> leases) throws SQLException {
+    private Set<String> freeAmong(Connection connection, Set<String> leases) throws SQLException {
         Set<String> free = new HashSet<>(leases);
-        try (BorrowedConnection borrowed = database.borrow();
-                PreparedStatement statement = borrowed.connection().prepareStatement("select key from "
+        Database.bound(connection, database.config().answerTimeout());
+        try (PreparedStatement statement = connection.prepareStatement("select key from "
                         + database.qualified("leader_locks") + " where key = any (?) and expires_at > clock_timestamp()"
                         + " and not (released and own_expires_at = expires_at)")) {
-            statement.setArray(1, borrowed.connection().createArrayOf("text", leases.toArray(String[]::new)));
+            statement.setArray(1, connection.createArrayOf("text", leases.toArray(String[]::new)));
             try (ResultSet held = statement.executeQuery()) {
                 while (held.next()) {
                     free.remove(held.getString(1));

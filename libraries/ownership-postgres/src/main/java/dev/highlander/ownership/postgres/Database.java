@@ -1,6 +1,7 @@
 package dev.highlander.ownership.postgres;
 
 import dev.highlander.ownership.LeaseStoreException;
+import dev.highlander.ownership.internal.BorrowedConnection;
 import dev.highlander.postgres.Connections;
 import dev.highlander.postgres.Schemas;
 import java.sql.Connection;
@@ -60,7 +61,18 @@ final class Database {
     /** A connection for a short piece of work: from the application's data source if there is one, or else a new one. */
     BorrowedConnection borrow() throws SQLException {
         DataSource given = config.dataSource();
-        return BorrowedConnection.of(given == null ? connect(Map.of()) : given.getConnection(), config.answerTimeout());
+        Connection connection = given == null ? connect(Map.of()) : given.getConnection();
+        try {
+            String product = connection.getMetaData().getDatabaseProductName();
+            if (!product.equals("PostgreSQL")) {
+                throw new SQLException("the DataSource connects to " + product + ", expected PostgreSQL", "0A000");
+            }
+        } catch (SQLException | RuntimeException e) {
+            try (connection) {
+                throw e;
+            }
+        }
+        return BorrowedConnection.of(connection, config.answerTimeout());
     }
 
     /**

@@ -52,7 +52,7 @@ final class LeaseCall {
             throws SQLException {
         Database.bound(connection, longest);
         try (PreparedStatement statement = connection.prepareStatement(sql)) {
-            statement.setString(1, Long.toString(Math.max(1, longest.toMillis() * 3 / 4)));
+            statement.setString(1, statementTimeout(longest));
             Object[][] columns = columns(steps);
             String[] types = {"text", "text", "text", "text", "bigint", "bigint", "text"};
             for (int i = 0; i < PARTS; i++) {
@@ -81,6 +81,11 @@ final class LeaseCall {
             }
             return found;
         }
+    }
+
+    /** In milliseconds: the server gives up a little before the client does. */
+    static String statementTimeout(Duration timeout) {
+        return Long.toString(Math.max(1, timeout.toMillis() * 3 / 4));
     }
 
     /** Fails if an earlier call still waits for a synchronous standby. */
@@ -141,7 +146,7 @@ final class LeaseCall {
     }
 
     /** Rounded up: the store must never count less than the holder. */
-    private static long micros(Duration duration) {
+    static long micros(Duration duration) {
         return Math.ceilDiv(duration.toNanos(), 1000L);
     }
 

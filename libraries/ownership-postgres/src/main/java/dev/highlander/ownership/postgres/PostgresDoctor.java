@@ -1,5 +1,6 @@
 package dev.highlander.ownership.postgres;
 
+import dev.highlander.ownership.internal.BorrowedConnection;
 import dev.highlander.postgres.Connections;
 import dev.highlander.postgres.Schemas;
 import java.sql.Connection;

@@ -1,10 +1,14 @@
 package dev.highlander.ownership.postgres;
 
+import dev.highlander.ownership.JdbcLeaseStore;
 import dev.highlander.ownership.LeaseAnswer;
 import dev.highlander.ownership.LeaseName;
 import dev.highlander.ownership.LeaseRequest;
-import dev.highlander.ownership.LeaseStore;
+import dev.highlander.ownership.Ownership;
+import dev.highlander.ownership.internal.LeaseQueue;
 import dev.highlander.ownership.time.TimeSource;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -14,6 +18,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,10 +48,10 @@ import org.slf4j.LoggerFactory;
  * <p>A Go controller may use the same table at the same time: what one holds the other doesn't get, and epochs go on growing.
  *
  * <p>The store starts at once and connects in the background; until it can, steps fail. It needs connections of its own beside the
- * pool: see {@link PostgresLeaseStoreConfig.Builder#connections}. On the application's {@linkplain PostgresLeaseStoreConfig#using data source} it
- * has none, and points 4 to 6 do not apply: candidates poll, and only time ends a dead process's leases.
+ * pool: see {@link PostgresLeaseStoreConfig.Builder#connections}. On the application's {@linkplain PostgresLeaseStoreConfig#using data source},
+ * points 4 to 6 do not apply: candidates poll, and only time ends a dead process's leases.
  */
-public final class PostgresLeaseStore implements LeaseStore {
+public final class PostgresLeaseStore implements JdbcLeaseStore {
     private static final Logger log = LoggerFactory.getLogger(PostgresLeaseStore.class);
 
     private final Database database;
@@ -63,14 +68,15 @@ public final class PostgresLeaseStore implements LeaseStore {
         database = new Database(config);
         Schema schema = new Schema(database, time);
         Observations observations = new Observations();
-        backend = config.dataSource() == null
+        DataSource source = config.dataSource();
+        backend = source == null
                 ? new SessionBackend(database, schema, subscriptions, observations, time)
-                : new DataSourceBackend(database, schema, subscriptions, observations, time);
+                : new DataSourceBackend(source, database, schema, subscriptions, observations, time);
         List<RetryingCaller> callers = new ArrayList<>();
         for (int i = 0; i < config.connections(); i++) {
             callers.add(new RetryingCaller(database, schema, backend.channel(), observations));
         }
-        queue = new LeaseQueue(time, config.queueLimit(), callers);
+        queue = new LeaseQueue("PostgreSQL lease store", time, config.queueLimit(), callers);
     }
 
     /**
@@ -102,6 +108,18 @@ public final class PostgresLeaseStore implements LeaseStore {
                 }
             }
         };
+    }
+
+    @Override
+    @SuppressWarnings("ReferenceEquality")
+    public boolean uses(DataSource dataSource) {
+        return dataSource == database.config().dataSource();
+    }
+
+    /** {@inheritDoc} The server ends the session if it then sits idle for the rest of the lease, so a paused process blocks no successor. */
+    @Override
+    public boolean lockEpoch(Connection transaction, Ownership ownership) throws SQLException {
+        return EpochLock.acquire(transaction, database, ownership);
     }
 
     /** Whether the database answered when it was last asked: within the heartbeat, 5 s by default. */

@@ -84,7 +84,8 @@ public final class PostgresLeaseStoreConfig {
     /**
      * Begins with the defaults for the application's own connection pool.
      *
-     * <p>The store borrows a connection for each call, returns it with its settings unchanged, and never closes the data source. It has
+     * <p>So that renewals never wait behind the application, the store opens {@linkplain Builder#connections connections} of its own with
+     * the settings of a HikariCP pool, and keeps one connection of any other data source. It never closes the data source. It has
      * no session of its own: a crashed owner's leases end when they expire, and waiting candidates {@linkplain Builder#pollInterval poll}.
      * {@code connectTimeout} and the settings of the session watch have no effect.
      *
@@ -227,9 +228,20 @@ public final class PostgresLeaseStoreConfig {
          * How long a statement may take: 50 ms to 1 min, 2 s by default; for a batch that grants or renews it is never more than a
          * third of its shortest time to live.
          */
-        public Builder answerTimeout(Duration value) {
+        public Builder responseTimeout(Duration value) {
             answerTimeout = value;
             return this;
+        }
+
+        /**
+         * The former name.
+         *
+         * @deprecated use {@link #responseTimeout}
+         */
+        @Deprecated(since = "0.3.0")
+        @SuppressWarnings("InlineMeSuggester")
+        public Builder answerTimeout(Duration value) {
+            return responseTimeout(value);
         }
 
         /** How long making a connection to one host may take: 1 s to 1 min, in whole seconds; 3 s by default. */

@@ -1,7 +1,9 @@
 package dev.highlander.ownership.postgres;
 
+import dev.highlander.ownership.ElectorConfig;
 import dev.highlander.ownership.LeaseAnswer;
 import dev.highlander.ownership.LeaseRequest;
+import dev.highlander.ownership.internal.LeaseQueue;
 import java.net.SocketTimeoutException;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -59,8 +61,8 @@ final class RetryingCaller implements LeaseQueue.Caller {
         Duration longest = config.answerTimeout();
         for (LeaseRequest step : steps) {
             Duration third = switch (step) {
-                case LeaseRequest.Acquire acquire -> acquire.ttl().dividedBy(3);
-                case LeaseRequest.Renew renew -> renew.ttl().dividedBy(3);
+                case LeaseRequest.Acquire acquire -> third(acquire.ttl());
+                case LeaseRequest.Renew renew -> third(renew.ttl());
                 case LeaseRequest.Release ignored -> longest;
                 case LeaseRequest.Read ignored -> longest;
                 case LeaseRequest.Advance ignored -> longest;
@@ -70,6 +72,11 @@ final class RetryingCaller implements LeaseQueue.Caller {
             }
         }
         return longest;
+    }
+
+    /** ShedLock's locks may be shorter than any elector's lease, and than a round trip. */
+    private static Duration third(Duration ttl) {
+        return (ttl.compareTo(ElectorConfig.SHORTEST_TTL) < 0 ? ElectorConfig.SHORTEST_TTL : ttl).dividedBy(3);
     }
 
     private List<LeaseCall.Found> carryOut(List<LeaseRequest> steps, Duration longest) throws SQLException {

@@ -1,6 +1,7 @@
 package dev.highlander.ownership.postgres;
 
 import dev.highlander.ownership.LeaseStoreException;
+import dev.highlander.ownership.internal.BorrowedConnection;
 import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.postgres.Migrations;
 import dev.highlander.postgres.SynchronousStandby;

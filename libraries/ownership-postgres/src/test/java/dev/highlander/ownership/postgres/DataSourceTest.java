@@ -13,6 +13,7 @@ import dev.highlander.ownership.LeaseAnswer;
 import dev.highlander.ownership.LeaseName;
 import dev.highlander.ownership.LeaseStoreException;
 import dev.highlander.ownership.Ownerships;
+import dev.highlander.ownership.internal.BorrowedConnection;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -113,8 +113,19 @@ public final class RedisLeaseStore implements LeaseStore {
     }
 
     /** Whether wake-ups come at present; without them, leases are polled. */
-    public boolean hearsWakeUps() {
+    public boolean isSubscribed() {
         return wakeUps.isSubscribed();
+    }
+
+    /**
+     * The former name.
+     *
+     * @deprecated use {@link #isSubscribed}
+     */
+    @Deprecated(since = "0.3.0")
+    @SuppressWarnings("InlineMeSuggester")
+    public boolean hearsWakeUps() {
+        return isSubscribed();
     }
 
     @Override

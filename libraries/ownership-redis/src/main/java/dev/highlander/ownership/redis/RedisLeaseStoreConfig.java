@@ -320,9 +320,20 @@ public final class RedisLeaseStoreConfig {
          * How long a renewal may wait for others, to go out with them in one call: 0 to a quarter of the command's time-out, 5 ms by
          * default. Other requests wait only while many are under way.
          */
-        public Builder gather(Duration value) {
+        public Builder batchWindow(Duration value) {
             gather = value;
             return this;
+        }
+
+        /**
+         * The former name.
+         *
+         * @deprecated use {@link #batchWindow}
+         */
+        @Deprecated(since = "0.3.0")
+        @SuppressWarnings("InlineMeSuggester")
+        public Builder gather(Duration value) {
+            return batchWindow(value);
         }
 
         /**

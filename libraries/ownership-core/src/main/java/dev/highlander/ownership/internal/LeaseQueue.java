@@ -1,4 +1,4 @@
-package dev.highlander.ownership.postgres;
+package dev.highlander.ownership.internal;
 
 import dev.highlander.ownership.LeaseAnswer;
 import dev.highlander.ownership.LeaseRequest;
@@ -18,16 +18,17 @@ import java.util.concurrent.locks.ReentrantLock;
  * <p>Each worker is a virtual thread that runs while there is something to do. A batch is carried out by one worker, in calls of
  * at most {@link #LARGEST_CALL} steps one after the other, so steps on the same lease keep their order.
  */
-final class LeaseQueue {
+public final class LeaseQueue {
     /** Bounds how long the rows of one call stay locked: about 10 ms. */
     static final int LARGEST_CALL = 500;
 
     /** Carries out calls; blocks. One for each connection. */
-    interface Caller {
+    public interface Caller {
         /** Answers the steps in order, or throws why not. */
         List<LeaseAnswer> call(List<LeaseRequest> steps);
     }
 
+    private final String store;
     private final TimeSource time;
     private final int limit;
     private final List<Worker> workers = new ArrayList<>();
@@ -37,7 +38,9 @@ final class LeaseQueue {
     private int waitingSteps;
     private boolean closed;
 
-    LeaseQueue(TimeSource time, int limit, List<? extends Caller> callers) {
+    /** A queue for up to {@code limit} steps; {@code store} begins its messages. */
+    public LeaseQueue(String store, TimeSource time, int limit, List<? extends Caller> callers) {
+        this.store = store;
         this.time = time;
         this.limit = limit;
         for (Caller caller : callers) {
@@ -45,11 +48,12 @@ final class LeaseQueue {
         }
     }
 
-    CompletionStage<List<LeaseAnswer>> submit(List<LeaseRequest> batch, long patience) {
+    /** Queues a batch, which fails if no worker takes it within {@code timeout} nanoseconds. */
+    public CompletionStage<List<LeaseAnswer>> submit(List<LeaseRequest> batch, long timeout) {
         if (batch.isEmpty()) {
             return CompletableFuture.completedFuture(List.of());
         }
-        Pending pending = new Pending(List.copyOf(batch), time.nanos(), patience, new CompletableFuture<>());
+        Pending pending = new Pending(List.copyOf(batch), time.nanos(), timeout, new CompletableFuture<>());
         Worker idle = null;
         lock.lock();
         try {
@@ -58,7 +62,7 @@ final class LeaseQueue {
             }
             // A batch may be larger than the limit if nothing else waits: it has to go at some time.
             if (waitingSteps > 0 && waitingSteps + batch.size() > limit) {
-                return CompletableFuture.failedFuture(new LeaseStoreException("PostgreSQL lease store: " + waitingSteps
+                return CompletableFuture.failedFuture(new LeaseStoreException(store + ": " + waitingSteps
                         + " steps wait already, expected at most " + limit + "; the database is too slow or away"));
             }
             waiting.addLast(pending);
@@ -80,7 +84,7 @@ final class LeaseQueue {
     }
 
     /** Fails what waits; what is at the database fails or is answered there. */
-    void close() {
+    public void close() {
         List<Pending> left;
         lock.lock();
         try {
@@ -94,8 +98,8 @@ final class LeaseQueue {
         left.forEach(pending -> pending.answers.completeExceptionally(closed()));
     }
 
-    private static LeaseStoreException closed() {
-        return new LeaseStoreException("PostgreSQL lease store: closed");
+    private LeaseStoreException closed() {
+        return new LeaseStoreException(store + ": closed");
     }
 
     /** As many batches as fit one call, at least one if any waits; otherwise the worker is idle from now on. */
@@ -118,7 +122,7 @@ final class LeaseQueue {
         return taken;
     }
 
-    private record Pending(List<LeaseRequest> steps, long since, long patience,
+    private record Pending(List<LeaseRequest> steps, long since, long timeout,
             CompletableFuture<List<LeaseAnswer>> answers) {}
 
     /** One thread at a time, which has its caller to itself. */
@@ -141,12 +145,12 @@ final class LeaseQueue {
             for (List<Pending> taken = take(this); !taken.isEmpty(); taken = take(this)) {
                 List<Pending> fresh = new ArrayList<>(taken.size());
                 for (Pending pending : taken) {
-                    if (time.nanos() - pending.since <= pending.patience) {
+                    if (time.nanos() - pending.since <= pending.timeout) {
                         fresh.add(pending);
                     } else {
                         pending.answers.completeExceptionally(new LeaseStoreException(
-                                "PostgreSQL lease store: waited for a connection for more than "
-                                        + pending.patience / 1_000_000 + " ms"));
+                                store + ": waited for a connection for more than "
+                                        + pending.timeout / 1_000_000 + " ms"));
                     }
                 }
                 if (!fresh.isEmpty()) {

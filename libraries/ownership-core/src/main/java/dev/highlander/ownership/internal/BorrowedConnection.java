@@ -1,4 +1,4 @@
-package dev.highlander.ownership.postgres;
+package dev.highlander.ownership.internal;
 
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -8,18 +8,14 @@ import java.time.Duration;
  * A connection set up for the store: auto-commit, read committed, with a timeout. Closing restores its settings, because not every pool
  * does.
  */
-record BorrowedConnection(Connection connection, boolean autoCommit, int isolation, int networkTimeout)
+public record BorrowedConnection(Connection connection, boolean autoCommit, int isolation, int networkTimeout)
         implements
             AutoCloseable {
     /** Takes over a connection; closes it if that fails. */
-    static BorrowedConnection of(Connection connection, Duration timeout) throws SQLException {
+    public static BorrowedConnection of(Connection connection, Duration timeout) throws SQLException {
         try {
-            String product = connection.getMetaData().getDatabaseProductName();
-            if (!product.equals("PostgreSQL")) {
-                throw new SQLException("the DataSource connects to " + product + ", expected PostgreSQL", "0A000");
-            }
             int networkTimeout = connection.getNetworkTimeout();
-            Database.bound(connection, timeout);
+            connection.setNetworkTimeout(Runnable::run, Math.toIntExact(Math.max(1, timeout.toMillis())));
             boolean autoCommit = connection.getAutoCommit();
             connection.setAutoCommit(true);
             int isolation = connection.getTransactionIsolation();

@@ -1,0 +1,189 @@
+package dev.highlander.ownership;
+
+import dev.highlander.ownership.time.SystemTime;
+import dev.highlander.ownership.time.TimeSource;
+import java.lang.management.ManagementFactory;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.function.Function;
+import javax.sql.DataSource;
+
+/**
+ * The entry point: leader election, locks and run-once on one store. Open one for each process, and close it at shutdown. Thread-safe.
+ *
+ * <pre>{@code
+ * try (Highlander highlander = Highlander.connect("redis://localhost:6379")) {
+ *     Ownership leader = highlander.awaitLeadership("my-service");
+ *     System.out.println("leading with epoch " + leader.epoch());
+ * }
+ * }</pre>
+ *
+ * <p>Elections and locks are leases, which are renewed in the background and share one namespace. A name has 1 to 244 letters, digits and
+ * {@code . _ : / -}. Each grant has an {@linkplain Ownership#epoch epoch}, a fencing token that is higher than all before it.
+ */
+public final class Highlander implements AutoCloseable {
+    private final SystemTime time;
+    private final LeaseStore store;
+    private final Ownerships leases;
+
+    private Highlander(SystemTime time, LeaseStore store, Ownerships leases) {
+        this.time = time;
+        this.store = store;
+        this.leases = leases;
+    }
+
+    /**
+     * Opens the store at a URL with the default settings. It connects in the background, so the store need not be up yet.
+     *
+     * @param url {@code redis://}, {@code postgres://}, {@code jdbc:postgresql:}, {@code jdbc:mysql:} or {@code jdbc:mariadb:}, each with
+     *            its module on the class path; or {@code memory:}, which excludes no other instance and is for tests
+     * @throws IllegalArgumentException if the URL is invalid, or its module is missing
+     */
+    public static Highlander connect(String url) {
+        return builder().connect(url);
+    }
+
+    /**
+     * Keeps the leases in the application's PostgreSQL, MySQL or MariaDB database, with the default settings.
+     *
+     * @param dataSource is not closed with this
+     * @throws IllegalArgumentException if it is another database, or its module is missing
+     */
+    public static Highlander connect(DataSource dataSource) {
+        return builder().connect(dataSource);
+    }
+
+    /** For settings other than the defaults. */
+    public static Builder builder() {
+        return new Builder();
+    }
+
+    /** Joins an election, and blocks until this process leads. Check {@link Ownership#isHeld} before each piece of work. */
+    public Ownership awaitLeadership(String name) throws InterruptedException {
+        return leases.take(name);
+    }
+
+    /**
+     * Joins an election, and runs a task on its own thread whenever this process leads. The task is interrupted when the leadership is
+     * lost. When it returns, this process leaves the election.
+     */
+    public Elector runAsLeader(String name, OwnedTask task) {
+        return leases.runWhileOwner(name, task);
+    }
+
+    /** Joins an election, and tells a listener whenever this process gains or loses the leadership. */
+    public Elector campaign(String name, OwnershipListener listener) {
+        return leases.campaign(name, listener);
+    }
+
+    /** Whether this process leads an election that it has joined, at this instant. */
+    public boolean isLeader(String name) {
+        return leases.ownership(name).isPresent();
+    }
+
+    /**
+     * Takes a lock if it is free. It is not reentrant.
+     *
+     * @return the lock, to be closed; empty if it is held
+     * @throws LeaseStoreException if the store does not respond within the TTL
+     */
+    public Optional<LeaseLock> tryLock(String name) throws InterruptedException {
+        return leases.tryTake(name);
+    }
+
+    /**
+     * Runs a task on this thread under a lock, if that is free. The thread is interrupted if the lock is lost.
+     *
+     * @return whether the task ran
+     */
+    public <E extends Exception> boolean tryRun(String name, ExclusiveTask<E> task) throws E, InterruptedException {
+        return leases.tryRun(name, task);
+    }
+
+    /** Runs a task at most once for a scheduled time, across all processes: see {@link Ownerships#runOnce}. */
+    public <E extends Exception> RunOutcome runOnce(String name, Instant scheduled, ExclusiveTask<E> task)
+            throws E, InterruptedException {
+        return leases.runOnce(name, scheduled, task);
+    }
+
+    /** The full API on the same leases: timeouts, hand-overs, at-least-once runs and status. */
+    public Ownerships leases() {
+        return leases;
+    }
+
+    /** The store, for example for ShedLock's provider. It is closed with this. */
+    public LeaseStore store() {
+        return store;
+    }
+
+    /** Releases everything that this process holds, and closes the store. Idempotent. */
+    @Override
+    public void close() {
+        // An interrupt would cut the releases short, and the timer is needed until they are done.
+        boolean interrupted = Thread.interrupted();
+        try (time) {
+            leases.close();
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    /** The settings of a {@link Highlander}. */
+    public static final class Builder {
+        private String holder = ManagementFactory.getRuntimeMXBean().getName();
+        private Duration ttl = ElectorConfig.DEFAULT_TTL;
+        private Fence fence = Fence.none();
+
+        private Builder() {}
+
+        /** This process's name in logs and in the store; {@code pid@host} by default. */
+        public Builder holder(String name) {
+            holder = name;
+            return this;
+        }
+
+        /** How long a lease outlives a crashed process: at least 500 ms, 15 s by default. */
+        public Builder ttl(Duration value) {
+            ttl = value;
+            return this;
+        }
+
+        /** The fence that each new holder raises before it acts; none by default. */
+        public Builder fence(Fence value) {
+            fence = value;
+            return this;
+        }
+
+        /** As {@link Highlander#connect(String)}, with these settings. */
+        public Highlander connect(String url) {
+            return open(time -> StoreLocator.open(url, time));
+        }
+
+        /** As {@link Highlander#connect(DataSource)}, with these settings. */
+        public Highlander connect(DataSource dataSource) {
+            return open(time -> StoreLocator.open(dataSource, time));
+        }
+
+        /**
+         * Uses a store with settings of your own, or one that has no URL.
+         *
+         * @param opening opens the store, which is closed with the result
+         */
+        public Highlander open(Function<TimeSource, LeaseStore> opening) {
+            // Checks the settings before anything needs closing.
+            ElectorConfig.builder("check", holder).ttl(ttl).build();
+            SystemTime time = new SystemTime("highlander-timer");
+            try {
+                LeaseStore store = opening.apply(time);
+                return new Highlander(time, store,
+                        Ownerships.over(store, time).as(holder).fencedBy(fence).with(config -> config.ttl(ttl)).open());
+            } catch (RuntimeException e) {
+                time.close();
+                throw e;
+            }
+        }
+    }
+}

@@ -1,0 +1,210 @@
+package dev.highlander.ownership;
+
+import dev.highlander.ownership.time.TimeSource;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether this process runs one scheduled time. It never blocks, so a simulation can drive it.
+ *
+ * <ol>
+ * <li>Read the {@link RunRecord}. If it is behind what this process saw earlier, the store has lost data: write that back first.
+ * <li>If the time has been started, skip it without touching the lease, which another process may need for a later time.
+ * <li>If a run holds the lease and renews it on time, skip. Any other holder is about to release the lease, start a run or expire: wait,
+ * and begin again.
+ * <li>Take the lease, and read the record again under it.
+ * <li>Record the start. The task starts only if the lease is still held after that, so every later holder reads the new record.
+ * </ol>
+ */
+final class RunAttempt {
+    private static final Duration FIRST_DELAY = Duration.ofMillis(5);
+    private static final Duration LONGEST_DELAY = Duration.ofMillis(250);
+
+    /**
+     * What the attempt came to.
+     *
+     * @param lock held, with the start recorded, if the outcome is {@link RunOutcome#RAN}
+     */
+    record Decision(RunOutcome outcome, @Nullable LeaseLock lock) {}
+
+    private final RunRecord.Names names;
+    private final Instant scheduled;
+    private final boolean repeatAbandoned;
+    private final ElectorConfig config;
+    private final LeaseStore store;
+    private final TimeSource time;
+    private final EpochCache cache;
+    private final Supplier<LeaseLock> locks;
+    private final CompletableFuture<Decision> decision = new CompletableFuture<>();
+    // The steps run one after the other, though on different threads.
+    private volatile long waitingSince;
+    private volatile Duration delay = FIRST_DELAY;
+
+    /**
+     * Prepares an attempt.
+     *
+     * @param locks begins a single try for the lease
+     */
+    RunAttempt(Instant scheduled, boolean repeatAbandoned, ElectorConfig config, Surroundings context, EpochCache cache,
+            Supplier<LeaseLock> locks) {
+        if (scheduled.toEpochMilli() <= 0) {
+            throw new IllegalArgumentException("scheduled: " + scheduled + ", expected a time after 1970-01-01");
+        }
+        this.names = RunRecord.Names.of(config.lease().value());
+        this.scheduled = scheduled;
+        this.repeatAbandoned = repeatAbandoned;
+        this.config = config;
+        this.store = context.store();
+        this.time = context.time();
+        this.cache = cache;
+        this.locks = locks;
+    }
+
+    /** Begins. Cancelling the result gives the attempt up. */
+    CompletableFuture<Decision> start() {
+        waitingSince = time.nanos();
+        look();
+        return decision;
+    }
+
+    /** Records that the task has ended; to be called before the lease is released. */
+    CompletionStage<List<LeaseAnswer>> recordEnd(boolean succeeded) {
+        LeaseRequest.Advance end = names.recordEnd(scheduled, succeeded);
+        cache.observe(end.lease(), end.atLeast());
+        return store.submit(List.of(end));
+    }
+
+    private void look() {
+        if (!decision.isDone()) {
+            orFail(read().thenAccept(this::decide), null);
+        }
+    }
+
+    private void decide(RunRecord record) {
+        Optional<RunOutcome> settled = record.settled(scheduled, repeatAbandoned);
+        if (settled.isPresent()) {
+            skip(settled.get());
+        } else if (record.status() == LastRun.Status.RUNNING && isRenewedOnTime(record.lease())) {
+            skip(RunOutcome.BUSY);
+        } else if (record.lease().remaining().compareTo(Duration.ZERO) > 0) {
+            awaitHolder();
+        } else if (!decision.isDone()) {
+            take();
+        }
+    }
+
+    /** Allows a tenth of the interval for the renewal's way to the store. */
+    private boolean isRenewedOnTime(Lease lease) {
+        return lease.remaining().compareTo(config.ttl().minus(config.renewal().multipliedBy(11).dividedBy(10))) > 0;
+    }
+
+    /** A holder that outlasts a TTL without recording a run uses the lease as a plain lock. */
+    private void awaitHolder() {
+        if (time.since(waitingSince).compareTo(config.ttl().plus(config.renewal())) > 0) {
+            skip(RunOutcome.BUSY);
+        } else {
+            time.after(nextDelay(), this::look);
+        }
+    }
+
+    private void take() {
+        LeaseLock lock = locks.get();
+        TimeSource.Cancellable timeout = time.after(config.ttl(), lock::stopIfWaiting);
+        orFail(lock.decided().thenRun(() -> {
+            timeout.cancel();
+            if (lock.foundDataLoss()) {
+                // The elector has waited out any holder that the store forgot, and has raised the epoch.
+                waitingSince = time.nanos();
+                look();
+            } else if (lock.wasGranted()) {
+                orFail(read().thenAccept(record -> decideUnder(lock, record)), lock);
+            } else {
+                awaitHolder();
+            }
+        }), lock);
+    }
+
+    private void decideUnder(LeaseLock lock, RunRecord record) {
+        Ownership ownership = lock.ownership();
+        Optional<RunOutcome> settled = record.settled(scheduled, repeatAbandoned);
+        if (settled.isPresent()) {
+            lock.elector().stop().thenRun(() -> skip(settled.get()));
+        } else if (decision.isDone() || !ownership.isHeld() || !ownership.epoch().isAfter(record.runEpoch())) {
+            // In the last case another process has restored a higher epoch after a data loss, which the next try knows.
+            lock.elector().stop().thenRun(this::look);
+        } else {
+            orFail(send(names.recordStart(scheduled, ownership.epoch())).thenRun(() -> {
+                cache.observe(names.started(), new Epoch(scheduled.toEpochMilli()));
+                cache.observe(names.runEpoch(), ownership.epoch());
+                if (!decision.complete(new Decision(RunOutcome.RAN, lock))) {
+                    lock.elector().stop();
+                }
+            }), lock);
+        }
+    }
+
+    private void skip(RunOutcome outcome) {
+        decision.complete(new Decision(outcome, null));
+    }
+
+    private CompletionStage<RunRecord> read() {
+        // Taken before the request: a store that keeps its data cannot respond with less.
+        RunRecord earlier = RunRecord.cached(names, cache);
+        return send(names.read()).thenApply(RunRecord::of).thenCompose(record -> {
+            record.addTo(cache, names);
+            List<LeaseRequest> repairs = record.repairs(earlier, names);
+            return repairs.isEmpty()
+                    ? CompletableFuture.completedStage(record)
+                    : send(repairs).thenCompose(ignored -> read());
+        });
+    }
+
+    /** Repeats requests that fail, which is harmless, for up to one TTL. */
+    private CompletionStage<List<LeaseAnswer>> send(List<LeaseRequest> requests) {
+        CompletableFuture<List<LeaseAnswer>> responses = new CompletableFuture<>();
+        send(requests, responses, time.nanos());
+        return responses;
+    }
+
+    private void send(List<LeaseRequest> requests, CompletableFuture<List<LeaseAnswer>> responses, long firstSent) {
+        store.submit(requests).whenComplete((found, failure) -> {
+            if (failure == null) {
+                responses.complete(found);
+            } else if (decision.isDone() || time.since(firstSent).compareTo(config.ttl()) >= 0) {
+                responses.completeExceptionally(new LeaseStoreException("lease " + names.lease()
+                        + ": cannot start the run for " + scheduled + ": " + cause(failure).getMessage(),
+                        cause(failure)));
+            } else {
+                time.after(nextDelay(), () -> send(requests, responses, firstSent));
+            }
+        });
+    }
+
+    private Duration nextDelay() {
+        Duration next = delay;
+        delay = next.multipliedBy(2).compareTo(LONGEST_DELAY) < 0 ? next.multipliedBy(2) : LONGEST_DELAY;
+        return next;
+    }
+
+    private void orFail(CompletionStage<Void> step, @Nullable LeaseLock lock) {
+        step.whenComplete((ignored, failure) -> {
+            if (failure != null) {
+                if (lock != null) {
+                    lock.elector().stop();
+                }
+                decision.completeExceptionally(cause(failure));
+            }
+        });
+    }
+
+    private static Throwable cause(Throwable failure) {
+        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+    }
+}

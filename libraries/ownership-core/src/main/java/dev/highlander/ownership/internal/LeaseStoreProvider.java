@@ -1,0 +1,21 @@
+package dev.highlander.ownership.internal;
+
+import dev.highlander.ownership.LeaseStore;
+import dev.highlander.ownership.time.TimeSource;
+import java.util.Optional;
+import javax.sql.DataSource;
+
+/** How {@link dev.highlander.ownership.Highlander} finds a store module, through {@link java.util.ServiceLoader}. */
+public interface LeaseStoreProvider {
+    /** Opens the store at a URL; empty if the scheme is another store's. */
+    Optional<LeaseStore> open(String url, TimeSource time);
+
+    /**
+     * Opens a store on a data source; empty if the database is another store's.
+     *
+     * @param product as {@link DataSources#product} gives it
+     */
+    default Optional<LeaseStore> open(DataSource source, String product, TimeSource time) {
+        return Optional.empty();
+    }
+}

@@ -1,0 +1,199 @@
+package dev.highlander.ownership.mysql;
+
+import dev.highlander.ownership.JdbcLeaseStore;
+import dev.highlander.ownership.LeaseAnswer;
+import dev.highlander.ownership.LeaseListeners;
+import dev.highlander.ownership.LeaseName;
+import dev.highlander.ownership.LeaseRequest;
+import dev.highlander.ownership.LeaseStoreException;
+import dev.highlander.ownership.Ownership;
+import dev.highlander.ownership.internal.LeaseQueue;
+import dev.highlander.ownership.internal.StoreConnections;
+import dev.highlander.ownership.time.TimeSource;
+import java.sql.Connection;
+import java.sql.Driver;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Properties;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Leases in the table {@code highlander_leases} of a MySQL 8 or MariaDB 10.6 database or later, which the store creates if it is missing.
+ *
+ * <p>Leases expire by the server's clock. Candidates poll for a release twice a second, and a crashed holder's leases end when they expire.
+ * Epochs are as durable as the server's commits. All clients must write to one server.
+ *
+ * <p>The store opens at once and connects when it is first used. It keeps up to two connections, so that a renewal never waits behind the
+ * application. Thread-safe.
+ */
+public final class MySqlLeaseStore implements JdbcLeaseStore {
+    private static final Logger log = LoggerFactory.getLogger(MySqlLeaseStore.class);
+    private static final int CONNECTIONS = 2;
+    private static final int QUEUE_LIMIT = 100_000;
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+    private static final int ACCESS_DENIED = 1142;
+
+    private final @Nullable DataSource source;
+    private final StoreConnections connections;
+    private final TimeSource time;
+    private final LeaseQueue queue;
+    private final LeaseListeners listeners = new LeaseListeners();
+    /** One element for each subscription, which its identity tells apart. */
+    private final Set<Watch> watches = ConcurrentHashMap.newKeySet();
+    /** Known once the table is there. */
+    private volatile @Nullable String database;
+    private volatile boolean closed;
+
+    private MySqlLeaseStore(@Nullable DataSource source, StoreConnections connections, TimeSource time) {
+        this.source = source;
+        this.connections = connections;
+        this.time = time;
+        this.queue = new LeaseQueue("MySQL lease store", time, QUEUE_LIMIT,
+                Collections.<LeaseQueue.Caller>nCopies(CONNECTIONS, this::call));
+        time.after(POLL_INTERVAL, this::poll);
+    }
+
+    /**
+     * Opens a store in the default database of the application's data source.
+     *
+     * @param dataSource is not closed with the store
+     * @param time for timeouts and polling; outlives the store
+     */
+    public static MySqlLeaseStore open(DataSource dataSource, TimeSource time) {
+        return new MySqlLeaseStore(dataSource, new StoreConnections(dataSource, CONNECTIONS, TIMEOUT), time);
+    }
+
+    /**
+     * Opens a store at a JDBC URL, such as {@code jdbc:mariadb://db/shop?user=app&password=secret}.
+     *
+     * @param time for timeouts and polling; outlives the store
+     * @throws IllegalArgumentException if no driver on the class path accepts the URL
+     */
+    public static MySqlLeaseStore open(String url, TimeSource time) {
+        Driver driver;
+        try {
+            driver = DriverManager.getDriver(url);
+        } catch (SQLException e) {
+            throw new IllegalArgumentException("url: no JDBC driver accepts it; add org.mariadb.jdbc:mariadb-java-client"
+                    + " for jdbc:mariadb:, or com.mysql:mysql-connector-j for jdbc:mysql:", e);
+        }
+        return new MySqlLeaseStore(null, new StoreConnections(() -> {
+            Properties defaults = new Properties();
+            defaults.setProperty("connectTimeout", Long.toString(TIMEOUT.toMillis()));
+            return driver.connect(url, defaults);
+        }, CONNECTIONS, TIMEOUT), time);
+    }
+
+    /** The statement that creates the table, for your own migrations if the application's user may not. */
+    public static String tableDefinition() {
+        return LeaseRows.DEFINITION;
+    }
+
+    @Override
+    public CompletionStage<List<LeaseAnswer>> submit(List<LeaseRequest> batch) {
+        return queue.submit(batch, TIMEOUT.toNanos());
+    }
+
+    @Override
+    public Subscription changes(Collection<LeaseName> leases, Consumer<LeaseName> listener) {
+        Watch watch = new Watch(List.copyOf(leases));
+        Subscription subscription = listeners.add(leases, listener);
+        watches.add(watch);
+        return () -> {
+            watches.remove(watch);
+            subscription.close();
+        };
+    }
+
+    @Override
+    @SuppressWarnings("ReferenceEquality")
+    public boolean uses(DataSource dataSource) {
+        return dataSource == source;
+    }
+
+    @Override
+    public boolean lockEpoch(Connection transaction, Ownership ownership) throws SQLException {
+        String name = database;
+        if (name == null) {
+            throw new IllegalStateException("lease " + ownership.lease() + ": this store has not granted it");
+        }
+        return LeaseRows.lockEpoch(transaction, name, ownership.lease(), ownership.epoch());
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        queue.close();
+        listeners.clear();
+        watches.clear();
+        connections.close();
+    }
+
+    private List<LeaseAnswer> call(List<LeaseRequest> requests) {
+        boolean reused = connections.hasIdle();
+        try {
+            try {
+                return connections.use(connection -> apply(connection, requests));
+            } catch (SQLException e) {
+                // Requests may be repeated, so a connection that died idle (08) or a deadlock (40) is no failure yet.
+                String state = String.valueOf(e.getSQLState());
+                if (closed || !((reused && state.startsWith("08")) || state.startsWith("40"))) {
+                    throw e;
+                }
+                return connections.use(connection -> apply(connection, requests));
+            }
+        } catch (SQLException e) {
+            throw new LeaseStoreException("MySQL lease store: " + e.getMessage() + (e.getErrorCode() == ACCESS_DENIED
+                    ? "; create the table with MySqlLeaseStore.tableDefinition(), and grant SELECT, INSERT and UPDATE on it"
+                    : ""), e);
+        }
+    }
+
+    private List<LeaseAnswer> apply(Connection connection, List<LeaseRequest> requests) throws SQLException {
+        if (database == null) {
+            LeaseRows.ensureTable(connection);
+            database = connection.getCatalog();
+        }
+        return OptimisticBatch.apply(connection, requests);
+    }
+
+    private void poll() {
+        if (closed) {
+            return;
+        }
+        List<LeaseRequest> reads = watches.stream().flatMap(watch -> watch.leases.stream()).distinct()
+                .<LeaseRequest>map(LeaseRequest.Read::new).toList();
+        submit(reads).whenComplete((responses, failure) -> {
+            if (failure != null) {
+                // The electors report the outage; they also ask again by themselves.
+                log.debug("store=mysql event=poll-failed", failure);
+            } else {
+                responses.stream().map(response -> ((LeaseAnswer.State) response).lease())
+                        .filter(lease -> lease.holder() == null).forEach(lease -> listeners.wake(lease.name()));
+            }
+            if (!closed) {
+                time.after(POLL_INTERVAL, this::poll);
+            }
+        });
+    }
+
+    private static final class Watch {
+        final List<LeaseName> leases;
+
+        Watch(List<LeaseName> leases) {
+            this.leases = leases;
+        }
+    }
+}

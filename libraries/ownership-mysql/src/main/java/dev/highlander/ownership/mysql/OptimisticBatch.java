@@ -1,0 +1,57 @@
+package dev.highlander.ownership.mysql;
+
+import dev.highlander.ownership.LeaseAnswer;
+import dev.highlander.ownership.LeaseName;
+import dev.highlander.ownership.LeaseRequest;
+import dev.highlander.ownership.LeaseTable;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.SQLTransientException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Carries out a batch by the rules of {@link LeaseTable}.
+ *
+ * <ol>
+ * <li>Read the rows and the server's clock in one statement. That instant is after the holder sent its request, so the lease outlasts the
+ * holder's deadline.
+ * <li>Apply the requests to a copy.
+ * <li>Write each changed row if its version is still the one that was read; otherwise start again for that lease.
+ * </ol>
+ */
+final class OptimisticBatch {
+    /** Each lost round is another client's successful write. */
+    private static final int ROUNDS = 50;
+
+    private OptimisticBatch() {}
+
+    static List<LeaseAnswer> apply(Connection connection, List<LeaseRequest> requests) throws SQLException {
+        LeaseAnswer[] responses = new LeaseAnswer[requests.size()];
+        Set<LeaseName> open = new HashSet<>();
+        requests.forEach(request -> open.add(request.lease()));
+        for (int round = 0; round < ROUNDS; round++) {
+            LeaseRows.Snapshot snapshot = LeaseRows.read(connection, open);
+            LeaseTable table = new LeaseTable();
+            snapshot.rows().values().forEach(row -> table.restore(row.entry(), 0));
+            for (int i = 0; i < responses.length; i++) {
+                if (open.contains(requests.get(i).lease())) {
+                    responses[i] = table.apply(requests.get(i), 0);
+                }
+            }
+            open.clear();
+            for (LeaseTable.Entry entry : table.entries(0)) {
+                LeaseRows.Row before = snapshot.rows().get(entry.name());
+                if ((before == null || !before.entry().equals(entry))
+                        && !LeaseRows.compareAndSet(connection, snapshot, entry)) {
+                    open.add(entry.name());
+                }
+            }
+            if (open.isEmpty()) {
+                return List.of(responses);
+            }
+        }
+        throw new SQLTransientException("leases " + open + " were changed by others " + ROUNDS + " times in a row");
+    }
+}

@@ -1,0 +1,155 @@
+package dev.highlander.ownership.mysql;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import com.zaxxer.hikari.HikariDataSource;
+import dev.highlander.ownership.Epoch;
+import dev.highlander.ownership.Highlander;
+import dev.highlander.ownership.HolderId;
+import dev.highlander.ownership.JdbcLeaseStore;
+import dev.highlander.ownership.JdbcLeaseStoreContract;
+import dev.highlander.ownership.LeaseAnswer;
+import dev.highlander.ownership.LeaseName;
+import dev.highlander.ownership.LeaseStoreException;
+import dev.highlander.ownership.time.SystemTime;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The contracts on a real MariaDB. Time passes by moving the rows' expiry back, except in the test of the server's clock. */
+@SuppressWarnings("NullAway.Init") // set before all tests
+class MySqlLeaseStoreTest extends JdbcLeaseStoreContract {
+    private static final HolderId ANN = HolderId.of("ann", "1");
+    private static final HolderId BOB = HolderId.of("bob", "1");
+
+    private static MariaDbServer server;
+    private static HikariDataSource pool;
+    private static MySqlLeaseStore store;
+    @AutoClose
+    private static final SystemTime time = new SystemTime("test-time");
+
+    @BeforeAll
+    static void start(@TempDir Path folder) throws Exception {
+        server = new MariaDbServer(folder);
+        pool = new HikariDataSource();
+        pool.setJdbcUrl(server.url());
+        pool.setMaximumPoolSize(1);
+        pool.setAutoCommit(false);
+        store = MySqlLeaseStore.open(pool, time);
+    }
+
+    @AfterAll
+    static void stop() {
+        if (server != null) {
+            store.close();
+            pool.close();
+            server.close();
+        }
+    }
+
+    @Override
+    protected JdbcLeaseStore store() {
+        return store;
+    }
+
+    @Override
+    protected DataSource pool() {
+        return pool;
+    }
+
+    @Override
+    protected String table() {
+        return "highlander_leases";
+    }
+
+    @Override
+    protected void pass(Duration duration) {
+        server.execute("update highlander_leases set until_micros = until_micros - " + duration.toNanos() / 1000);
+    }
+
+    @Test
+    void aLeaseExpiresByTheServersClockInAnyTimeZone() {
+        LeaseName lease = LeaseName.of("clock");
+        try (MySqlLeaseStore east = MySqlLeaseStore.open(server.url() + "&initSql=set time_zone='+09:00'", time)) {
+            long sent = time.nanos();
+            east.acquire(lease, ANN, Duration.ofMillis(400)).toCompletableFuture().join();
+
+            await().atMost(Duration.ofSeconds(30)).pollInterval(Duration.ofMillis(10))
+                    .until(() -> store.acquire(lease, BOB, ttl()).toCompletableFuture().join() instanceof LeaseAnswer.Granted);
+
+            assertThat(time.since(sent)).isGreaterThanOrEqualTo(Duration.ofMillis(400));
+        }
+    }
+
+    @Test
+    void ofStoresThatRaceForEachEpochExactlyOneWins() {
+        LeaseName lease = LeaseName.of("race");
+        List<MySqlLeaseStore> stores = IntStream.range(0, 4).mapToObj(i -> MySqlLeaseStore.open(server.url(), time)).toList();
+        for (int round = 1; round <= 20; round++) {
+            String token = "t" + round;
+            List<CompletableFuture<LeaseAnswer>> answers = IntStream.range(0, stores.size())
+                    .mapToObj(i -> stores.get(i).acquire(lease, HolderId.of("n" + i, token), ttl()).toCompletableFuture()).toList();
+
+            assertThat(answers.stream().map(CompletableFuture::join).filter(LeaseAnswer.Granted.class::isInstance))
+                    .containsExactly(new LeaseAnswer.Granted(new Epoch(round)));
+            pass(ttl());
+        }
+        stores.forEach(MySqlLeaseStore::close);
+    }
+
+    @Test
+    void namesThatDifferInCaseAreDifferentLeasesAndHoldersKeepTheirCharacters() {
+        HolderId holder = HolderId.of("😀".repeat(253), "t".repeat(64));
+        store.acquire(LeaseName.of("Case"), holder, ttl()).toCompletableFuture().join();
+
+        assertThat(store.read(LeaseName.of("case")).toCompletableFuture().join().isFree()).isTrue();
+        assertThat(store.read(LeaseName.of("Case")).toCompletableFuture().join().holder()).isEqualTo(holder);
+    }
+
+    @Test
+    void connectionsThatTheServerEndedAreReplacedWithoutAFailure() throws SQLException {
+        store.read(LeaseName.of("idle")).toCompletableFuture().join();
+        try (Connection connection = pool.getConnection(); Statement statement = connection.createStatement();
+                ResultSet others = statement.executeQuery("select id from information_schema.processlist where id <> connection_id()")) {
+            while (others.next()) {
+                // Another test's connection may have gone by now.
+                server.execute("begin not atomic declare continue handler for 1094 begin end; kill " + others.getLong(1) + "; end");
+            }
+        }
+
+        assertThat(store.read(LeaseName.of("idle")).toCompletableFuture().join().isFree()).isTrue();
+    }
+
+    @Test
+    void theEntryPointFindsTheStoreByUrlAndByDataSource() throws Exception {
+        try (Highlander byUrl = Highlander.connect(server.url()); Highlander byPool = Highlander.connect(pool)) {
+            byUrl.awaitLeadership("entry");
+
+            assertThat(byPool.tryLock("entry")).isEmpty();
+        }
+    }
+
+    @Test
+    void failuresDoNotShowThePassword() {
+        assertThatThrownBy(() -> MySqlLeaseStore.open("jdbc:mysql://127.0.0.1/shop?password=secret", time))
+                .hasMessageContaining("mysql-connector-j").hasMessageNotContaining("secret");
+        try (MySqlLeaseStore missing = MySqlLeaseStore.open(server.url().replace("shop", "absent") + "&password=secret", time)) {
+            assertThatThrownBy(() -> missing.read(LeaseName.of("any")).toCompletableFuture().join()).cause()
+                    .isInstanceOf(LeaseStoreException.class).hasMessageContaining("absent").hasMessageNotContaining("secret");
+        }
+    }
+}

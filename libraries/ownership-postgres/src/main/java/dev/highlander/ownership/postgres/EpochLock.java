@@ -1,0 +1,33 @@
+package dev.highlander.ownership.postgres;
+
+import dev.highlander.ownership.Ownership;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+
+/** Locks a lease's row of {@code leader_epochs} in an application's transaction. Only a new epoch writes that row, so renewals go on. */
+final class EpochLock {
+    private static final String SERIALIZATION_FAILURE = "40001";
+
+    private EpochLock() {}
+
+    static boolean acquire(Connection transaction, Database database, Ownership ownership) throws SQLException {
+        try (PreparedStatement statement = transaction
+                .prepareStatement("select set_config('idle_in_transaction_session_timeout', ?, true) from "
+                        + database.qualified("leader_epochs") + " where key = ? and epoch = ? for share")) {
+            statement.setString(1, Long.toString(Math.max(1, ownership.remaining().toMillis())));
+            statement.setString(2, ownership.lease().value());
+            statement.setLong(3, ownership.epoch().value());
+            try (ResultSet row = statement.executeQuery()) {
+                return row.next();
+            }
+        } catch (SQLException e) {
+            // Above read committed, this is how the server says that the row has changed since the transaction began.
+            if (SERIALIZATION_FAILURE.equals(e.getSQLState()) && String.valueOf(e.getMessage()).contains("concurrent update")) {
+                return false;
+            }
+            throw e;
+        }
+    }
+}

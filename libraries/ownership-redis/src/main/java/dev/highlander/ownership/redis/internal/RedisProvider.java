@@ -1,0 +1,18 @@
+package dev.highlander.ownership.redis.internal;
+
+import dev.highlander.ownership.LeaseStore;
+import dev.highlander.ownership.internal.LeaseStoreProvider;
+import dev.highlander.ownership.redis.RedisLeaseStore;
+import dev.highlander.ownership.redis.RedisLeaseStoreConfig;
+import dev.highlander.ownership.time.TimeSource;
+import java.util.Optional;
+
+/** Opens {@code redis://} and its variants for TLS, sentinels and clusters. */
+public final class RedisProvider implements LeaseStoreProvider {
+    @Override
+    public Optional<LeaseStore> open(String url, TimeSource time) {
+        return url.startsWith("redis")
+                ? Optional.of(RedisLeaseStore.open(RedisLeaseStoreConfig.of(url), time))
+                : Optional.empty();
+    }
+}
