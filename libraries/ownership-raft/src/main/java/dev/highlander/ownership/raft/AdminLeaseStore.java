@@ -25,6 +25,10 @@ final class AdminLeaseStore implements LeaseStore {
 
     @Override
     public CompletionStage<List<LeaseAnswer>> submit(List<LeaseRequest> batch) {
+        return MessageLimits.inEntries(batch, this::append);
+    }
+
+    private CompletionStage<List<LeaseAnswer>> append(List<LeaseRequest> batch) {
         CompletableFuture<List<LeaseAnswer>> answered = new CompletableFuture<>();
         Thread.ofVirtual().name("raft-ask-leases").start(() -> {
             try {

@@ -86,7 +86,7 @@ final class GroupKeeper implements AutoCloseable {
         this.replica = replica;
         this.folder = folder;
         this.parameters = parameters;
-        this.patience = config.patience().compareTo(SHORTEST_PATIENCE) < 0 ? SHORTEST_PATIENCE : config.patience();
+        this.patience = config.requestTimeout().compareTo(SHORTEST_PATIENCE) < 0 ? SHORTEST_PATIENCE : config.requestTimeout();
         this.rules = new MembershipRules(config.removalGrace(),
                 config.electionMax().multipliedBy(HEARD_WITHIN_ELECTIONS), CAUGHT_UP);
     }

@@ -101,7 +101,7 @@ final class LeaderTask implements OwnershipListener {
         } catch (StaleEpochException e) {
             LOG.warn("group={} epoch={} event=leader-task-refused reason=\"{}\"", group, ownership.epoch(),
                     e.getMessage());
-            ownership.refused(e);
+            ownership.markFenced(e);
             return true;
         } catch (OwnershipLostException e) {
             if (!e.isOver()) {

@@ -91,7 +91,25 @@ public final class RaftAdmin implements AutoCloseable {
     /** What one node has answered. */
     public record Answer(String id, String address, @Nullable RaftStatus status, GroupReport report) {}
 
-    /** Asks all that are known, and those of whom they tell, at the same time. In the order of their ids. */
+    /**
+     * One member's own view of the group.
+     *
+     * @param status null if the member did not respond, or is not in the group
+     */
+    public record MemberStatus(String id, String address, @Nullable RaftStatus status, GroupReport report) {}
+
+    /** Queries the known members, and those that they name, in parallel. The result is sorted by id. */
+    public List<MemberStatus> status() throws InterruptedException {
+        return ask().stream().map(each -> new MemberStatus(each.id(), each.address(), each.status(), each.report())).toList();
+    }
+
+    /**
+     * The former name.
+     *
+     * @deprecated use {@link #status}
+     */
+    @Deprecated(since = "0.3.0")
+    @SuppressWarnings("InlineMeSuggester")
     public List<Answer> ask() throws InterruptedException {
         Map<String, RaftPeer> peers = new LinkedHashMap<>();
         known.forEach(member -> peers.put(member.id(), RatisSettings.peer(member)));

@@ -52,6 +52,22 @@ public record RaftConfig(RaftMember self, @Nullable String bind, Discovery disco
         }
     }
 
+    /** How long a response is awaited before the request fails. */
+    public Duration requestTimeout() {
+        return patience;
+    }
+
+    /**
+     * The former name.
+     *
+     * @deprecated use {@link #requestTimeout}
+     */
+    @Deprecated(since = "0.3.0")
+    @Override
+    public Duration patience() {
+        return patience;
+    }
+
     /** This node's name. */
     public String id() {
         return self.id();
@@ -170,9 +186,20 @@ public record RaftConfig(RaftMember self, @Nullable String bind, Discovery disco
         }
 
         /** How long an answer is awaited. Default: 1 s. */
-        public Builder patience(Duration longest) {
+        public Builder requestTimeout(Duration longest) {
             patience = longest;
             return this;
+        }
+
+        /**
+         * The former name.
+         *
+         * @deprecated use {@link #requestTimeout}
+         */
+        @Deprecated(since = "0.3.0")
+        @SuppressWarnings("InlineMeSuggester")
+        public Builder patience(Duration longest) {
+            return requestTimeout(longest);
         }
 
         /** How long the leader's lease lasts without renewal. Default: twice the longest election time-out, 1 s at least. */

@@ -34,6 +34,10 @@ public final class RaftLeaseStore implements LeaseStore {
         if (batch.isEmpty()) {
             return CompletableFuture.completedFuture(List.of());
         }
+        return MessageLimits.inEntries(batch, this::append);
+    }
+
+    private CompletionStage<List<LeaseAnswer>> append(List<LeaseRequest> batch) {
         return replica.propose(new Command.Leases(batch)).thenApply(reply -> {
             if (reply instanceof Reply.Leases(List<LeaseAnswer> answers)) {
                 return answers;

@@ -123,12 +123,12 @@ public final class RaftNode implements AutoCloseable {
         PromptElections elections = new PromptElections(server, machines.keySet(), time,
                 config.electionMin().dividedBy(2), config.electionMax());
         PromptChannels channels = new PromptChannels(server, elections::disconnected);
-        LeaderRoute route = new LeaderRoute(server, channels::to, config.patience(), time);
+        LeaderRoute route = new LeaderRoute(server, channels::to, config.requestTimeout(), time);
         Map<String, RaftReplica> replicas = new LinkedHashMap<>();
         List<GroupKeeper> keepers = new ArrayList<>();
         for (String name : config.groups()) {
             RaftReplica replica = new RaftReplica(name, server, machine(machines, RatisSettings.groupId(name)),
-                    config.patience(), route, time);
+                    config.requestTimeout(), route, time);
             replicas.put(name, replica);
             keepers.add(new GroupKeeper(replica, config, server, folder, parameters));
         }

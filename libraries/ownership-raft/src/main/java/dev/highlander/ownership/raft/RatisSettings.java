@@ -26,7 +26,7 @@ final class RatisSettings {
     private static final SizeInBytes SEGMENT = SizeInBytes.valueOf("256KB");
     private static final SizeInBytes PREALLOCATED = SizeInBytes.valueOf("64KB");
     /** Of one message between two nodes: some commands of the longest kind. */
-    private static final SizeInBytes MESSAGE = SizeInBytes.valueOf("512KB");
+    private static final SizeInBytes MESSAGE = SizeInBytes.valueOf(MessageLimits.ENTRY);
     /** The least that Ratis takes: a message, its length and its checksum. */
     private static final SizeInBytes WRITE_BUFFER = SizeInBytes.valueOf(MESSAGE.getSize() + 8);
 
@@ -64,17 +64,17 @@ final class RatisSettings {
         RaftServerConfigKeys.Rpc.setTimeoutMax(properties, duration(config.electionMax()));
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(properties, duration(config.electionMin()));
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, duration(config.electionMax()));
-        RaftServerConfigKeys.Rpc.setRequestTimeout(properties, duration(config.patience()));
+        RaftServerConfigKeys.Rpc.setRequestTimeout(properties, duration(config.requestTimeout()));
         RaftServerConfigKeys.LeaderElection.setPreVote(properties, true);
         // Who led and heard of no majority for a moment stands again soon: it may be the only one whose log is good enough. Ratis waits 10 s.
         RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, duration(config.electionMax()));
         // Answers are remembered for clients that ask again, and for what they had sent before and comes late. Ours ask within their patience, and
         // what is under way longer than the least of these is lost with its connection; a minute's answers are tens of megabytes.
-        Duration patient = config.patience().multipliedBy(ANSWERS_KEPT);
+        Duration patient = config.requestTimeout().multipliedBy(ANSWERS_KEPT);
         RaftServerConfigKeys.RetryCache.setExpiryTime(properties,
                 duration(patient.compareTo(ANSWERS_KEPT_AT_LEAST) < 0 ? ANSWERS_KEPT_AT_LEAST : patient));
         RaftServerConfigKeys.Read.setOption(properties, RaftServerConfigKeys.Read.Option.LINEARIZABLE);
-        RaftServerConfigKeys.Read.setTimeout(properties, duration(config.patience()));
+        RaftServerConfigKeys.Read.setTimeout(properties, duration(config.requestTimeout()));
         // Else a follower answers that it has entries which it has not: where two messages that begin with the same entry are under way, the longer
         // one is not written, and answered as if it were (ServerImplUtils.NavigableIndices.append, 3.3.0). So a write could be lost.
         RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, false);

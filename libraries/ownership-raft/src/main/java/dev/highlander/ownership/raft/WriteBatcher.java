@@ -24,9 +24,8 @@ import org.jspecify.annotations.Nullable;
 final class WriteBatcher {
     static final int PIPELINE = 2;
     static final Duration LINGER = Duration.ofMillis(20);
-    /** Each reply may hold a value of the largest size; together they must fit one gRPC message. */
     static final int MAX_WRITES = 128;
-    /** At three bytes each, well within a message between two nodes. */
+    /** At three bytes each, and with the fields of {@link #MAX_WRITES} writes, within {@link MessageLimits#ENTRY}. */
     static final int MAX_CHARACTERS = 100_000;
 
     private record Write(int characters, Command command, CompletableFuture<Reply> reply) {}
@@ -94,9 +93,12 @@ final class WriteBatcher {
     private synchronized List<Write> take() {
         List<Write> batch = new ArrayList<>();
         int characters = 0;
+        int replyBytes = MessageLimits.ENVELOPE;
         for (Write write : waiting) {
             characters += write.characters();
-            if (batch.size() == MAX_WRITES || (characters > MAX_CHARACTERS && !batch.isEmpty())) {
+            replyBytes += MessageLimits.replyBytes(write.command());
+            boolean tooLarge = characters > MAX_CHARACTERS || replyBytes > MessageLimits.REPLY;
+            if (batch.size() == MAX_WRITES || (tooLarge && !batch.isEmpty())) {
                 break;
             }
             batch.add(write);
