@@ -25,8 +25,9 @@ import org.springframework.core.env.Environment;
  * application may replace the first three with its own, and add a {@link Fence} bean, which is raised before each owner acts.
  */
 @AutoConfiguration
-@EnableConfigurationProperties(HighlanderProperties.class)
-@Import({RunOnceConfiguration.class, MetricsConfiguration.class, Boot3HealthConfiguration.class,
+@EnableConfigurationProperties({HighlanderProperties.class, JobProperties.class})
+@Import({RunOnceConfiguration.class, TransactionConfiguration.class, EndpointConfiguration.class,
+    MetricsConfiguration.class, Boot3HealthConfiguration.class,
     Boot4HealthConfiguration.class})
 public final class HighlanderAutoConfiguration {
     @Bean
@@ -64,9 +65,15 @@ public final class HighlanderAutoConfiguration {
     }
 
     @Bean
-    JobRunner highlanderJobRunner(Ownerships ownerships, LeaseNames names, ObjectProvider<RunListener> listeners,
-            TimeSource time) {
-        return new JobRunner(ownerships, names, listeners.stream().toList(), time, InstantSource.system());
+    JobRunner highlanderJobRunner(Ownerships ownerships, LeaseStore store, LeaseNames names,
+            HighlanderProperties properties, JobProperties jobs, ObjectProvider<RunListener> listeners, TimeSource time) {
+        return new JobRunner(new Backlog(ownerships, store, names, jobs.catchUpLimit(), properties.ttl()),
+                jobs.alwaysRunDirectCalls(), listeners.stream().toList(), time, InstantSource.system());
+    }
+
+    @Bean
+    CatchUp highlanderCatchUp(ApplicationContext context, Jobs jobs, JobRunner runner, HighlanderProperties properties) {
+        return new CatchUp(context, jobs, runner, properties.ttl().dividedBy(3));
     }
 
     @Bean

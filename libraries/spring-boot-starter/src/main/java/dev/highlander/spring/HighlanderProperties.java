@@ -8,7 +8,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 /**
  * The properties under {@code highlander}.
  *
- * @param store Where the leases are kept. By default the application's PostgreSQL DataSource or its Redis, whichever it has.
+ * @param store Where the leases are kept. By default the application's DataSource or its Redis, whichever it has.
  * @param group Prefix of all lease names; replicas with the same group exclude each other. By default spring.application.name.
  * @param holder Name of this replica in logs and in the store. By default pid@host.
  * @param ttl How long a lease outlives a replica that has crashed or is cut off. At least 500ms.
@@ -22,12 +22,14 @@ public record HighlanderProperties(@Nullable Store store, @Nullable String group
         @DefaultValue Redis redis) {
     /** The kinds of store that need no bean. */
     public enum Store {
-        /** The application's {@code DataSource}. */
+        /** The application's {@code DataSource} for PostgreSQL. */
         POSTGRES,
-        /** The Redis of the application's {@code LettuceConnectionFactory}. */
+        /** The Redis of the application's {@code RedisConnectionFactory}. */
         REDIS,
         /** This process's memory, which excludes no other replica: for tests. */
-        MEMORY
+        MEMORY,
+        /** The application's {@code DataSource} for MySQL or MariaDB. */
+        MYSQL
     }
 
     /**

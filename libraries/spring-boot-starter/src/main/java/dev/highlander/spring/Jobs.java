@@ -7,12 +7,15 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.time.ZoneId;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.core.MethodIntrospector;
@@ -31,8 +34,14 @@ final class Jobs implements BeanPostProcessor {
     private final StringValueResolver placeholders;
     private final InstantSource clock;
     private final Map<Method, Job> jobs = new ConcurrentHashMap<>();
-    /** Who has each name: bean and method. */
-    private final Map<String, String> owners = new ConcurrentHashMap<>();
+    private final Map<String, Declared> byName = new ConcurrentHashMap<>();
+
+    /** A job, and where it is declared. */
+    record Declared(Job job, String bean, Method method) {
+        String place() {
+            return bean + "." + method.getName() + "()";
+        }
+    }
 
     Jobs(StringValueResolver placeholders, InstantSource clock) {
         this.placeholders = placeholders;
@@ -45,17 +54,44 @@ final class Jobs implements BeanPostProcessor {
         if (AnnotationUtils.isCandidateClass(type, RunOnce.class)) {
             for (Method method : MethodIntrospector.selectMethods(type,
                     (Method each) -> AnnotatedElementUtils.hasAnnotation(each, RunOnce.class))) {
-                String owner = beanName + "." + method.getName() + "()";
-                String name = of(method).name();
-                String other = owners.putIfAbsent(name, owner);
-                if (other != null && !other.equals(owner)) {
+                Declared declared = new Declared(of(method), beanName, method);
+                String name = declared.job().name();
+                Declared other = byName.putIfAbsent(name, declared);
+                if (other != null && !other.place().equals(declared.place())) {
                     throw new IllegalArgumentException(
-                            "@RunOnce(\"" + name + "\") is on both " + other + " and " + owner
+                            "@RunOnce(\"" + name + "\") is on both " + other.place() + " and " + declared.place()
                                     + ", so one would suppress the other; give each a name of its own");
                 }
             }
         }
         return bean;
+    }
+
+    /** The scheduler is handed this very object. In a cycle of beans, Spring gives the proxy to the other beans only. */
+    @Override
+    public Object postProcessAfterInitialization(Object bean, String beanName) {
+        for (Declared declared : byName.values()) {
+            if (declared.bean().equals(beanName) && !isGuarded(bean)) {
+                throw new IllegalStateException("@RunOnce on " + declared.place() + ": the scheduler would call the bean"
+                        + " without its proxy, and so run the job on every replica. This happens in a circular reference"
+                        + " between beans; remove the cycle, or put @Lazy where '" + beanName + "' is injected");
+            }
+        }
+        return bean;
+    }
+
+    /** By name. */
+    List<Declared> all() {
+        return byName.values().stream().sorted(Comparator.comparing(declared -> declared.job().name())).toList();
+    }
+
+    private static boolean isGuarded(Object bean) {
+        for (Object each = bean; each instanceof Advised proxy; each = AopProxyUtils.getSingletonTarget(each)) {
+            if (Arrays.stream(proxy.getAdvisors()).anyMatch(advisor -> advisor.getAdvice() instanceof RunOnceInterceptor)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** The job of an annotated method. */
@@ -88,7 +124,7 @@ final class Jobs implements BeanPostProcessor {
         List<Timetable> timetables = new ArrayList<>();
         schedules.forEach(schedule -> timetable(schedule).ifPresent(timetables::add));
         RunOnce annotation = Objects.requireNonNull(AnnotatedElementUtils.findMergedAnnotation(method, RunOnce.class));
-        return new Job(LeaseName.of(resolve(annotation.value())).value(), timetables, clock.instant());
+        return new Job(LeaseName.of(resolve(annotation.value())).value(), timetables, annotation.atLeastOnce(), clock.instant());
     }
 
     /** Empty if the schedule is disabled. */

@@ -6,6 +6,7 @@ import dev.highlander.ownership.Ownership;
 import dev.highlander.ownership.OwnershipListener;
 import dev.highlander.ownership.Ownerships;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.SmartLifecycle;
@@ -36,9 +37,19 @@ public final class Leadership implements SmartLifecycle {
         return ownerships.ownership(lease);
     }
 
+    /**
+     * Gives the leadership up, if this replica has it. The replica stays a candidate but lets the others go first, so it leads again only
+     * if it is alone.
+     *
+     * @return completes when the lease is released; do not wait for it in a listener
+     */
+    public CompletionStage<Void> resign() {
+        return ownerships.handOver(lease);
+    }
+
     @Override
     public void start() {
-        elector = ownerships.announce(lease, new OwnershipListener() {
+        elector = ownerships.campaign(lease, new OwnershipListener() {
             @Override
             public void gained(Ownership ownership) {
                 events.publishEvent(new LeadershipAcquiredEvent(ownership));

@@ -2,17 +2,22 @@ package dev.highlander.spring;
 
 import dev.highlander.ownership.InProcessLeaseStore;
 import dev.highlander.ownership.LeaseStore;
+import dev.highlander.ownership.internal.DataSources;
+import dev.highlander.ownership.mysql.MySqlLeaseStore;
 import dev.highlander.ownership.postgres.PostgresLeaseStore;
 import dev.highlander.ownership.postgres.PostgresLeaseStoreConfig;
 import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.spring.HighlanderProperties.Store;
+import java.sql.SQLException;
+import java.util.Locale;
+import java.util.Optional;
 import javax.sql.DataSource;
 import org.springframework.context.ApplicationContext;
 import org.springframework.util.ClassUtils;
 
-/** Opens the store that the application's own settings lead to. */
+/** Opens the store that the application's own settings lead to, or stops the start. It never guesses. */
 final class LeaseStores {
-    private static final String LETTUCE_FACTORY = "org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory";
+    private static final String REDIS_FACTORY = "org.springframework.data.redis.connection.RedisConnectionFactory";
 
     private final ApplicationContext context;
     private final HighlanderProperties properties;
@@ -26,49 +31,104 @@ final class LeaseStores {
         Store configured = properties.store();
         return switch (configured != null ? configured : detect()) {
             case POSTGRES -> postgres(time);
+            case MYSQL -> MySqlLeaseStore.open(dataSource(Store.MYSQL), time);
             case REDIS -> redis(time);
             case MEMORY -> new InProcessLeaseStore(time);
         };
     }
 
-    /** Never prefers one: adding a cache must not move the leases, as old and new replicas would then not exclude each other. */
+    /**
+     * Adding a cache or upgrading must not move the leases, as old and new replicas would then not exclude each other. So the two mixed
+     * set-ups that 0.2.0 accepted keep their store: PostgreSQL with Jedis, and MySQL with Lettuce.
+     */
     private Store detect() {
-        boolean postgres = hasPostgres();
-        if (postgres == hasRedis()) {
-            throw new IllegalStateException("highlander.store: not set, and the application has " + (postgres
-                    ? "both a PostgreSQL DataSource and Redis; set it to postgres or redis"
-                    : "neither a DataSource with the PostgreSQL driver nor Redis with Lettuce; add one, define a LeaseStore bean,"
-                            + " or set it to memory in tests"));
+        boolean redis = isPresent(REDIS_FACTORY) && RedisSettings.exist(context);
+        boolean lettuce = redis && isPresent("io.lettuce.core.RedisClient") && RedisSettings.useLettuce(context);
+        if (lettuce && !isPresent("org.postgresql.Driver")) {
+            return Store.REDIS;
         }
-        return postgres ? Store.POSTGRES : Store.REDIS;
+        if (context.getBeanNamesForType(DataSource.class).length == 0) {
+            if (redis) {
+                return Store.REDIS;
+            }
+            throw new IllegalStateException("highlander.store: not set, and the application has neither a DataSource nor"
+                    + " Redis; add one, define a LeaseStore bean, or set it to memory in tests");
+        }
+        String product = product(uniqueDataSource("not set"));
+        Optional<Store> database = storeFor(product);
+        if (database.isEmpty()) {
+            if (redis) {
+                return Store.REDIS;
+            }
+            throw unsupported("not set", product, "PostgreSQL, MySQL or MariaDB");
+        }
+        if (lettuce || (redis && database.get() == Store.MYSQL)) {
+            throw new IllegalStateException("highlander.store: not set, and the application has both a " + product
+                    + " DataSource and Redis; set it to " + name(database.get()) + " or redis");
+        }
+        return database.get();
     }
 
     private LeaseStore postgres(TimeSource time) {
-        DataSource source = hasPostgres() ? context.getBeanProvider(DataSource.class).getIfUnique() : null;
-        if (source == null) {
-            throw new IllegalStateException(
-                    "highlander.store: postgres, expected the PostgreSQL driver and one DataSource bean,"
-                            + " or a @Primary one; otherwise define a LeaseStore bean");
-        }
-        PostgresLeaseStoreConfig.Builder config = PostgresLeaseStoreConfig.using(source);
+        PostgresLeaseStoreConfig.Builder config = PostgresLeaseStoreConfig.using(dataSource(Store.POSTGRES));
         String schema = properties.postgres().schema();
         return PostgresLeaseStore.open((schema == null ? config : config.schema(schema)).build(), time);
     }
 
     private LeaseStore redis(TimeSource time) {
-        if (!hasRedis()) {
-            throw new IllegalStateException("highlander.store: redis, expected a LettuceConnectionFactory bean;"
+        if (!isPresent(REDIS_FACTORY) || !RedisSettings.exist(context)) {
+            throw new IllegalStateException("highlander.store: redis, expected one RedisConnectionFactory bean, or a @Primary one;"
                     + " add spring-boot-starter-data-redis, or define a LeaseStore bean");
+        }
+        if (!isPresent("io.lettuce.core.RedisClient")) {
+            throw new IllegalStateException("highlander.store: the leases are kept with Lettuce, which is missing; add"
+                    + " io.lettuce:lettuce-core, and set spring.data.redis.client-type=jedis to keep Jedis for the application");
         }
         return RedisSettings.open(context, properties.redis().keyPrefix(), time);
     }
 
-    private boolean hasPostgres() {
-        return isPresent("org.postgresql.Driver") && context.getBeanNamesForType(DataSource.class).length > 0;
+    private DataSource dataSource(Store expected) {
+        DataSource source = uniqueDataSource(name(expected));
+        String product = product(source);
+        if (!storeFor(product).equals(Optional.of(expected))) {
+            throw unsupported(name(expected), product, expected == Store.POSTGRES ? "PostgreSQL" : "MySQL or MariaDB");
+        }
+        return source;
     }
 
-    private boolean hasRedis() {
-        return isPresent("io.lettuce.core.RedisClient") && isPresent(LETTUCE_FACTORY) && RedisSettings.exist(context);
+    private DataSource uniqueDataSource(String setting) {
+        DataSource source = context.getBeanProvider(DataSource.class).getIfUnique();
+        if (source == null) {
+            throw new IllegalStateException("highlander.store: " + setting
+                    + ", expected one DataSource bean, or a @Primary one; otherwise define a LeaseStore bean");
+        }
+        return source;
+    }
+
+    private static String product(DataSource source) {
+        try {
+            return DataSources.product(source);
+        } catch (SQLException e) {
+            throw new IllegalStateException("highlander.store: cannot tell which database the DataSource connects to ("
+                    + e.getMessage() + "); start the database first, or define a LeaseStore bean", e);
+        }
+    }
+
+    private static Optional<Store> storeFor(String product) {
+        return switch (product) {
+            case "PostgreSQL" -> Optional.of(Store.POSTGRES);
+            case "MySQL", "MariaDB" -> Optional.of(Store.MYSQL);
+            default -> Optional.empty();
+        };
+    }
+
+    private static IllegalStateException unsupported(String setting, String product, String expected) {
+        return new IllegalStateException("highlander.store: " + setting + ", but the DataSource connects to " + product
+                + ", expected " + expected + "; choose another store, define a LeaseStore bean, or set it to memory in tests");
+    }
+
+    private static String name(Store store) {
+        return store.name().toLowerCase(Locale.ROOT);
     }
 
     private boolean isPresent(String type) {

@@ -30,9 +30,9 @@ final class Metrics implements MeterBinder, RunListener {
     }
 
     @Override
-    public void ran(String job, boolean succeeded, Duration duration) {
+    public void ran(String job, String outcome, Duration duration) {
         Timer.builder("highlander.job.runs").description("Runs of a @RunOnce method on this replica")
-                .tags("name", job, "outcome", succeeded ? "success" : "failure").register(registries).record(duration);
+                .tags("name", job, "outcome", outcome).register(registries).record(duration);
     }
 
     @Override

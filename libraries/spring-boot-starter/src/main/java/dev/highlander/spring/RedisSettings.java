@@ -4,19 +4,26 @@ import dev.highlander.ownership.LeaseStore;
 import dev.highlander.ownership.redis.RedisLeaseStore;
 import dev.highlander.ownership.redis.RedisLeaseStoreConfig;
 import dev.highlander.ownership.time.TimeSource;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.boot.ssl.SslManagerBundle;
 import org.springframework.context.ApplicationContext;
 import org.springframework.data.redis.connection.RedisClusterConfiguration;
+import org.springframework.data.redis.connection.RedisConfiguration;
 import org.springframework.data.redis.connection.RedisConnectionFactory;
 import org.springframework.data.redis.connection.RedisNode;
 import org.springframework.data.redis.connection.RedisPassword;
 import org.springframework.data.redis.connection.RedisSentinelConfiguration;
 import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
+import org.springframework.data.redis.connection.RedisStaticMasterReplicaConfiguration;
+import org.springframework.data.redis.connection.jedis.JedisConnectionFactory;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 
 /**
@@ -24,48 +31,99 @@ import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactor
  * however they were given: as properties, a URL or a service connection.
  */
 final class RedisSettings {
+    private static final int ROLE_TIMEOUT_SECONDS = 10;
+
     private RedisSettings() {}
 
     static boolean exist(ApplicationContext context) {
-        return context.getBeanProvider(RedisConnectionFactory.class).getIfUnique() instanceof LettuceConnectionFactory;
+        return context.getBeanProvider(RedisConnectionFactory.class).getIfUnique() != null;
+    }
+
+    static boolean useLettuce(ApplicationContext context) {
+        return context.getBean(RedisConnectionFactory.class) instanceof LettuceConnectionFactory;
     }
 
     static LeaseStore open(ApplicationContext context, String keyPrefix, TimeSource time) {
-        LettuceConnectionFactory factory = (LettuceConnectionFactory) context.getBean(RedisConnectionFactory.class);
-        RedisLeaseStoreConfig.Builder config = of(factory).keyPrefix(keyPrefix);
+        RedisConnectionFactory factory = context.getBean(RedisConnectionFactory.class);
+        List<RedisLeaseStoreConfig.Builder> servers = of(factory);
         String bundle = context.getEnvironment().getProperty("spring.data.redis.ssl.bundle", "");
-        if (factory.isUseSsl() && !bundle.isEmpty()) {
+        if (usesTls(factory) && !bundle.isEmpty()) {
             SslManagerBundle managers = context.getBean(SslBundles.class).getBundle(bundle).getManagers();
-            config.tls(managers.getKeyManagerFactory(), managers.getTrustManagerFactory());
+            servers.forEach(server -> server.tls(managers.getKeyManagerFactory(), managers.getTrustManagerFactory()));
         }
-        return RedisLeaseStore.open(config.build(), time);
+        List<RedisLeaseStoreConfig> configs = servers.stream().map(server -> server.keyPrefix(keyPrefix).build()).toList();
+        return configs.size() == 1 ? RedisLeaseStore.open(configs.getFirst(), time) : primaryAmong(configs, time);
     }
 
-    static RedisLeaseStoreConfig.Builder of(LettuceConnectionFactory factory) {
-        if (factory.getSocketConfiguration() != null) {
-            throw new IllegalStateException(
-                    "highlander.store: Redis is on a Unix socket, expected TCP; define a LeaseStore bean");
+    /** One element, except for a static list of a primary and its replicas. */
+    static List<RedisLeaseStoreConfig.Builder> of(RedisConnectionFactory factory) {
+        String scheme = usesTls(factory) ? "rediss" : "redis";
+        Object configuration = configuration(factory);
+        return switch (configuration) {
+            case RedisStandaloneConfiguration server -> List.of(standalone(scheme, server, server));
+            case RedisStaticMasterReplicaConfiguration group ->
+                group.getNodes().stream().map(server -> standalone(scheme, server, group)).toList();
+            case RedisSentinelConfiguration sentinel -> List.of(sentinel(scheme, sentinel));
+            case RedisClusterConfiguration cluster -> List.of(builder(scheme + "-cluster://" + hosts(cluster.getClusterNodes()),
+                    cluster.getUsername(), cluster.getPassword()));
+            default -> throw unsupported(configuration);
+        };
+    }
+
+    /** The factories have no getter for this, and their others return localhost:6379 for a set-up that they do not cover. */
+    private static Object configuration(RedisConnectionFactory factory) {
+        DirectFieldAccessor fields = new DirectFieldAccessor(factory);
+        if (!fields.isReadableProperty("configuration") || !fields.isReadableProperty("standaloneConfig")) {
+            throw unsupported(factory);
         }
-        String scheme = factory.isUseSsl() ? "rediss" : "redis";
-        RedisSentinelConfiguration sentinel = factory.getSentinelConfiguration();
-        if (sentinel != null) {
-            RedisLeaseStoreConfig.Builder config = builder(
-                    scheme + "-sentinel://" + hosts(sentinel.getSentinels()) + "/"
-                            + sentinel.getDatabase() + "#" + Objects.requireNonNull(sentinel.getMaster()).getName(),
-                    sentinel.getUsername(), sentinel.getPassword());
-            RedisPassword password = sentinel.getSentinelPassword();
-            return password.isPresent()
-                    ? config.sentinelCredentials(sentinel.getSentinelUsername(), new String(password.get()))
-                    : config;
+        Object given = fields.getPropertyValue("configuration");
+        return given != null ? given : Objects.requireNonNull(fields.getPropertyValue("standaloneConfig"));
+    }
+
+    private static boolean usesTls(RedisConnectionFactory factory) {
+        return switch (factory) {
+            case LettuceConnectionFactory lettuce -> lettuce.isUseSsl();
+            case JedisConnectionFactory jedis -> jedis.isUseSsl();
+            default -> throw unsupported(factory);
+        };
+    }
+
+    private static IllegalStateException unsupported(Object setting) {
+        return new IllegalStateException("highlander.store: Redis is set up with " + setting.getClass().getName()
+                + ", expected Lettuce or Jedis over TCP to a server, a static primary and replicas, sentinels or a cluster;"
+                + " define a LeaseStore bean");
+    }
+
+    private static LeaseStore primaryAmong(List<RedisLeaseStoreConfig> servers, TimeSource time) {
+        List<String> found = new ArrayList<>();
+        for (RedisLeaseStoreConfig server : servers) {
+            RedisLeaseStore store = RedisLeaseStore.open(server, time);
+            String role = store.serverInfo().thenApply(info -> info.getOrDefault("role", "unknown role"))
+                    .toCompletableFuture().orTimeout(ROLE_TIMEOUT_SECONDS, TimeUnit.SECONDS).exceptionally(String::valueOf).join();
+            if (role.equals("master")) {
+                return store;
+            }
+            store.close();
+            found.add(server.uri() + ": " + role);
         }
-        RedisClusterConfiguration cluster = factory.getClusterConfiguration();
-        if (cluster != null) {
-            return builder(scheme + "-cluster://" + hosts(cluster.getClusterNodes()), cluster.getUsername(),
-                    cluster.getPassword());
-        }
-        RedisStandaloneConfiguration server = factory.getStandaloneConfiguration();
-        return builder(scheme + "://" + host(server.getHostName(), server.getPort()) + "/" + server.getDatabase(),
-                server.getUsername(), server.getPassword());
+        throw new IllegalStateException("highlander.store: none of the application's Redis servers is a primary " + found
+                + "; start the primary first, or define a LeaseStore bean");
+    }
+
+    private static <T extends RedisConfiguration.WithAuthentication & RedisConfiguration.WithDatabaseIndex> RedisLeaseStoreConfig.Builder standalone(
+            String scheme, RedisStandaloneConfiguration server, T login) {
+        return builder(scheme + "://" + host(server.getHostName(), server.getPort()) + "/" + login.getDatabase(),
+                login.getUsername(), login.getPassword());
+    }
+
+    private static RedisLeaseStoreConfig.Builder sentinel(String scheme, RedisSentinelConfiguration sentinel) {
+        RedisLeaseStoreConfig.Builder config = builder(scheme + "-sentinel://" + hosts(sentinel.getSentinels()) + "/"
+                + sentinel.getDatabase() + "#" + Objects.requireNonNull(sentinel.getMaster()).getName(),
+                sentinel.getUsername(), sentinel.getPassword());
+        RedisPassword password = sentinel.getSentinelPassword();
+        return password.isPresent()
+                ? config.sentinelCredentials(sentinel.getSentinelUsername(), new String(password.get()))
+                : config;
     }
 
     private static RedisLeaseStoreConfig.Builder builder(String uri, @Nullable String user, RedisPassword password) {

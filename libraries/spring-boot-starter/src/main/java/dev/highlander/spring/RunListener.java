@@ -7,9 +7,9 @@ interface RunListener {
     /**
      * The method was run.
      *
-     * @param succeeded whether it returned normally
+     * @param outcome {@code success}, {@code failure}, or {@code lost} if its lease ended first
      */
-    void ran(String job, boolean succeeded, Duration duration);
+    void ran(String job, String outcome, Duration duration);
 
     /**
      * The method was not run.

@@ -10,7 +10,7 @@ import java.lang.annotation.Target;
  * Runs a {@code @Scheduled} method at most once for each scheduled time across all replicas, and never beside an earlier run.
  *
  * <p>With {@code cron}, the scheduled times are those of the expression. With {@code fixedRate} or {@code fixedDelay}, they are the
- * multiples of the period since 1970. The lease is renewed while the method runs; if it is lost, the thread is interrupted.
+ * multiples of the period since 1970. The lease is renewed while the method runs; if it is lost, the thread is interrupted and its transactions roll back.
  * {@link ScheduledRun#current()} gives the epoch and the scheduled time.
  *
  * <p>The method must return {@code void} and be neither private, static nor final. A call from another bean counts as a run for the
@@ -22,4 +22,11 @@ import java.lang.annotation.Target;
 public @interface RunOnce {
     /** The job's name, unique in the application: letters, digits and {@code . _ : / -}. May contain placeholders. */
     String value();
+
+    /**
+     * Whether missed times are made up, oldest first and under a higher epoch: a run that crashed, lost its lease or was interrupted, and
+     * times that no replica started. The method must then be idempotent for a {@linkplain ScheduledRun#scheduledTime scheduled time}. A run
+     * that throws is not repeated.
+     */
+    boolean atLeastOnce() default false;
 }

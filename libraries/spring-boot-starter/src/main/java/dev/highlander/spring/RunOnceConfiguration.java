@@ -1,11 +1,8 @@
 package dev.highlander.spring;
 
 import java.time.InstantSource;
-import java.util.Objects;
-import org.aopalliance.intercept.MethodInterceptor;
 import org.springframework.aop.Advisor;
 import org.springframework.aop.config.AopConfigUtils;
-import org.springframework.aop.support.AopUtils;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.aop.support.annotation.AnnotationMatchingPointcut;
 import org.springframework.beans.factory.ObjectProvider;
@@ -40,13 +37,8 @@ final class RunOnceConfiguration {
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
     static Advisor highlanderRunOnceAdvisor(ObjectProvider<Jobs> jobs, ObjectProvider<JobRunner> runner) {
-        MethodInterceptor interceptor = call -> {
-            Class<?> target = AopUtils.getTargetClass(Objects.requireNonNull(call.getThis()));
-            runner.getObject().run(jobs.getObject().of(AopUtils.getMostSpecificMethod(call.getMethod(), target)), call);
-            return null;
-        };
         DefaultPointcutAdvisor advisor = new DefaultPointcutAdvisor(
-                new AnnotationMatchingPointcut(null, RunOnce.class, true), interceptor);
+                new AnnotationMatchingPointcut(null, RunOnce.class, true), new RunOnceInterceptor(jobs, runner));
         advisor.setOrder(ORDER);
         return advisor;
     }

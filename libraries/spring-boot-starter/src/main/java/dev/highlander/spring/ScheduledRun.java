@@ -3,6 +3,7 @@ package dev.highlander.spring;
 import dev.highlander.ownership.Epoch;
 import dev.highlander.ownership.Ownership;
 import java.time.Instant;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +34,10 @@ public record ScheduledRun(String name, Instant scheduledTime, Ownership ownersh
     /** The fencing token: higher than that of every earlier run of this job. */
     public Epoch epoch() {
         return ownership.epoch();
+    }
+
+    static Optional<ScheduledRun> find() {
+        return Optional.ofNullable(CURRENT.get());
     }
 
     /** Sets this thread's run, and returns the one before. */

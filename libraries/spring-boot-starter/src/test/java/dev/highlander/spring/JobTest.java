@@ -24,14 +24,14 @@ class JobTest {
         "0 0 0 29 2 *, UTC, 2026-03-01T12:00:00Z, 2024-02-29T00:00:00Z",
         "0 0 9 * * *, Europe/Berlin, 2026-03-29T07:00:00.004Z, 2026-03-29T07:00:00Z"})
     void aCallIsForTheLatestTimeUnlessItIsALittleEarly(String cron, String zone, Instant now, Instant expected) {
-        Job job = new Job("job", List.of(new Timetable.Cron(CronExpression.parse(cron), ZoneId.of(zone))), STARTED);
+        Job job = new Job("job", List.of(new Timetable.Cron(CronExpression.parse(cron), ZoneId.of(zone))), false, STARTED);
 
         assertThat(job.timeOfCall(now)).isEqualTo(expected);
     }
 
     @Test
     void aFixedRateThatJittersAroundTheStartOfAPeriodIsNotSkipped() {
-        Job job = new Job("job", List.of(new Timetable.Periodic(1000)), STARTED);
+        Job job = new Job("job", List.of(new Timetable.Periodic(1000)), false, STARTED);
 
         assertThat(LongStream.of(1001, 1999, 3001, 3998, 4999, 6000).mapToObj(STARTED::plusMillis).map(job::timeOfCall))
                 .containsExactlyElementsOf(LongStream.rangeClosed(1, 6).mapToObj(STARTED::plusSeconds).toList());
@@ -40,7 +40,7 @@ class JobTest {
     @Test
     void ofSeveralSchedulesTheLatestTimeCounts() {
         Job job = new Job("job", List.of(new Timetable.Periodic(3_600_000),
-                new Timetable.Cron(CronExpression.parse("0 20 * * * *"), ZoneId.of("UTC"))), STARTED);
+                new Timetable.Cron(CronExpression.parse("0 20 * * * *"), ZoneId.of("UTC"))), false, STARTED);
 
         assertThat(job.timeOfCall(STARTED.plusSeconds(1201))).isEqualTo(STARTED.plusSeconds(1200));
         assertThat(job.timeOfCall(STARTED.plusSeconds(3601))).isEqualTo(STARTED.plusSeconds(3600));

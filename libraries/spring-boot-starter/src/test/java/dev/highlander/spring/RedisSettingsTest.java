@@ -1,12 +1,19 @@
 package dev.highlander.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.springframework.data.redis.connection.RedisClusterConfiguration;
+import org.springframework.data.redis.connection.RedisConfiguration;
+import org.springframework.data.redis.connection.RedisConnectionFactory;
+import org.springframework.data.redis.connection.RedisPassword;
 import org.springframework.data.redis.connection.RedisSentinelConfiguration;
+import org.springframework.data.redis.connection.RedisSocketConfiguration;
 import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
+import org.springframework.data.redis.connection.RedisStaticMasterReplicaConfiguration;
+import org.springframework.data.redis.connection.jedis.JedisConnectionFactory;
 import org.springframework.data.redis.connection.lettuce.LettuceClientConfiguration;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 
@@ -36,7 +43,35 @@ class RedisSettingsTest {
                 .isEqualTo("redis-cluster://127.0.0.1:7000,127.0.0.1:7001");
     }
 
-    private static String uri(LettuceConnectionFactory factory) {
-        return RedisSettings.of(factory).build().uri();
+    @Test
+    void aStaticPrimaryAndItsReplicasKeepTheirAddressesAndLogin() {
+        RedisStaticMasterReplicaConfiguration group = new RedisStaticMasterReplicaConfiguration("127.0.0.2", 7000).node("127.0.0.3", 7001);
+        group.setDatabase(2);
+        group.setPassword(RedisPassword.of("secret"));
+
+        assertThat(RedisSettings.of(new LettuceConnectionFactory(group))).map(server -> server.build().uri())
+                .containsExactly("redis://:***@127.0.0.2:7000/2", "redis://:***@127.0.0.3:7001/2");
+    }
+
+    @Test
+    void jedisAndAServerGivenAsAnyConfigurationDoNotGoToLocalhost() {
+        RedisStandaloneConfiguration server = new RedisStandaloneConfiguration("127.0.0.2", 7000);
+
+        assertThat(uri(new JedisConnectionFactory(server))).isEqualTo("redis://127.0.0.2:7000");
+        assertThat(uri(new LettuceConnectionFactory((RedisConfiguration) server))).isEqualTo("redis://127.0.0.2:7000");
+        assertThat(uri(new JedisConnectionFactory(new RedisClusterConfiguration(List.of("127.0.0.2:7000")))))
+                .isEqualTo("redis-cluster://127.0.0.2:7000");
+    }
+
+    @Test
+    void anyOtherSetUpIsRefused() {
+        assertThatThrownBy(() -> uri(new LettuceConnectionFactory(new RedisSocketConfiguration("redis.sock"))))
+                .hasMessageContaining("RedisSocketConfiguration").hasMessageContaining("define a LeaseStore bean");
+        assertThatThrownBy(() -> uri(new LettuceConnectionFactory(new RedisConfiguration() {})))
+                .hasMessageContaining("highlander.store: Redis is set up with");
+    }
+
+    private static String uri(RedisConnectionFactory factory) {
+        return RedisSettings.of(factory).getFirst().build().uri();
     }
 }

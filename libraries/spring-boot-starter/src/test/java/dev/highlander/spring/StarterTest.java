@@ -12,21 +12,33 @@ import dev.highlander.ownership.LeaseRequest;
 import dev.highlander.ownership.LeaseStore;
 import dev.highlander.ownership.LeaseStoreException;
 import dev.highlander.ownership.Loss;
+import dev.highlander.ownership.Ownerships;
+import dev.highlander.ownership.mysql.MySqlLeaseStore;
 import dev.highlander.ownership.time.SystemTime;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
+import java.sql.Connection;
+import java.sql.DatabaseMetaData;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.Year;
+import java.time.ZoneOffset;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.postgresql.ds.PGSimpleDataSource;
+import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
@@ -34,6 +46,7 @@ import org.springframework.boot.health.contributor.Status;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.context.event.EventListener;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 import org.springframework.scheduling.annotation.EnableScheduling;
@@ -163,9 +176,134 @@ class StarterTest {
         application.withPropertyValues("highlander.store=memory")
                 .withClassLoader(
                         new FilteredClassLoader("org.springframework.boot.health.", "org.springframework.boot.actuate.",
-                                "io.micrometer.core.", "io.lettuce.", "org.springframework.data."))
+                                "io.micrometer.core.", "io.lettuce.", "org.springframework.data.", "org.springframework.transaction.",
+ "org.springframework.jdbc."))
                 .run(context -> assertThat(context).hasSingleBean(Leadership.class)
                         .doesNotHaveBean("highlanderHealthIndicator"));
+    }
+
+    @Test
+    void aBeanThatTheSchedulerWouldCallWithoutItsProxyStopsTheStart() {
+        ApplicationContextRunner cycles = replica.withAllowCircularReferences(true).withBean("billing", Billing.class);
+
+        assertFails(cycles.withBean(Mailer.class), "put @Lazy where 'billing' is injected");
+        cycles.withBean(LazyMailer.class).run(context -> assertThat(context).hasNotFailed());
+    }
+
+    @Test
+    void theKindOfDatabaseDecidesAndAnUnknownOneStopsTheStart() {
+        ApplicationContextRunner quiet = application.withPropertyValues("highlander.leadership.enabled=false");
+        ApplicationContextRunner mariaDb = quiet.withBean(DataSource.class, () -> database("MariaDB"));
+
+        mariaDb.run(context -> assertThat(context.getBean(LeaseStore.class)).isInstanceOf(MySqlLeaseStore.class));
+        assertFails(mariaDb.withPropertyValues("highlander.store=postgres"), "connects to MariaDB, expected PostgreSQL");
+        assertFails(quiet.withBean(DataSource.class, () -> database("H2")), "connects to H2, expected PostgreSQL, MySQL or MariaDB");
+    }
+
+    @Test
+    void withTheSwitchEveryDirectCallRuns() {
+        reporting.withPropertyValues("highlander.jobs.always-run-direct-calls=true").run(context -> {
+            context.getBean(Report.class).write();
+            context.getBean(Report.class).write();
+        });
+
+        assertThat(runs).extracting(ScheduledRun::epoch).containsExactly(new Epoch(1), new Epoch(2));
+    }
+
+    @Test
+    void theSwitchLeavesTheSchedulersCallsAlone() {
+        reporting.withPropertyValues("highlander.jobs.always-run-direct-calls=true").withUserConfiguration(Scheduling.class)
+                .run(context -> await().atMost(BOUND).until(() -> !runs.isEmpty()));
+
+        assertThat(runs.getFirst().scheduledTime()).isEqualTo(Instant.EPOCH.plus(Duration.ofDays(18250)));
+    }
+
+    @Test
+    void anAbandonedRunAndTheTimesAfterItAreMadeUpInOrderUnderHigherEpochs() {
+        abandon(newYear(3));
+
+        yearly().run(context -> await().atMost(BOUND).until(() -> runs.size() == 4));
+
+        assertThat(runs).extracting(ScheduledRun::scheduledTime).containsExactly(newYear(3), newYear(2), newYear(1), newYear(0));
+        assertThat(runs).extracting(run -> run.epoch().value()).containsExactly(2L, 3L, 4L, 5L);
+    }
+
+    @Test
+    void onlyTheLatestMissedTimesAreMadeUpAlsoForAJobThatNeverRan() {
+        shared.advance(LeaseName.of("shop/jobs/yearly/since"), new Epoch(newYear(5).toEpochMilli()));
+
+        yearly().withPropertyValues("highlander.jobs.catch-up-limit=2").run(context -> await().atMost(BOUND).until(() -> runs.size() == 2));
+
+        assertThat(runs).extracting(ScheduledRun::scheduledTime).containsExactly(newYear(1), newYear(0));
+    }
+
+    @Test
+    void aNewJobOwesNothingFromBeforeItsDeployment() {
+        yearly().run(context -> context.getBean(JobRunner.class).catchUp(context.getBean(Jobs.class).all().getFirst().job(), () -> {
+            throw new AssertionError("nothing is due");
+        }));
+
+        assertThat(shared.read(LeaseName.of("shop/jobs/yearly/since")).toCompletableFuture().join().epoch().value())
+                .isGreaterThan(newYear(0).toEpochMilli());
+        assertThat(runs).isEmpty();
+    }
+
+    @Test
+    void theEndpointShowsARunOfAnotherReplica() {
+        List<Object> seen = new CopyOnWriteArrayList<>();
+        reporting.run(watching -> {
+            Callable<Object> jobs = () -> Objects.requireNonNull(watching.getBean(JobsEndpoint.class).status().get("jobs"));
+            replica.withPropertyValues("highlander.holder=other").run(other -> other.getBean(Ownerships.class)
+                    .runOnce("shop/jobs/report", Instant.ofEpochSecond(60), ownership -> seen.add(jobs.call())));
+            seen.add(jobs.call());
+        });
+
+        String next = Instant.EPOCH.plus(Duration.ofDays(2 * 18250)).toString();
+        assertThat(seen).containsExactly(
+                Map.of("report", Map.of("atLeastOnce", false, "lastRun", "1970-01-01T00:01:00Z", "outcome", "running", "epoch", 1L,
+                        "holder", "other", "nextRun", next)),
+                Map.of("report", Map.of("atLeastOnce", false, "lastRun", "1970-01-01T00:01:00Z", "outcome", "succeeded", "epoch", 1L,
+                        "nextRun", next)));
+    }
+
+    @Test
+    void aLeaderThatResignsIsSucceeded() {
+        replica.withBean(Events.class).run(first -> {
+            await().atMost(BOUND).until(() -> !first.getBean(Events.class).seen.isEmpty());
+            replica.run(second -> {
+                first.getBean(Leadership.class).resign().toCompletableFuture().get();
+
+                await().atMost(BOUND).until(second.getBean(Leadership.class)::isLeader);
+                assertThat(first.getBean(Events.class).seen).containsExactly(new Epoch(1), Loss.HANDED_OVER);
+            });
+        });
+    }
+
+    private ApplicationContextRunner yearly() {
+        return replica.withUserConfiguration(Scheduling.class).withBean(Yearly.class, () -> new Yearly(runs::add));
+    }
+
+    private void abandon(Instant scheduled) {
+        replica.run(context -> assertThatThrownBy(() -> context.getBean(Ownerships.class).runOnce("shop/jobs/yearly", scheduled, ownership -> {
+            throw new InterruptedException();
+        })).isInstanceOf(InterruptedException.class));
+    }
+
+    private static Instant newYear(int yearsAgo) {
+        return Year.now(ZoneOffset.UTC).minusYears(yearsAgo).atDay(1).atStartOfDay(ZoneOffset.UTC).toInstant();
+    }
+
+    /** A data source that can only say which database it is. */
+    private static DataSource database(String product) {
+        return returning(DataSource.class, "getConnection",
+                returning(Connection.class, "getMetaData", returning(DatabaseMetaData.class, "getDatabaseProductName", product)));
+    }
+
+    private static <T> T returning(Class<T> type, String getter, Object value) {
+        return type.cast(Proxy.newProxyInstance(StarterTest.class.getClassLoader(), new Class<?>[]{type},
+                (proxy, method, arguments) -> method.getDeclaringClass() == Object.class
+                        ? method.invoke(value, arguments)
+                        : method.getName().equals(getter) ? value : null));
     }
 
     private static Supplier<Health> healthOf(ApplicationContext context) {
@@ -191,6 +329,45 @@ class StarterTest {
         void write() {
             runs.accept(ScheduledRun.current());
         }
+    }
+
+    static class Yearly {
+        private final Consumer<ScheduledRun> runs;
+
+        Yearly(Consumer<ScheduledRun> runs) {
+            this.runs = runs;
+        }
+
+        @Scheduled(cron = "@yearly", zone = "UTC")
+        @RunOnce(value = "yearly", atLeastOnce = true)
+        void write() {
+            runs.accept(ScheduledRun.current());
+        }
+    }
+
+    interface Mail {}
+
+    static class Billing {
+        @Autowired
+        @Nullable
+        Mail mail;
+
+        @Scheduled(cron = "@yearly")
+        @RunOnce("billing")
+        void bill() {}
+    }
+
+    static class Mailer implements Mail {
+        @Autowired
+        @Nullable
+        Billing billing;
+    }
+
+    static class LazyMailer implements Mail {
+        @Autowired
+        @Lazy
+        @Nullable
+        Billing billing;
     }
 
     static class Failing {

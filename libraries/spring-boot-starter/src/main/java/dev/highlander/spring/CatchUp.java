@@ -1,0 +1,96 @@
+package dev.highlander.spring;
+
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.context.SmartLifecycle;
+import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
+import org.springframework.util.ReflectionUtils;
+
+/** Looks at start-up, and then periodically, for runs that at-least-once jobs owe, and makes them up on one thread for each job. */
+final class CatchUp implements SmartLifecycle {
+    private static final Logger log = LoggerFactory.getLogger(CatchUp.class);
+
+    private final ListableBeanFactory beans;
+    private final Jobs jobs;
+    private final JobRunner runner;
+    private final Duration interval;
+    private volatile @Nullable CountDownLatch stopping;
+    private volatile List<Thread> threads = List.of();
+
+    CatchUp(ListableBeanFactory beans, Jobs jobs, JobRunner runner, Duration interval) {
+        this.beans = beans;
+        this.jobs = jobs;
+        this.runner = runner;
+        this.interval = interval;
+    }
+
+    @Override
+    public void start() {
+        CountDownLatch stop = new CountDownLatch(1);
+        stopping = stop;
+        // Without @EnableScheduling no job is meant to run by itself.
+        if (beans.getBeanNamesForType(ScheduledAnnotationBeanPostProcessor.class).length > 0) {
+            threads = jobs.all().stream().filter(each -> each.job().atLeastOnce()).map(each -> Thread.ofPlatform()
+                    .daemon().name("highlander-catch-up-" + each.job().name()).start(() -> watch(each, stop))).toList();
+        }
+    }
+
+    /** A run that is interrupted here counts as abandoned, so another replica makes it up. */
+    @Override
+    public void stop() {
+        CountDownLatch stop = stopping;
+        if (stop != null) {
+            stop.countDown();
+        }
+        stopping = null;
+        threads.forEach(Thread::interrupt);
+        try {
+            for (Thread thread : threads) {
+                if (!thread.join(interval)) {
+                    log.warn("thread={} event=still-running after={}", thread.getName(), interval);
+                }
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    @Override
+    public boolean isRunning() {
+        return stopping != null;
+    }
+
+    private void watch(Jobs.Declared declared, CountDownLatch stop) {
+        try {
+            do {
+                try {
+                    runner.catchUp(declared.job(), () -> call(declared));
+                } catch (InterruptedException e) {
+                    throw e;
+                } catch (Exception e) {
+                    log.error("job={} event=catch-up-failed", declared.job().name(),
+                            e instanceof InvocationTargetException ? e.getCause() : e);
+                }
+            } while (!stop.await(interval.toNanos(), TimeUnit.NANOSECONDS));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Through the proxy, as the scheduler does, so that transactions and other advice apply. */
+    private void call(Jobs.Declared declared) throws ReflectiveOperationException {
+        Object bean = beans.getBean(declared.bean());
+        Method method = AopUtils.selectInvocableMethod(declared.method(), bean.getClass());
+        ReflectionUtils.makeAccessible(method);
+        method.invoke(bean);
+    }
+}

@@ -1,0 +1,18 @@
+package dev.highlander.spring;
+
+import dev.highlander.ownership.Ownerships;
+import java.time.InstantSource;
+import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+
+/** The endpoint {@code highlander}, if the application has Actuator, which decides whether it is exposed. */
+@Configuration(proxyBeanMethods = false)
+@ConditionalOnClass(Endpoint.class)
+final class EndpointConfiguration {
+    @Bean
+    JobsEndpoint highlanderEndpoint(Jobs jobs, Ownerships ownerships, LeaseNames names) {
+        return new JobsEndpoint(jobs, ownerships, names, InstantSource.system());
+    }
+}

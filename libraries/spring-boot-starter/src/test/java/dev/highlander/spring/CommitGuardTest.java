@@ -1,0 +1,125 @@
+package dev.highlander.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import com.zaxxer.hikari.HikariDataSource;
+import dev.highlander.ownership.LeaseStore;
+import dev.highlander.ownership.Ownership;
+import dev.highlander.ownership.OwnershipLostException;
+import dev.highlander.ownership.server.PostgresServer;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.annotation.Bean;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.transaction.annotation.EnableTransactionManagement;
+import org.springframework.transaction.annotation.Transactional;
+
+/** A transactional job on a real PostgreSQL, with a pool of one connection. */
+class CommitGuardTest {
+    @AutoClose
+    private static final PostgresServer server = start();
+
+    private final String database = server.emptyDatabase();
+
+    @Test
+    void aRunThatHoldsTheOnlyConnectionRenewsItsLeaseAndCommits() {
+        application("postgres", (store, ownership) -> {
+            long first = ownership.deadline();
+            await().atMost(Duration.ofSeconds(30)).until(() -> ownership.deadline() != first);
+        }).withPropertyValues("highlander.ttl=4s").run(context -> context.getBean(Report.class).write());
+
+        assertThat(rows()).containsExactly("1");
+    }
+
+    @Test
+    void aRunThatKnowsItsLeaseIsLostIsRolledBackWhateverTheStore() {
+        assertRolledBack(application("memory", (store, ownership) -> ownership.markFenced(ownership.epoch().next())));
+    }
+
+    @Test
+    void aRunThatStillBelievesInItsLeaseIsRolledBackByTheDatabase() {
+        assertRolledBack(application("postgres", (store, ownership) -> {
+            store.advance(ownership.lease(), ownership.epoch().next()).toCompletableFuture().join();
+            assertThat(ownership.isHeld()).isTrue();
+        }));
+    }
+
+    private void assertRolledBack(ApplicationContextRunner application) {
+        SimpleMeterRegistry meters = new SimpleMeterRegistry();
+        application.run(context -> {
+            context.getBean(Metrics.class).bindTo(meters);
+            assertThatThrownBy(context.getBean(Report.class)::write).isInstanceOf(OwnershipLostException.class);
+        });
+
+        assertThat(rows()).isEmpty();
+        assertThat(meters.get("highlander.job.runs").timers()).singleElement()
+                .satisfies(timer -> assertThat(timer.getId().getTag("outcome")).isEqualTo("lost"));
+    }
+
+    private List<String> rows() {
+        return server.query(database, "select epoch from reports");
+    }
+
+    private ApplicationContextRunner application(String store, BiConsumer<LeaseStore, Ownership> beforeCommit) {
+        server.execute(database, "create table reports (epoch bigint)");
+        return new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(HighlanderAutoConfiguration.class))
+                .withPropertyValues("spring.application.name=shop", "highlander.ttl=10m", "highlander.store=" + store)
+                .withBean(HikariDataSource.class, () -> {
+                    HikariDataSource pool = new HikariDataSource();
+                    pool.setJdbcUrl("jdbc:postgresql://127.0.0.1:" + server.port() + "/" + database + "?user=postgres");
+                    pool.setMaximumPoolSize(1);
+                    return pool;
+                }).withBean(Hook.class, () -> new Hook(beforeCommit)).withUserConfiguration(Transactions.class, Report.class);
+    }
+
+    private static PostgresServer start() {
+        try {
+            return new PostgresServer(null, Map.of()) {};
+        } catch (IOException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    record Hook(BiConsumer<LeaseStore, Ownership> beforeCommit) {}
+
+    @EnableTransactionManagement
+    static class Transactions {
+        @Bean
+        JdbcTransactionManager transactionManager(DataSource source) {
+            return new JdbcTransactionManager(source);
+        }
+    }
+
+    static class Report {
+        private final JdbcTemplate jdbc;
+        private final LeaseStore store;
+        private final Hook hook;
+
+        Report(DataSource source, LeaseStore store, Hook hook) {
+            this.jdbc = new JdbcTemplate(source);
+            this.store = store;
+            this.hook = hook;
+        }
+
+        @Scheduled(cron = "@yearly")
+        @RunOnce("report")
+        @Transactional
+        public void write() {
+            jdbc.update("insert into reports values (?)", ScheduledRun.current().epoch().value());
+            hook.beforeCommit().accept(store, ScheduledRun.current().ownership());
+        }
+    }
+}
