@@ -11,6 +11,7 @@
   <packaging>pom</packaging>
 
   <modules>
+    <module>leader</module>
     <module>stores</module>
     <module>fabric8-operator</module>
     <module>sharded-operator</module>

@@ -1,5 +1,5 @@
-import dev.highlander.ownership.Holding;
 import dev.highlander.ownership.InProcessLeaseStore;
+import dev.highlander.ownership.LeaseInfo;
 import dev.highlander.ownership.LeaseStore;
 import dev.highlander.ownership.Ownership;
 import dev.highlander.ownership.Ownerships;
@@ -29,9 +29,9 @@ public class ManyOwnerships {
             });
             done.await();
 
-            Optional<Holding> holding = ownerships.holder("tenant/default");
-            holding.ifPresent(held -> System.out.println(held.lease() + " is held by " + held.holder().name()
-                    + (held.here() ? ", here" : ", elsewhere") + ", with epoch " + held.epoch()));
+            Optional<LeaseInfo> info = ownerships.leaseInfo("tenant/default");
+            info.ifPresent(held -> System.out.println(held.lease() + " is held by " + held.holder().name()
+                    + (held.local() ? ", here" : ", elsewhere") + ", with epoch " + held.epoch()));
 
             ownerships.handOver("tenant/default", "node-b");
         }

@@ -19,7 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.event.Level;
 
 /**
- * Takes an ownership, keeps it, and says when it is gained and lost.
+ * Competes for one lease, renews it, and notifies a listener when it is gained and lost.
  *
  * <pre>{@code
  * try (var elector = Elector.start(ElectorConfig.of("tenant/default", "node-a"), store, time, listener)) {
@@ -28,8 +28,7 @@ import org.slf4j.event.Level;
  * }
  * }</pre>
  *
- * <p>This is the shell around {@link ElectorCore}: it feeds the core with what happens and when, and does what the core wants done.
- * It has no thread of its own; it runs on the time source's timer, the store's threads and the announcer. Thread-safe.
+ * <p>It has no thread of its own; it runs on the time source's timer, the store's threads and the listeners' executor. Thread-safe.
  */
 public final class Elector implements AutoCloseable {
     private static final Duration TROUBLE_LOG_INTERVAL = Duration.ofMinutes(1);
@@ -142,7 +141,7 @@ public final class Elector implements AutoCloseable {
     }
 
     /**
-     * Waits for a time until this process is the owner.
+     * Waits until this process is the owner, with a timeout.
      *
      * @param longest how long to wait, by the machine's clock
      * @return the ownership, or nothing if the time has passed
@@ -168,7 +167,7 @@ public final class Elector implements AutoCloseable {
         }
     }
 
-    /** How things stand. */
+    /** A snapshot of its state. */
     public ElectorStatus status() {
         lock.lock();
         try {

@@ -3,7 +3,7 @@ package dev.highlander.ownership;
 import java.time.Duration;
 
 /**
- * What an elector is told: which lease, for whom, and the times it lives by.
+ * An elector's settings: the lease, the holder's name and the timing.
  *
  * @param lease the lease to own
  * @param holder the name of the holder; two electors with one name still exclude each other
@@ -105,7 +105,7 @@ public record ElectorConfig(LeaseName lease, String holder, Duration ttl, Durati
         return value.toNanosPart() == 0 ? value.toSeconds() + "s" : value.toMillis() + "ms";
     }
 
-    /** Collects what differs from the defaults. */
+    /** Starts from the defaults. */
     public static final class Builder {
         private final LeaseName lease;
         private final String holder;
@@ -122,7 +122,7 @@ public record ElectorConfig(LeaseName lease, String holder, Duration ttl, Durati
             this.holder = holder;
         }
 
-        /** How long the lease lasts without renewal; renewal, margin and courtesy follow it unless they are set. */
+        /** How long the lease lasts without renewal; renewal, margin and the successor's grace period follow it unless they are set. */
         public Builder ttl(Duration value) {
             ttl = value;
             return this;
@@ -134,7 +134,7 @@ public record ElectorConfig(LeaseName lease, String holder, Duration ttl, Durati
             return this;
         }
 
-        /** By what part the rates of two clocks may differ. */
+        /** The fraction by which the rates of two clocks may differ. */
         public Builder drift(double value) {
             drift = value;
             return this;
@@ -169,7 +169,7 @@ public record ElectorConfig(LeaseName lease, String holder, Duration ttl, Durati
             return successorGracePeriod(value);
         }
 
-        /** Who goes first when the lease becomes free. */
+        /** The order of candidates for a free lease: 9, the default, goes first, and 0 last. */
         public Builder priority(int value) {
             priority = value;
             return this;

@@ -3,12 +3,12 @@ package dev.highlander.ownership;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How an elector stands, for people and metrics.
+ * A snapshot of an elector's state, for display and metrics.
  *
- * @param state where it stands
+ * @param state its state
  * @param ownership what it holds; null if nothing
  * @param lastLease the lease as the store last described it, null before that; its holder is who owned it then
- * @param trouble what keeps the store or the target from answering; null if they answer
+ * @param trouble the latest error of the store or the fence; null if they respond
  * @param regression why it refuses to act although the lease was granted; null unless the store has lost data
  * @param gains how often it became the owner
  * @param losses how often it stopped being the owner

@@ -24,7 +24,8 @@ public final class LeaseLock implements AutoCloseable {
     /** Begins the attempt. */
     LeaseLock(ElectorConfig config, Surroundings around, EpochCache epochs) {
         this.config = config;
-        this.elector = Elector.start(new OneAttempt(config, epochs, new SplittableRandom(around.random().nextLong())), around,
+        this.elector = Elector.start(new OneAttempt(config, epochs, new SplittableRandom(around.random().nextLong())),
+                around,
                 new OwnershipListener() {
                     @Override
                     public void gained(Ownership ownership) {

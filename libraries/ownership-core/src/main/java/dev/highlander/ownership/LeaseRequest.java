@@ -65,21 +65,21 @@ public sealed interface LeaseRequest {
     record Release(LeaseName lease, HolderId holder, Epoch epoch, @Nullable String successor, Duration courtesy)
             implements
                 LeaseRequest {
-    /** How long the lease is reserved for the successor. */
-    public Duration successorGracePeriod() {
-        return courtesy;
-    }
+        /** How long the lease is reserved for the successor. */
+        public Duration successorGracePeriod() {
+            return courtesy;
+        }
 
-    /**
-     * The former name.
-     *
-     * @deprecated use {@link #successorGracePeriod}
-     */
-    @Deprecated(since = "0.3.0")
-    @Override
-    public Duration courtesy() {
-        return courtesy;
-    }
+        /**
+         * The former name.
+         *
+         * @deprecated use {@link #successorGracePeriod}
+         */
+        @Deprecated(since = "0.3.0")
+        @Override
+        public Duration courtesy() {
+            return courtesy;
+        }
 
         /** Checks the courtesy. */
         public Release {

@@ -1,13 +1,13 @@
 package dev.highlander.ownership;
 
 /**
- * A lease store gave no answer: each step of the batch may or may not have been carried out.
+ * A lease store failed or timed out: each request of the batch may or may not have been carried out.
  *
- * <p>What the caller can do: ask again with the same holder, which is harmless by the protocol.
+ * <p>It is safe to retry with the same holder.
  */
 public class LeaseStoreException extends RuntimeException {
     /**
-     * Tells of a failure.
+     * A failure without a cause.
      *
      * @param message what was attempted, on what, and what was found
      */
@@ -16,7 +16,7 @@ public class LeaseStoreException extends RuntimeException {
     }
 
     /**
-     * Tells of a failure with its cause.
+     * A failure with its cause.
      *
      * @param message what was attempted, on what, and what was found
      * @param cause why

@@ -2,7 +2,7 @@ package dev.highlander.ownership;
 
 /** Why an ownership ended. */
 public enum Loss {
-    /** The lease could not be renewed before the deadline: store out of reach, or this process stood still. */
+    /** The lease could not be renewed before the deadline: the store was unreachable, or this process was paused. */
     EXPIRED,
     /** The store says that the lease is another's, or was taken away. */
     TAKEN,
@@ -14,8 +14,8 @@ public enum Loss {
     STOPPED;
 
     /**
-     * Whether it was planned: the lease then still stands while {@link OwnershipListener#lost} runs, so that there is time for
-     * last words.
+     * Whether it was planned: the lease then still stands while {@link OwnershipListener#lost} runs, so that final
+     * writes are possible.
      */
     public boolean planned() {
         return this == HANDED_OVER || this == STOPPED;

@@ -7,14 +7,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an owner holds: the epoch that everything it does must carry, and how long it may still act. Thread-safe.
+ * A held lease: its epoch, which is the fencing token, and the time for which the holder may still act. Thread-safe.
  *
- * <p>Promised: no other elector on the same store holds an ownership of this lease while {@link #isHeld()} answers true, as long as
- * the clocks' rates differ by less than the configured drift and the store keeps its data. Not promised, because time alone can't:
- * that an effect begun while {@code isHeld()} was true arrives before it is not. So every effect carries {@link #epoch()}, and the
- * target refuses a lower one ({@link Fence}).
+ * <p>While {@link #isHeld()} returns true, no other elector on the same store holds this lease, provided that the clocks' rates differ by
+ * less than the configured drift and the store keeps its data. A write can still arrive late, because the process may pause after the
+ * check. So send {@link #epoch()} with every write, and have the target reject lower epochs ({@link Fence}).
  *
- * <p>An ownership that has ended never comes back; being the owner again is a new ownership with a new epoch.
+ * <p>Once it has ended, it stays ended. Acquiring the lease again gives a new ownership with a higher epoch.
  */
 public final class Ownership {
     private final LeaseName lease;
@@ -72,19 +71,19 @@ public final class Ownership {
         return holder;
     }
 
-    /** The number of this ownership: higher than any before, never given to another. */
+    /** The fencing token: higher than that of every earlier holder. */
     public Epoch epoch() {
         return epoch;
     }
 
-    /** Whether an action may begin now: shorthand for asking at this instant; see the class about what may happen after it. */
+    /** Whether an action may begin at this instant. It may be false right afterwards. */
     public boolean isHeld() {
         return phase == Phase.OPEN && !remaining().isZero();
     }
 
     /**
      * How long the lease may be relied upon from now, unless it is renewed meanwhile; zero once it has ended. Positive also while
-     * it is being handed over, for last words.
+     * it is being handed over, so that final writes are possible.
      */
     public Duration remaining() {
         long left = left();
@@ -160,17 +159,13 @@ public final class Ownership {
     }
 
     /**
-     * Reports that a target refused an effect of this ownership because it has seen a higher epoch. The ownership is then over: nothing
-     * more begins, {@link OwnershipListener#lost} is told once with {@link Loss#SUPERSEDED}, the lease is given up when what had begun has
-     * ended, and no epoch up to the one seen is acted under again ({@link EpochRegression}).
+     * Reports that a target rejected a write because it has seen a higher epoch. The ownership ends with {@link Loss#SUPERSEDED}, the lease
+     * is released once running actions have finished, and the elector acts only above that epoch from now on ({@link EpochRegression}).
      *
-     * <p>While the store keeps its data nobody needs this: the lease of an owner that a target may refuse has ended before. After a store
-     * has forgotten a successor, though, the lease of an owner that the target refuses can stand, and would be renewed for ever.
-     * {@link #within} and the fences that are given an ownership report by themselves. From any thread, also from inside an
-     * action, and as often as anybody likes; what is heard after the end is remembered as well.
+     * <p>This matters only after the store has lost data; otherwise the lease would have expired already. {@link #within} and the bundled
+     * fences call it for you. It may be called from any thread, and more than once.
      *
-     * @param seen the highest epoch that the target has seen. One that is not above this ownership's own is no reason to refuse it, and
-     *            is ignored
+     * @param seen the highest epoch that the target has seen; ignored unless it is above this ownership's
      */
     public void markFenced(Epoch seen) {
         if (seen.isAfter(epoch)) {

@@ -1,24 +1,24 @@
 package dev.highlander.ownership;
 
 /**
- * Told once of every gain and once of its loss, in this order, one call at a time.
+ * Notified once of each gain of a lease and once of its loss, in this order, one call at a time.
  *
  * <p>Calls come on a thread of the elector, {@link #gained} only after the epoch is known and the fence raised. A new ownership is
  * not asked for before {@link #lost} of the old one has returned. An exception is logged and changes nothing.
  */
 public interface OwnershipListener {
     /**
-     * This process is the owner. Start the work elsewhere and return: {@link #lost} can't be told while this runs.
+     * This process is the owner. Start the work elsewhere and return: {@link #lost} is not called until this has returned.
      *
-     * @param ownership what everything done from now on must ask, and whose epoch it must carry
+     * @param ownership check it before each action, and send its epoch with each write
      */
     void gained(Ownership ownership);
 
     /**
-     * This process is the owner no more: stop, and return when everything has stopped.
+     * This process is no longer the owner: stop, and return when everything has stopped.
      *
      * <p>If the loss is {@linkplain Loss#planned() planned}, the lease is released only when this returns and the actions inside
-     * {@link Ownership#within} have ended, or their time is over; until then last words may be written with the ownership's epoch
+     * {@link Ownership#within} have ended, or their time is over; until then final writes may be made with the ownership's epoch
      * while {@link Ownership#remaining} is positive.
      *
      * @param ownership the same that was gained
@@ -27,17 +27,17 @@ public interface OwnershipListener {
     void lost(Ownership ownership, Loss loss);
 
     /**
-     * The store doesn't answer; the ownership stands until its deadline.
+     * A renewal has failed; the ownership lasts until its deadline.
      *
-     * @param ownership what is at stake
+     * @param ownership the one that is at risk
      * @param reason what failed
      */
     default void degraded(Ownership ownership, String reason) {}
 
     /**
-     * The store answers again and the lease is renewed.
+     * A renewal has succeeded again.
      *
-     * @param ownership what is safe again
+     * @param ownership the one that was at risk
      */
     default void recovered(Ownership ownership) {}
 

@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that one process owns, or wants to own, in one store.
+ * Manages the leases that one process holds or competes for in one store. {@link Highlander} opens one with default settings.
  *
  * <pre>{@code
  * try (Ownerships ownerships = Ownerships.over(store, time).as("node-a").open()) {
@@ -36,10 +36,9 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p>There is one {@link Elector} for each lease, and all the promises are its own. What this adds: one connection, on which the steps
- * of all go in batches ({@link BatchingLeaseStore}); one timer, on a grid ({@link CoarseTime}); and one end, at which everything is handed
- * over at once. Thread-safe. What waits may be interrupted at any time and suits virtual threads; an interrupt ends the waiting and
- * changes nothing else.
+ * <p>Each lease has its own {@link Elector}, with that class's guarantees. They share a connection, on which requests are batched
+ * ({@link BatchingLeaseStore}), and a timer. {@link #close} releases all leases. Thread-safe. The blocking methods suit virtual threads, and
+ * an interrupt only ends the wait.
  */
 public final class Ownerships implements AutoCloseable {
     private static final Duration GRAIN = Duration.ofMillis(5);
@@ -76,7 +75,7 @@ public final class Ownerships implements AutoCloseable {
     }
 
     /**
-     * Begins with a store.
+     * A builder for the leases in a store.
      *
      * @param store where the leases are; closed with the ownerships
      * @param time the exact clock, such as {@link SystemTime}; outlives the ownerships
@@ -86,8 +85,8 @@ public final class Ownerships implements AutoCloseable {
     }
 
     /**
-     * Becomes a candidate for a lease and waits until this process is its owner. Asked again, it waits for the same ownership, or the next
-     * one if that is over. The process stays a candidate until {@link #leave} or {@link #close}.
+     * Becomes a candidate for a lease and waits until this process is its owner. A second call returns the same ownership, or waits for the next
+     * one if that has ended. The process stays a candidate until {@link #leave} or {@link #close}.
      *
      * @param lease the name of the lease
      * @throws InterruptedException if interrupted; the process stays a candidate
@@ -98,7 +97,7 @@ public final class Ownerships implements AutoCloseable {
     }
 
     /**
-     * Like {@link #take(String)}, for a time.
+     * Like {@link #take(String)}, with a timeout.
      *
      * @param lease the name of the lease
      * @param longest how long to wait, by the machine's clock
@@ -189,11 +188,11 @@ public final class Ownerships implements AutoCloseable {
     }
 
     /**
-     * Becomes a candidate for a lease whose gain and loss a listener is told of.
+     * Becomes a candidate for a lease, and notifies a listener of each gain and loss.
      *
      * @param lease the name of the lease
      * @param listener told of every gain and loss
-     * @return the elector, for those who want to know more; closed with this
+     * @return the elector, for its status; closed with this
      * @throws IllegalStateException if this process is a candidate for the lease already, or this is closed
      */
     public Elector campaign(String lease, OwnershipListener listener) {
@@ -216,7 +215,7 @@ public final class Ownerships implements AutoCloseable {
      *
      * @param lease the name of the lease
      * @param task what exactly one process does at a time; when it returns, this process leaves the lease to others
-     * @return the elector, for those who want to know more; closed with this
+     * @return the elector, for its status; closed with this
      * @throws IllegalStateException if this process is a candidate for the lease already, or this is closed
      */
     public Elector runWhileOwner(String lease, OwnedTask task) {
@@ -257,7 +256,8 @@ public final class Ownerships implements AutoCloseable {
     @Deprecated(since = "0.3.0")
     @SuppressWarnings("InlineMeSuggester")
     public Optional<Holding> holder(String lease) throws InterruptedException {
-        return leaseInfo(lease).map(info -> new Holding(info.lease(), info.holder(), info.epoch(), info.remaining(), info.local()));
+        return leaseInfo(lease)
+                .map(info -> new Holding(info.lease(), info.holder(), info.epoch(), info.remaining(), info.local()));
     }
 
     /**
@@ -284,7 +284,7 @@ public final class Ownerships implements AutoCloseable {
     }
 
     /**
-     * Hands a lease over and is no candidate for it any more.
+     * Releases a lease, and stops competing for it.
      *
      * @param lease the name of the lease
      * @return completes when everything has ended
@@ -294,7 +294,7 @@ public final class Ownerships implements AutoCloseable {
         return candidacy == null ? CompletableFuture.completedFuture(null) : candidacy.stop();
     }
 
-    /** How things stand for every lease that this process is a candidate for, by name. */
+    /** The status of every lease that this process is a candidate for, by name. */
     public NavigableMap<LeaseName, ElectorStatus> status() {
         NavigableMap<LeaseName, ElectorStatus> all = new TreeMap<>();
         candidacies.forEach((lease, candidacy) -> all.put(lease, candidacy.elector.status()));
@@ -303,15 +303,15 @@ public final class Ownerships implements AutoCloseable {
         return Collections.unmodifiableNavigableMap(all);
     }
 
-    /** What has gone to the store so far. */
+    /** Counts of the requests and batches sent so far. */
     public BatchCounts counts() {
         return store.counts();
     }
 
     /**
-     * Hands everything over, in the reverse order of its taking but without waiting in between; then closes the store. Waits for
-     * listeners, actions and releases, for as long as one elector would ({@link Elector#close}). An interrupt ends the waiting: the
-     * store is then closed when everything has been handed over. Idempotent. Not for listeners, for which it would wait.
+     * Releases all leases, and then closes the store. It waits for listeners, running actions and releases as {@link Elector#close} does.
+     * After an interrupt it returns at once, and the store is closed in the background. Idempotent. Do not call it from a listener, which
+     * it would wait for.
      */
     @Override
     public void close() {
@@ -468,7 +468,7 @@ public final class Ownerships implements AutoCloseable {
         }
     }
 
-    /** Collects what differs from the defaults. */
+    /** The settings of an {@link Ownerships}. */
     public static final class Builder {
         private final LeaseStore store;
         private final TimeSource time;
@@ -490,7 +490,7 @@ public final class Ownerships implements AutoCloseable {
             return this;
         }
 
-        /** The target that is shown each new epoch before its owner acts; none by default. */
+        /** The fence that each new holder raises before it acts; none by default. */
         public Builder fencedBy(Fence target) {
             fence = target;
             return this;
@@ -508,7 +508,7 @@ public final class Ownerships implements AutoCloseable {
             return this;
         }
 
-        /** How steps are gathered on their way to the store. */
+        /** How requests to the store are batched. */
         public Builder batched(BatchLimits how) {
             limits = how;
             return this;
@@ -521,7 +521,7 @@ public final class Ownerships implements AutoCloseable {
         }
 
         /**
-         * Opens what takes ownerships.
+         * Checks the settings and creates the {@link Ownerships}.
          *
          * @throws IllegalArgumentException naming the field, its value and what was expected
          */

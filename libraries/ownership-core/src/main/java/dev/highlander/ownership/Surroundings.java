@@ -8,14 +8,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What an elector needs from the world. Many electors may share one; closing an elector closes none of it.
+ * An elector's dependencies. Many electors may share them, and closing an elector closes none. {@link Highlander} sets them up for you.
  *
- * @param store where the leases are
+ * @param store the lease store
  * @param time the monotonic clock and timers
- * @param fence the target that a new owner shows its epoch to before it acts
- * @param random where each elector draws its seed from; thread-safe
- * @param announcer runs the listeners; calls of one elector never overlap. Listeners may block it, so virtual threads suit
- * @param log told of gains, losses and trouble, one line each
+ * @param fence raised by each new holder before it acts
+ * @param random the source of each elector's seed; thread-safe
+ * @param announcer the executor of listeners, which may block it; calls for one elector never overlap
+ * @param log gets one line for each gain, loss and failure
  */
 public record Surroundings(LeaseStore store, TimeSource time, Fence fence, RandomGenerator random, Executor announcer,
         Logger log) {
@@ -31,7 +31,7 @@ public record Surroundings(LeaseStore store, TimeSource time, Fence fence, Rando
         return new Surroundings(store, time, other, random, announcer, log);
     }
 
-    /** The same with this source of chance. */
+    /** The same with this random generator. */
     public Surroundings withRandom(RandomGenerator other) {
         return new Surroundings(store, time, fence, other, announcer, log);
     }

@@ -1,9 +1,10 @@
 /**
- * Exactly one owner: leases with epochs, the elector that takes and keeps them, and the fences that refuse a stale one.
+ * Leader election, locks and run-once with fencing tokens. Start with {@link dev.highlander.ownership.Highlander}.
  *
- * <p>In: a {@link dev.highlander.ownership.LeaseStore}, whose every call is one atomic step, and a
- * {@link dev.highlander.ownership.time.TimeSource}. Out: an {@link dev.highlander.ownership.Ownership} with its epoch while this
- * process is the owner, announced once when gained and once when lost. It knows no network and no Kubernetes.
+ * <p>Beneath it, {@link dev.highlander.ownership.Ownerships} manages the leases of one process, and an
+ * {@link dev.highlander.ownership.Elector} competes for a single lease in a {@link dev.highlander.ownership.LeaseStore}. The holder gets an
+ * {@link dev.highlander.ownership.Ownership}, whose epoch is the fencing token. The <em>target</em> is the system that the holder writes
+ * to; its {@link dev.highlander.ownership.Fence} rejects older epochs.
  */
 @NullMarked
 @Supported

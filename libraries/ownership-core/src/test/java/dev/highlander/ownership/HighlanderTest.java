@@ -14,7 +14,8 @@ class HighlanderTest {
     void electionsLocksAndRunsNeedNoSettings() throws Exception {
         try (Highlander highlander = Highlander.connect("memory:")) {
             assertThat(highlander.isLeader("service")).isFalse();
-            assertThat(highlander.awaitLeadership("service").holder().name()).startsWith(ProcessHandle.current().pid() + "@");
+            assertThat(highlander.awaitLeadership("service").holder().name())
+                    .startsWith(ProcessHandle.current().pid() + "@");
             assertThat(highlander.isLeader("service")).isTrue();
             try (LeaseLock ignored = highlander.tryLock("lock").orElseThrow()) {
                 assertThat(highlander.tryRun("lock", ownership -> {})).isFalse();

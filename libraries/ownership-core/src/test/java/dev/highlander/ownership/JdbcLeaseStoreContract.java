@@ -80,7 +80,8 @@ public abstract class JdbcLeaseStoreContract extends LeaseStoreContract {
     private Ownership take() throws Exception {
         LeaseAnswer.Granted granted = (LeaseAnswer.Granted) get(store().acquire(lease, ann, ttl()));
         ManualTime time = new ManualTime();
-        return new Ownership(lease, ann, granted.epoch(), time.nanos() + ofSeconds(60).toNanos(), time, () -> {}, seen -> {});
+        return new Ownership(lease, ann, granted.epoch(), time.nanos() + ofSeconds(60).toNanos(), time, () -> {},
+                seen -> {});
     }
 
     private Connection begin(int isolation) throws SQLException {

@@ -208,11 +208,12 @@ class SchedulerSimulationTest {
                     if (lock.ownership().isHeld()) {
                         runs.add(new Run(scheduled, lock.ownership(), time.nanos()));
                         work(process, runs.getLast(), time.nanos() + random.nextLong(longestRun.toNanos()),
-                                () -> attempt.recordEnd(true).thenCompose(ignored -> lock.elector().stop()).thenRun(() -> {
-                                    if (scheduled < latest) {
-                                        call(process, latest);
-                                    }
-                                }));
+                                () -> attempt.recordEnd(true).thenCompose(ignored -> lock.elector().stop())
+                                        .thenRun(() -> {
+                                            if (scheduled < latest) {
+                                                call(process, latest);
+                                            }
+                                        }));
                     }
                 }
             });

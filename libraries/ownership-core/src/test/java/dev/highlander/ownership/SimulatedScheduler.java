@@ -22,12 +22,14 @@ final class SimulatedScheduler implements TimeSource, LeaseStore {
     private boolean paused;
     private boolean crashed;
 
-    SimulatedScheduler(String name, TimeSource world, Supplier<LeaseStore> server, SplittableRandom random, Duration ttl) {
+    SimulatedScheduler(String name, TimeSource world, Supplier<LeaseStore> server, SplittableRandom random,
+            Duration ttl) {
         this.world = world;
         this.server = server;
         this.random = random;
         this.ownerships = Ownerships.over(this, this).as(name).with(config -> config.ttl(ttl))
-                .within(context -> context.withRandom(random).withListenerExecutor(task -> after(Duration.ZERO, task))).open();
+                .within(context -> context.withRandom(random).withListenerExecutor(task -> after(Duration.ZERO, task)))
+                .open();
     }
 
     RunAttempt attempt(Instant scheduled, boolean repeatAbandoned) {

@@ -88,7 +88,8 @@ public final class HighlanderLockProvider implements ExtensibleLockProvider {
     public Optional<SimpleLock> lock(LockConfiguration configuration) {
         String name = configuration.getName();
         // Read before the request: a store that keeps its data cannot grant less.
-        KnownLock before = known.get(name).orElseGet(() -> new KnownLock(LockNames.leaseOf(name), Epoch.NONE, Instant.EPOCH));
+        KnownLock before = known.get(name)
+                .orElseGet(() -> new KnownLock(LockNames.leaseOf(name), Epoch.NONE, Instant.EPOCH));
         LeaseName lease = before.lease();
         HolderId claim = newClaim();
         LeaseAnswer response = submit(new LeaseRequest.Acquire(lease, claim, ttl(configuration)));
@@ -98,7 +99,8 @@ public final class HighlanderLockProvider implements ExtensibleLockProvider {
         return toLock(configuration, lease, claim, response);
     }
 
-    private Optional<SimpleLock> repair(LockConfiguration configuration, KnownLock before, HolderId granted, Epoch reused) {
+    private Optional<SimpleLock> repair(LockConfiguration configuration, KnownLock before, HolderId granted,
+            Epoch reused) {
         LeaseName lease = before.lease();
         log.warn("lease={} event=epoch-regression granted={} known={} lockedUntil={}", lease, reused, before.epoch(),
                 before.lockedUntil());
@@ -106,7 +108,8 @@ public final class HighlanderLockProvider implements ExtensibleLockProvider {
         HolderId claim = newClaim();
         LeaseAnswer response = submit(List.of(new LeaseRequest.Release(lease, granted, reused, null, Duration.ZERO),
                 new LeaseRequest.Advance(lease, before.epoch()),
-                new LeaseRequest.Acquire(lease, claim, forgotten.isPositive() ? forgotten : ttl(configuration)))).getLast();
+                new LeaseRequest.Acquire(lease, claim, forgotten.isPositive() ? forgotten : ttl(configuration))))
+                .getLast();
         if (forgotten.isPositive() && response instanceof LeaseAnswer.Granted(Epoch blocking)) {
             remember(configuration, lease, blocking, before.lockedUntil());
             return Optional.empty();
@@ -114,7 +117,8 @@ public final class HighlanderLockProvider implements ExtensibleLockProvider {
         return toLock(configuration, lease, claim, response);
     }
 
-    private Optional<SimpleLock> toLock(LockConfiguration configuration, LeaseName lease, HolderId claim, LeaseAnswer response) {
+    private Optional<SimpleLock> toLock(LockConfiguration configuration, LeaseName lease, HolderId claim,
+            LeaseAnswer response) {
         if (response instanceof LeaseAnswer.Held(Lease held)) {
             remember(configuration, lease, held.epoch(), ClockProvider.now().plus(held.remaining()));
         }

@@ -143,7 +143,8 @@ class HighlanderLockProviderTest {
     }
 
     private void loseData() {
-        table.restore(new LeaseTable.Entry(LockNames.leaseOf("job"), Epoch.NONE, null, false, null, ofSeconds(0)), time.nanos());
+        table.restore(new LeaseTable.Entry(LockNames.leaseOf("job"), Epoch.NONE, null, false, null, ofSeconds(0)),
+                time.nanos());
     }
 
     private static Optional<SimpleLock> lock(HighlanderLockProvider provider, String name, int atMost, int atLeast) {

@@ -62,7 +62,8 @@ final class CommitGuard implements BeanPostProcessor, TransactionExecutionListen
         ScheduledRun run = current.get();
         Ownership ownership = run.ownership();
         if (ownership.remaining().isZero() || !lockEpoch(ownership)) {
-            log.warn("job={} scheduled={} epoch={} event=rolled-back reason=lease-lost", run.name(), run.scheduledTime(),
+            log.warn("job={} scheduled={} epoch={} event=rolled-back reason=lease-lost", run.name(),
+                    run.scheduledTime(),
                     run.epoch());
             throw new OwnershipLostException(ownership.lease(), run.epoch(), Duration.ZERO, Duration.ZERO);
         }
@@ -91,7 +92,8 @@ final class CommitGuard implements BeanPostProcessor, TransactionExecutionListen
         /** A routing data source is left out: this transaction may have been routed to another database. */
         static Optional<Connection> connectionTo(JdbcLeaseStore leases) {
             for (Map.Entry<Object, Object> resource : TransactionSynchronizationManager.getResourceMap().entrySet()) {
-                if (resource.getKey() instanceof DataSource source && resource.getValue() instanceof ConnectionHolder holder
+                if (resource.getKey() instanceof DataSource source
+                        && resource.getValue() instanceof ConnectionHolder holder
                         && leases.uses(source) && !routes(source)) {
                     return Optional.of(holder.getConnection());
                 }

@@ -66,13 +66,15 @@ public final class HighlanderAutoConfiguration {
 
     @Bean
     JobRunner highlanderJobRunner(Ownerships ownerships, LeaseStore store, LeaseNames names,
-            HighlanderProperties properties, JobProperties jobs, ObjectProvider<RunListener> listeners, TimeSource time) {
+            HighlanderProperties properties, JobProperties jobs, ObjectProvider<RunListener> listeners,
+            TimeSource time) {
         return new JobRunner(new Backlog(ownerships, store, names, jobs.catchUpLimit(), properties.ttl()),
                 jobs.alwaysRunDirectCalls(), listeners.stream().toList(), time, InstantSource.system());
     }
 
     @Bean
-    CatchUp highlanderCatchUp(ApplicationContext context, Jobs jobs, JobRunner runner, HighlanderProperties properties) {
+    CatchUp highlanderCatchUp(ApplicationContext context, Jobs jobs, JobRunner runner,
+            HighlanderProperties properties) {
         return new CatchUp(context, jobs, runner, properties.ttl().dividedBy(3));
     }
 

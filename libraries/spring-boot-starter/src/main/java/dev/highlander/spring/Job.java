@@ -46,7 +46,8 @@ final class Job {
     /** The last {@code limit} times after {@code after} and up to {@code until}, oldest first. */
     List<Instant> latestTimes(Instant after, Instant until, int limit) {
         return Stream.iterate(latest(until), time -> time.isPresent() && time.get().isAfter(after),
-                time -> latest(time.orElseThrow().minusMillis(1))).limit(limit).map(Optional::orElseThrow).toList().reversed();
+                time -> latest(time.orElseThrow().minusMillis(1))).limit(limit).map(Optional::orElseThrow).toList()
+                .reversed();
     }
 
     private Optional<Instant> latest(Instant now) {

@@ -91,7 +91,8 @@ final class JobRunner {
     /** Spring does not tell a method who calls it. */
     private static boolean isDirectCall() {
         return ScheduledRun.find().isPresent() || StackWalker.getInstance().walk(
-                frames -> frames.noneMatch(frame -> frame.getClassName().equals(ScheduledMethodRunnable.class.getName())));
+                frames -> frames
+                        .noneMatch(frame -> frame.getClassName().equals(ScheduledMethodRunnable.class.getName())));
     }
 
     /** One call of a method, which may run it for several times. */
@@ -131,7 +132,8 @@ final class JobRunner {
                         log.warn("job={} before={} event=missed-times-dropped reason=\"more than"
                                 + " highlander.jobs.catch-up-limit ({})\"", job.name(), scheduled, backlog.limit());
                     }
-                    log.info("job={} scheduled={} epoch={} event=catching-up", job.name(), scheduled, ownership.epoch());
+                    log.info("job={} scheduled={} epoch={} event=catching-up", job.name(), scheduled,
+                            ownership.epoch());
                     proceed(scheduled, ownership);
                 });
                 // The next time must not overtake one that has not ended.
@@ -182,8 +184,10 @@ final class JobRunner {
         private void skipped(Instant scheduled, RunOutcome outcome) {
             String reason = outcome.name().toLowerCase(Locale.ROOT);
             if (outcome == RunOutcome.OUTDATED) {
-                log.warn("job={} scheduled={} event=skipped reason=\"a later time has been run; if this repeats, compare the"
-                        + " replicas' clocks and time zones\"", job.name(), scheduled);
+                log.warn(
+                        "job={} scheduled={} event=skipped reason=\"a later time has been run; if this repeats, compare the"
+                                + " replicas' clocks and time zones\"",
+                        job.name(), scheduled);
             } else if (isDirectCall()) {
                 log.info("job={} scheduled={} event=skipped reason={} hint=\"in tests, set"
                         + " highlander.jobs.always-run-direct-calls=true\"", job.name(), scheduled, reason);

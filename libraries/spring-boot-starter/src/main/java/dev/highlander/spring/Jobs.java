@@ -72,7 +72,8 @@ final class Jobs implements BeanPostProcessor {
     public Object postProcessAfterInitialization(Object bean, String beanName) {
         for (Declared declared : byName.values()) {
             if (declared.bean().equals(beanName) && !isGuarded(bean)) {
-                throw new IllegalStateException("@RunOnce on " + declared.place() + ": the scheduler would call the bean"
+                throw new IllegalStateException("@RunOnce on " + declared.place()
+                        + ": the scheduler would call the bean"
                         + " without its proxy, and so run the job on every replica. This happens in a circular reference"
                         + " between beans; remove the cycle, or put @Lazy where '" + beanName + "' is injected");
             }
@@ -87,7 +88,8 @@ final class Jobs implements BeanPostProcessor {
 
     private static boolean isGuarded(Object bean) {
         for (Object each = bean; each instanceof Advised proxy; each = AopProxyUtils.getSingletonTarget(each)) {
-            if (Arrays.stream(proxy.getAdvisors()).anyMatch(advisor -> advisor.getAdvice() instanceof RunOnceInterceptor)) {
+            if (Arrays.stream(proxy.getAdvisors())
+                    .anyMatch(advisor -> advisor.getAdvice() instanceof RunOnceInterceptor)) {
                 return true;
             }
         }
@@ -124,7 +126,8 @@ final class Jobs implements BeanPostProcessor {
         List<Timetable> timetables = new ArrayList<>();
         schedules.forEach(schedule -> timetable(schedule).ifPresent(timetables::add));
         RunOnce annotation = Objects.requireNonNull(AnnotatedElementUtils.findMergedAnnotation(method, RunOnce.class));
-        return new Job(LeaseName.of(resolve(annotation.value())).value(), timetables, annotation.atLeastOnce(), clock.instant());
+        return new Job(LeaseName.of(resolve(annotation.value())).value(), timetables, annotation.atLeastOnce(),
+                clock.instant());
     }
 
     /** Empty if the schedule is disabled. */

@@ -51,8 +51,9 @@ final class LeaseStores {
             if (redis) {
                 return Store.REDIS;
             }
-            throw new IllegalStateException("highlander.store: not set, and the application has neither a DataSource nor"
-                    + " Redis; add one, define a LeaseStore bean, or set it to memory in tests");
+            throw new IllegalStateException(
+                    "highlander.store: not set, and the application has neither a DataSource nor"
+                            + " Redis; add one, define a LeaseStore bean, or set it to memory in tests");
         }
         String product = product(uniqueDataSource("not set"));
         Optional<Store> database = storeFor(product);
@@ -77,8 +78,9 @@ final class LeaseStores {
 
     private LeaseStore redis(TimeSource time) {
         if (!isPresent(REDIS_FACTORY) || !RedisSettings.exist(context)) {
-            throw new IllegalStateException("highlander.store: redis, expected one RedisConnectionFactory bean, or a @Primary one;"
-                    + " add spring-boot-starter-data-redis, or define a LeaseStore bean");
+            throw new IllegalStateException(
+                    "highlander.store: redis, expected one RedisConnectionFactory bean, or a @Primary one;"
+                            + " add spring-boot-starter-data-redis, or define a LeaseStore bean");
         }
         if (!isPresent("io.lettuce.core.RedisClient")) {
             throw new IllegalStateException("highlander.store: the leases are kept with Lettuce, which is missing; add"
@@ -124,7 +126,8 @@ final class LeaseStores {
 
     private static IllegalStateException unsupported(String setting, String product, String expected) {
         return new IllegalStateException("highlander.store: " + setting + ", but the DataSource connects to " + product
-                + ", expected " + expected + "; choose another store, define a LeaseStore bean, or set it to memory in tests");
+                + ", expected " + expected
+                + "; choose another store, define a LeaseStore bean, or set it to memory in tests");
     }
 
     private static String name(Store store) {

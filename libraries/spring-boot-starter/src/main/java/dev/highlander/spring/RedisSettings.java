@@ -51,7 +51,8 @@ final class RedisSettings {
             SslManagerBundle managers = context.getBean(SslBundles.class).getBundle(bundle).getManagers();
             servers.forEach(server -> server.tls(managers.getKeyManagerFactory(), managers.getTrustManagerFactory()));
         }
-        List<RedisLeaseStoreConfig> configs = servers.stream().map(server -> server.keyPrefix(keyPrefix).build()).toList();
+        List<RedisLeaseStoreConfig> configs = servers.stream().map(server -> server.keyPrefix(keyPrefix).build())
+                .toList();
         return configs.size() == 1 ? RedisLeaseStore.open(configs.getFirst(), time) : primaryAmong(configs, time);
     }
 
@@ -64,8 +65,9 @@ final class RedisSettings {
             case RedisStaticMasterReplicaConfiguration group ->
                 group.getNodes().stream().map(server -> standalone(scheme, server, group)).toList();
             case RedisSentinelConfiguration sentinel -> List.of(sentinel(scheme, sentinel));
-            case RedisClusterConfiguration cluster -> List.of(builder(scheme + "-cluster://" + hosts(cluster.getClusterNodes()),
-                    cluster.getUsername(), cluster.getPassword()));
+            case RedisClusterConfiguration cluster ->
+                List.of(builder(scheme + "-cluster://" + hosts(cluster.getClusterNodes()),
+                        cluster.getUsername(), cluster.getPassword()));
             default -> throw unsupported(configuration);
         };
     }
@@ -99,15 +101,17 @@ final class RedisSettings {
         for (RedisLeaseStoreConfig server : servers) {
             RedisLeaseStore store = RedisLeaseStore.open(server, time);
             String role = store.serverInfo().thenApply(info -> info.getOrDefault("role", "unknown role"))
-                    .toCompletableFuture().orTimeout(ROLE_TIMEOUT_SECONDS, TimeUnit.SECONDS).exceptionally(String::valueOf).join();
+                    .toCompletableFuture().orTimeout(ROLE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                    .exceptionally(String::valueOf).join();
             if (role.equals("master")) {
                 return store;
             }
             store.close();
             found.add(server.uri() + ": " + role);
         }
-        throw new IllegalStateException("highlander.store: none of the application's Redis servers is a primary " + found
-                + "; start the primary first, or define a LeaseStore bean");
+        throw new IllegalStateException(
+                "highlander.store: none of the application's Redis servers is a primary " + found
+                        + "; start the primary first, or define a LeaseStore bean");
     }
 
     private static <T extends RedisConfiguration.WithAuthentication & RedisConfiguration.WithDatabaseIndex> RedisLeaseStoreConfig.Builder standalone(

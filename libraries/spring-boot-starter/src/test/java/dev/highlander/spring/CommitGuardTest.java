@@ -75,14 +75,16 @@ class CommitGuardTest {
 
     private ApplicationContextRunner application(String store, BiConsumer<LeaseStore, Ownership> beforeCommit) {
         server.execute(database, "create table reports (epoch bigint)");
-        return new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(HighlanderAutoConfiguration.class))
+        return new ApplicationContextRunner()
+                .withConfiguration(AutoConfigurations.of(HighlanderAutoConfiguration.class))
                 .withPropertyValues("spring.application.name=shop", "highlander.ttl=10m", "highlander.store=" + store)
                 .withBean(HikariDataSource.class, () -> {
                     HikariDataSource pool = new HikariDataSource();
                     pool.setJdbcUrl("jdbc:postgresql://127.0.0.1:" + server.port() + "/" + database + "?user=postgres");
                     pool.setMaximumPoolSize(1);
                     return pool;
-                }).withBean(Hook.class, () -> new Hook(beforeCommit)).withUserConfiguration(Transactions.class, Report.class);
+                }).withBean(Hook.class, () -> new Hook(beforeCommit))
+                .withUserConfiguration(Transactions.class, Report.class);
     }
 
     private static PostgresServer start() {

@@ -3,8 +3,14 @@ package dev.highlander.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.highlander.ownership.Ownerships;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.data.redis.connection.RedisClusterConfiguration;
 import org.springframework.data.redis.connection.RedisConfiguration;
 import org.springframework.data.redis.connection.RedisConnectionFactory;
@@ -16,6 +22,7 @@ import org.springframework.data.redis.connection.RedisStaticMasterReplicaConfigu
 import org.springframework.data.redis.connection.jedis.JedisConnectionFactory;
 import org.springframework.data.redis.connection.lettuce.LettuceClientConfiguration;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
+import redis.embedded.RedisServer;
 
 class RedisSettingsTest {
     @Test
@@ -45,7 +52,8 @@ class RedisSettingsTest {
 
     @Test
     void aStaticPrimaryAndItsReplicasKeepTheirAddressesAndLogin() {
-        RedisStaticMasterReplicaConfiguration group = new RedisStaticMasterReplicaConfiguration("127.0.0.2", 7000).node("127.0.0.3", 7001);
+        RedisStaticMasterReplicaConfiguration group = new RedisStaticMasterReplicaConfiguration("127.0.0.2", 7000)
+                .node("127.0.0.3", 7001);
         group.setDatabase(2);
         group.setPassword(RedisPassword.of("secret"));
 
@@ -69,6 +77,35 @@ class RedisSettingsTest {
                 .hasMessageContaining("RedisSocketConfiguration").hasMessageContaining("define a LeaseStore bean");
         assertThatThrownBy(() -> uri(new LettuceConnectionFactory(new RedisConfiguration() {})))
                 .hasMessageContaining("highlander.store: Redis is set up with");
+    }
+
+    @Test
+    void ofAStaticListTheLeasesGoToThePrimaryWhereverItIsListed() throws IOException {
+        int primaryPort = freePort();
+        RedisServer primary = RedisServer.newRedisServer().port(primaryPort).setting("save ''").build();
+        primary.start();
+        int replicaPort = freePort();
+        // Its own primary never comes, so that it writes no dump file.
+        RedisServer replica = RedisServer.newRedisServer().port(replicaPort).setting("save ''")
+                .slaveOf("127.0.0.1", freePort()).build();
+        try {
+            replica.start();
+            new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(HighlanderAutoConfiguration.class))
+                    .withPropertyValues("spring.application.name=shop")
+                    .withBean(LettuceConnectionFactory.class, () -> new LettuceConnectionFactory(
+                            new RedisStaticMasterReplicaConfiguration("127.0.0.1", replicaPort).node("127.0.0.1",
+                                    primaryPort)))
+                    .run(context -> assertThat(context.getBean(Ownerships.class).tryTake("lock")).isPresent());
+        } finally {
+            replica.stop();
+            primary.stop();
+        }
+    }
+
+    private static int freePort() throws IOException {
+        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            return free.getLocalPort();
+        }
     }
 
     private static String uri(RedisConnectionFactory factory) {

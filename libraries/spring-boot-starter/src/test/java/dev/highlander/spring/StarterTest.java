@@ -176,8 +176,9 @@ class StarterTest {
         application.withPropertyValues("highlander.store=memory")
                 .withClassLoader(
                         new FilteredClassLoader("org.springframework.boot.health.", "org.springframework.boot.actuate.",
-                                "io.micrometer.core.", "io.lettuce.", "org.springframework.data.", "org.springframework.transaction.",
- "org.springframework.jdbc."))
+                                "io.micrometer.core.", "io.lettuce.", "org.springframework.data.",
+                                "org.springframework.transaction.",
+                                "org.springframework.jdbc."))
                 .run(context -> assertThat(context).hasSingleBean(Leadership.class)
                         .doesNotHaveBean("highlanderHealthIndicator"));
     }
@@ -196,8 +197,10 @@ class StarterTest {
         ApplicationContextRunner mariaDb = quiet.withBean(DataSource.class, () -> database("MariaDB"));
 
         mariaDb.run(context -> assertThat(context.getBean(LeaseStore.class)).isInstanceOf(MySqlLeaseStore.class));
-        assertFails(mariaDb.withPropertyValues("highlander.store=postgres"), "connects to MariaDB, expected PostgreSQL");
-        assertFails(quiet.withBean(DataSource.class, () -> database("H2")), "connects to H2, expected PostgreSQL, MySQL or MariaDB");
+        assertFails(mariaDb.withPropertyValues("highlander.store=postgres"),
+                "connects to MariaDB, expected PostgreSQL");
+        assertFails(quiet.withBean(DataSource.class, () -> database("H2")),
+                "connects to H2, expected PostgreSQL, MySQL or MariaDB");
     }
 
     @Test
@@ -212,7 +215,8 @@ class StarterTest {
 
     @Test
     void theSwitchLeavesTheSchedulersCallsAlone() {
-        reporting.withPropertyValues("highlander.jobs.always-run-direct-calls=true").withUserConfiguration(Scheduling.class)
+        reporting.withPropertyValues("highlander.jobs.always-run-direct-calls=true")
+                .withUserConfiguration(Scheduling.class)
                 .run(context -> await().atMost(BOUND).until(() -> !runs.isEmpty()));
 
         assertThat(runs.getFirst().scheduledTime()).isEqualTo(Instant.EPOCH.plus(Duration.ofDays(18250)));
@@ -224,7 +228,8 @@ class StarterTest {
 
         yearly().run(context -> await().atMost(BOUND).until(() -> runs.size() == 4));
 
-        assertThat(runs).extracting(ScheduledRun::scheduledTime).containsExactly(newYear(3), newYear(2), newYear(1), newYear(0));
+        assertThat(runs).extracting(ScheduledRun::scheduledTime).containsExactly(newYear(3), newYear(2), newYear(1),
+                newYear(0));
         assertThat(runs).extracting(run -> run.epoch().value()).containsExactly(2L, 3L, 4L, 5L);
     }
 
@@ -232,16 +237,18 @@ class StarterTest {
     void onlyTheLatestMissedTimesAreMadeUpAlsoForAJobThatNeverRan() {
         shared.advance(LeaseName.of("shop/jobs/yearly/since"), new Epoch(newYear(5).toEpochMilli()));
 
-        yearly().withPropertyValues("highlander.jobs.catch-up-limit=2").run(context -> await().atMost(BOUND).until(() -> runs.size() == 2));
+        yearly().withPropertyValues("highlander.jobs.catch-up-limit=2")
+                .run(context -> await().atMost(BOUND).until(() -> runs.size() == 2));
 
         assertThat(runs).extracting(ScheduledRun::scheduledTime).containsExactly(newYear(1), newYear(0));
     }
 
     @Test
     void aNewJobOwesNothingFromBeforeItsDeployment() {
-        yearly().run(context -> context.getBean(JobRunner.class).catchUp(context.getBean(Jobs.class).all().getFirst().job(), () -> {
-            throw new AssertionError("nothing is due");
-        }));
+        yearly().run(context -> context.getBean(JobRunner.class)
+                .catchUp(context.getBean(Jobs.class).all().getFirst().job(), () -> {
+                    throw new AssertionError("nothing is due");
+                }));
 
         assertThat(shared.read(LeaseName.of("shop/jobs/yearly/since")).toCompletableFuture().join().epoch().value())
                 .isGreaterThan(newYear(0).toEpochMilli());
@@ -252,7 +259,8 @@ class StarterTest {
     void theEndpointShowsARunOfAnotherReplica() {
         List<Object> seen = new CopyOnWriteArrayList<>();
         reporting.run(watching -> {
-            Callable<Object> jobs = () -> Objects.requireNonNull(watching.getBean(JobsEndpoint.class).status().get("jobs"));
+            Callable<Object> jobs = () -> Objects
+                    .requireNonNull(watching.getBean(JobsEndpoint.class).status().get("jobs"));
             replica.withPropertyValues("highlander.holder=other").run(other -> other.getBean(Ownerships.class)
                     .runOnce("shop/jobs/report", Instant.ofEpochSecond(60), ownership -> seen.add(jobs.call())));
             seen.add(jobs.call());
@@ -260,10 +268,14 @@ class StarterTest {
 
         String next = Instant.EPOCH.plus(Duration.ofDays(2 * 18250)).toString();
         assertThat(seen).containsExactly(
-                Map.of("report", Map.of("atLeastOnce", false, "lastRun", "1970-01-01T00:01:00Z", "outcome", "running", "epoch", 1L,
-                        "holder", "other", "nextRun", next)),
-                Map.of("report", Map.of("atLeastOnce", false, "lastRun", "1970-01-01T00:01:00Z", "outcome", "succeeded", "epoch", 1L,
-                        "nextRun", next)));
+                Map.of("report",
+                        Map.of("atLeastOnce", false, "lastRun", "1970-01-01T00:01:00Z", "outcome", "running", "epoch",
+                                1L,
+                                "holder", "other", "nextRun", next)),
+                Map.of("report",
+                        Map.of("atLeastOnce", false, "lastRun", "1970-01-01T00:01:00Z", "outcome", "succeeded", "epoch",
+                                1L,
+                                "nextRun", next)));
     }
 
     @Test
@@ -284,9 +296,10 @@ class StarterTest {
     }
 
     private void abandon(Instant scheduled) {
-        replica.run(context -> assertThatThrownBy(() -> context.getBean(Ownerships.class).runOnce("shop/jobs/yearly", scheduled, ownership -> {
-            throw new InterruptedException();
-        })).isInstanceOf(InterruptedException.class));
+        replica.run(context -> assertThatThrownBy(
+                () -> context.getBean(Ownerships.class).runOnce("shop/jobs/yearly", scheduled, ownership -> {
+                    throw new InterruptedException();
+                })).isInstanceOf(InterruptedException.class));
     }
 
     private static Instant newYear(int yearsAgo) {
@@ -296,7 +309,8 @@ class StarterTest {
     /** A data source that can only say which database it is. */
     private static DataSource database(String product) {
         return returning(DataSource.class, "getConnection",
-                returning(Connection.class, "getMetaData", returning(DatabaseMetaData.class, "getDatabaseProductName", product)));
+                returning(Connection.class, "getMetaData",
+                        returning(DatabaseMetaData.class, "getDatabaseProductName", product)));
     }
 
     private static <T> T returning(Class<T> type, String getter, Object value) {

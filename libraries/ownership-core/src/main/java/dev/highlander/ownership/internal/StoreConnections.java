@@ -146,7 +146,8 @@ public final class StoreConnections implements AutoCloseable {
             if (!state.startsWith("28") && !state.equals("08004")) {
                 throw e;
             }
-            log.info("datasource={} event=keeping-pooled-connection reason=\"the pool's own login was refused\" state={}",
+            log.info(
+                    "datasource={} event=keeping-pooled-connection reason=\"the pool's own login was refused\" state={}",
                     given.getClass().getName(), state);
             return false;
         }

@@ -86,8 +86,10 @@ public final class MySqlLeaseStore implements JdbcLeaseStore {
         try {
             driver = DriverManager.getDriver(url);
         } catch (SQLException e) {
-            throw new IllegalArgumentException("url: no JDBC driver accepts it; add org.mariadb.jdbc:mariadb-java-client"
-                    + " for jdbc:mariadb:, or com.mysql:mysql-connector-j for jdbc:mysql:", e);
+            throw new IllegalArgumentException(
+                    "url: no JDBC driver accepts it; add org.mariadb.jdbc:mariadb-java-client"
+                            + " for jdbc:mariadb:, or com.mysql:mysql-connector-j for jdbc:mysql:",
+                    e);
         }
         return new MySqlLeaseStore(null, new StoreConnections(() -> {
             Properties defaults = new Properties();

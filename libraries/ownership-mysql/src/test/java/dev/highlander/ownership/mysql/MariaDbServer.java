@@ -31,10 +31,12 @@ final class MariaDbServer implements AutoCloseable {
         Path data = Files.createDirectories(folder.resolve("data/shop")).getParent();
         Path log = folder.resolve("server.log");
         process = new ProcessBuilder(PROGRAM.toString(), "--no-defaults", "--user=" + System.getProperty("user.name"),
-                "--datadir=" + data, "--socket=" + folder.resolve("socket"), "--bind-address=127.0.0.1", "--port=" + port,
+                "--datadir=" + data, "--socket=" + folder.resolve("socket"), "--bind-address=127.0.0.1",
+                "--port=" + port,
                 "--skip-grant-tables", "--innodb-log-file-size=4M", "--innodb-buffer-pool-size=16M")
                 .redirectErrorStream(true).redirectOutput(log.toFile()).start();
-        await().atMost(Duration.ofSeconds(60)).until(() -> !process.isAlive() || Files.readString(log).contains("ready for connections"));
+        await().atMost(Duration.ofSeconds(60))
+                .until(() -> !process.isAlive() || Files.readString(log).contains("ready for connections"));
         assertThat(process.isAlive()).as(Files.readString(log)).isTrue();
     }
 
@@ -43,7 +45,8 @@ final class MariaDbServer implements AutoCloseable {
     }
 
     void execute(String sql) {
-        try (Connection connection = DriverManager.getConnection(url()); Statement statement = connection.createStatement()) {
+        try (Connection connection = DriverManager.getConnection(url());
+                Statement statement = connection.createStatement()) {
             statement.execute(sql);
         } catch (SQLException e) {
             throw new AssertionError(sql, e);

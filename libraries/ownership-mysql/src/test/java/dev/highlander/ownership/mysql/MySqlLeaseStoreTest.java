@@ -89,7 +89,8 @@ class MySqlLeaseStoreTest extends JdbcLeaseStoreContract {
             east.acquire(lease, ANN, Duration.ofMillis(400)).toCompletableFuture().join();
 
             await().atMost(Duration.ofSeconds(30)).pollInterval(Duration.ofMillis(10))
-                    .until(() -> store.acquire(lease, BOB, ttl()).toCompletableFuture().join() instanceof LeaseAnswer.Granted);
+                    .until(() -> store.acquire(lease, BOB, ttl()).toCompletableFuture()
+                            .join() instanceof LeaseAnswer.Granted);
 
             assertThat(time.since(sent)).isGreaterThanOrEqualTo(Duration.ofMillis(400));
         }
@@ -98,11 +99,14 @@ class MySqlLeaseStoreTest extends JdbcLeaseStoreContract {
     @Test
     void ofStoresThatRaceForEachEpochExactlyOneWins() {
         LeaseName lease = LeaseName.of("race");
-        List<MySqlLeaseStore> stores = IntStream.range(0, 4).mapToObj(i -> MySqlLeaseStore.open(server.url(), time)).toList();
+        List<MySqlLeaseStore> stores = IntStream.range(0, 4).mapToObj(i -> MySqlLeaseStore.open(server.url(), time))
+                .toList();
         for (int round = 1; round <= 20; round++) {
             String token = "t" + round;
             List<CompletableFuture<LeaseAnswer>> answers = IntStream.range(0, stores.size())
-                    .mapToObj(i -> stores.get(i).acquire(lease, HolderId.of("n" + i, token), ttl()).toCompletableFuture()).toList();
+                    .mapToObj(
+                            i -> stores.get(i).acquire(lease, HolderId.of("n" + i, token), ttl()).toCompletableFuture())
+                    .toList();
 
             assertThat(answers.stream().map(CompletableFuture::join).filter(LeaseAnswer.Granted.class::isInstance))
                     .containsExactly(new LeaseAnswer.Granted(new Epoch(round)));
@@ -123,11 +127,14 @@ class MySqlLeaseStoreTest extends JdbcLeaseStoreContract {
     @Test
     void connectionsThatTheServerEndedAreReplacedWithoutAFailure() throws SQLException {
         store.read(LeaseName.of("idle")).toCompletableFuture().join();
-        try (Connection connection = pool.getConnection(); Statement statement = connection.createStatement();
-                ResultSet others = statement.executeQuery("select id from information_schema.processlist where id <> connection_id()")) {
+        try (Connection connection = pool.getConnection();
+                Statement statement = connection.createStatement();
+                ResultSet others = statement
+                        .executeQuery("select id from information_schema.processlist where id <> connection_id()")) {
             while (others.next()) {
                 // Another test's connection may have gone by now.
-                server.execute("begin not atomic declare continue handler for 1094 begin end; kill " + others.getLong(1) + "; end");
+                server.execute("begin not atomic declare continue handler for 1094 begin end; kill " + others.getLong(1)
+                        + "; end");
             }
         }
 
@@ -147,9 +154,11 @@ class MySqlLeaseStoreTest extends JdbcLeaseStoreContract {
     void failuresDoNotShowThePassword() {
         assertThatThrownBy(() -> MySqlLeaseStore.open("jdbc:mysql://127.0.0.1/shop?password=secret", time))
                 .hasMessageContaining("mysql-connector-j").hasMessageNotContaining("secret");
-        try (MySqlLeaseStore missing = MySqlLeaseStore.open(server.url().replace("shop", "absent") + "&password=secret", time)) {
+        try (MySqlLeaseStore missing = MySqlLeaseStore.open(server.url().replace("shop", "absent") + "&password=secret",
+                time)) {
             assertThatThrownBy(() -> missing.read(LeaseName.of("any")).toCompletableFuture().join()).cause()
-                    .isInstanceOf(LeaseStoreException.class).hasMessageContaining("absent").hasMessageNotContaining("secret");
+                    .isInstanceOf(LeaseStoreException.class).hasMessageContaining("absent")
+                    .hasMessageNotContaining("secret");
         }
     }
 }

@@ -36,9 +36,11 @@ final class DataSourceBackend implements Backend, Backend.Channel {
     private final CountDownLatch closed = new CountDownLatch(1);
     private volatile @Nullable UncontendedCall calls;
 
-    DataSourceBackend(DataSource source, Database database, Schema schema, Subscriptions subscriptions, Status status, TimeSource time) {
+    DataSourceBackend(DataSource source, Database database, Schema schema, Subscriptions subscriptions, Status status,
+            TimeSource time) {
         this.database = database;
-        this.connections = new StoreConnections(source, database.config().connections(), database.config().answerTimeout());
+        this.connections = new StoreConnections(source, database.config().connections(),
+                database.config().answerTimeout());
         this.schema = schema;
         this.subscriptions = subscriptions;
         this.status = status;
@@ -139,8 +141,8 @@ final class DataSourceBackend implements Backend, Backend.Channel {
         Set<String> free = new HashSet<>(leases);
         Database.bound(connection, database.config().answerTimeout());
         try (PreparedStatement statement = connection.prepareStatement("select key from "
-                        + database.qualified("leader_locks") + " where key = any (?) and expires_at > clock_timestamp()"
-                        + " and not (released and own_expires_at = expires_at)")) {
+                + database.qualified("leader_locks") + " where key = any (?) and expires_at > clock_timestamp()"
+                + " and not (released and own_expires_at = expires_at)")) {
             statement.setArray(1, connection.createArrayOf("text", leases.toArray(String[]::new)));
             try (ResultSet held = statement.executeQuery()) {
                 while (held.next()) {

@@ -24,7 +24,8 @@ final class EpochLock {
             }
         } catch (SQLException e) {
             // Above read committed, this is how the server says that the row has changed since the transaction began.
-            if (SERIALIZATION_FAILURE.equals(e.getSQLState()) && String.valueOf(e.getMessage()).contains("concurrent update")) {
+            if (SERIALIZATION_FAILURE.equals(e.getSQLState())
+                    && String.valueOf(e.getMessage()).contains("concurrent update")) {
                 return false;
             }
             throw e;

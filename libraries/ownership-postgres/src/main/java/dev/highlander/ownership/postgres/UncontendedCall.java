@@ -39,34 +39,39 @@ final class UncontendedCall {
         String locks = database.qualified("leader_locks");
         String epochs = database.qualified("leader_epochs");
         // The statement's start is after the request was sent, which is all that the holder's deadline needs.
-        acquires = batches(SynchronousStandby.SHOW_WARNINGS, """
-                with granted as (
-                    update %1$s l
-                    set (expires_at, own_expires_at) = (statement_timestamp() + ? * interval '1 microsecond',
-                                                        statement_timestamp() + ? * interval '1 microsecond'),
-                        value = ?, holder = ?, token = ?, cluster_name = ?, epoch = l.epoch + 1, released = false, successor = null,
-                        created_at = statement_timestamp(), updated_at = statement_timestamp(), version = l.version + 1
-                    where l.key = ? and l.holder = l.value and l.own_expires_at = l.expires_at and l.released
-                      and l.expires_at <= statement_timestamp() and l.token <> ?
-                      and l.epoch = (select e.epoch from %2$s e where e.key = l.key)
-                      and current_setting('synchronous_commit') <> 'off'
-                    returning l.key, l.epoch, l.holder, l.token
-                )
-                update %2$s e set epoch = g.epoch, claim = g.holder || '#' || g.token, updated_at = statement_timestamp()
-                from granted g where e.key = g.key returning e.epoch""".formatted(locks, epochs));
-        releases = batches("set_config('synchronous_commit', 'off', true)", """
-                update %s l
-                set (expires_at, own_expires_at) = (statement_timestamp() + ? * interval '1 microsecond',
-                                                    statement_timestamp() + ? * interval '1 microsecond'),
-                    released = true, successor = nullif(?, ''), updated_at = statement_timestamp(), version = l.version + 1,
-                    session = null, session_marks = null
-                where l.key = ? and l.holder = ? and l.token = ? and l.epoch = ?
-                  and l.holder = l.value and l.own_expires_at = l.expires_at and not l.released
-                returning pg_notify('%s', l.key)""".formatted(locks, database.channel()));
+        acquires = batches(SynchronousStandby.SHOW_WARNINGS,
+                """
+                        with granted as (
+                            update %1$s l
+                            set (expires_at, own_expires_at) = (statement_timestamp() + ? * interval '1 microsecond',
+                                                                statement_timestamp() + ? * interval '1 microsecond'),
+                                value = ?, holder = ?, token = ?, cluster_name = ?, epoch = l.epoch + 1, released = false, successor = null,
+                                created_at = statement_timestamp(), updated_at = statement_timestamp(), version = l.version + 1
+                            where l.key = ? and l.holder = l.value and l.own_expires_at = l.expires_at and l.released
+                              and l.expires_at <= statement_timestamp() and l.token <> ?
+                              and l.epoch = (select e.epoch from %2$s e where e.key = l.key)
+                              and current_setting('synchronous_commit') <> 'off'
+                            returning l.key, l.epoch, l.holder, l.token
+                        )
+                        update %2$s e set epoch = g.epoch, claim = g.holder || '#' || g.token, updated_at = statement_timestamp()
+                        from granted g where e.key = g.key returning e.epoch"""
+                        .formatted(locks, epochs));
+        releases = batches("set_config('synchronous_commit', 'off', true)",
+                """
+                        update %s l
+                        set (expires_at, own_expires_at) = (statement_timestamp() + ? * interval '1 microsecond',
+                                                            statement_timestamp() + ? * interval '1 microsecond'),
+                            released = true, successor = nullif(?, ''), updated_at = statement_timestamp(), version = l.version + 1,
+                            session = null, session_marks = null
+                        where l.key = ? and l.holder = ? and l.token = ? and l.epoch = ?
+                          and l.holder = l.value and l.own_expires_at = l.expires_at and not l.released
+                        returning pg_notify('%s', l.key)"""
+                        .formatted(locks, database.channel()));
     }
 
     /** As {@link LeaseCall#carryOut}. */
-    List<LeaseCall.Found> carryOut(Connection connection, List<LeaseRequest> steps, Duration timeout) throws SQLException {
+    List<LeaseCall.Found> carryOut(Connection connection, List<LeaseRequest> steps, Duration timeout)
+            throws SQLException {
         if (!suits(steps)) {
             return general.carryOut(connection, steps, timeout, null);
         }
@@ -87,13 +92,15 @@ final class UncontendedCall {
     /** The statements of one call leave in one packet, and are one transaction to which the settings are local. */
     private static List<String> batches(String setting, String statement) {
         return IntStream.rangeClosed(0, LARGEST).mapToObj(
-                size -> "select set_config('statement_timeout', ?, true), " + setting + (";" + statement).repeat(size)).toList();
+                size -> "select set_config('statement_timeout', ?, true), " + setting + (";" + statement).repeat(size))
+                .toList();
     }
 
     /** Steps on different leases may be reordered. */
     private static boolean suits(List<LeaseRequest> steps) {
         return steps.size() <= LARGEST
-                && steps.stream().allMatch(step -> step instanceof LeaseRequest.Acquire || step instanceof LeaseRequest.Release)
+                && steps.stream()
+                        .allMatch(step -> step instanceof LeaseRequest.Acquire || step instanceof LeaseRequest.Release)
                 && steps.stream().map(LeaseRequest::lease).distinct().count() == steps.size();
     }
 
@@ -133,7 +140,8 @@ final class UncontendedCall {
     private List<Object> parameters(LeaseRequest step) {
         if (step instanceof LeaseRequest.Acquire(LeaseName lease, HolderId holder, Duration ttl)) {
             long micros = LeaseCall.micros(ttl);
-            return List.of(micros, micros, holder.name(), holder.name(), holder.token(), cluster, lease.value(), holder.token());
+            return List.of(micros, micros, holder.name(), holder.name(), holder.token(), cluster, lease.value(),
+                    holder.token());
         }
         LeaseRequest.Release release = (LeaseRequest.Release) step;
         long micros = LeaseCall.micros(release.successorGracePeriod());

@@ -26,7 +26,8 @@ import org.junit.jupiter.api.Test;
 /** The contracts on an application's pool, where the store has a fast path. Time passes by moving the rows' expiry back. */
 class DataSourceContractTest extends JdbcLeaseStoreContract {
     private static final String database = Server.shared().database();
-    private static final String url = "jdbc:postgresql://127.0.0.1:" + Server.shared().port() + "/" + database + "?user=postgres";
+    private static final String url = "jdbc:postgresql://127.0.0.1:" + Server.shared().port() + "/" + database
+            + "?user=postgres";
     private static final HikariDataSource pool = newPool(1);
     private static final PostgresLeaseStore store = open(pool);
 
@@ -75,21 +76,29 @@ class DataSourceContractTest extends JdbcLeaseStoreContract {
                 Epoch epoch = ((LeaseAnswer.State) reference.apply(new LeaseRequest.Read(lease), 0)).lease().epoch();
                 batch.add(random.nextBoolean()
                         ? new LeaseRequest.Acquire(lease, holder, Duration.ofHours(1))
-                        : new LeaseRequest.Release(lease, holder, random.nextInt(5) == 0 ? epoch.next() : epoch, null, Duration.ZERO));
+                        : new LeaseRequest.Release(lease, holder, random.nextInt(5) == 0 ? epoch.next() : epoch, null,
+                                Duration.ZERO));
             }
 
-            assertThat(Server.call(store.submit(batch)).stream().map(DataSourceContractTest::withoutTime)).as("round %d", round)
-                    .containsExactlyElementsOf(batch.stream().map(step -> withoutTime(reference.apply(step, 0))).toList());
+            assertThat(Server.call(store.submit(batch)).stream().map(DataSourceContractTest::withoutTime))
+                    .as("round %d", round)
+                    .containsExactlyElementsOf(
+                            batch.stream().map(step -> withoutTime(reference.apply(step, 0))).toList());
         }
-        assertThat(Server.shared().query(database, "select key from leader_locks l join leader_epochs e using (key) where key like 'model/%'"
-                + " and l.epoch > 3 and e.epoch = l.epoch and e.claim = l.holder || '#' || l.token")).hasSize(4);
+        assertThat(Server.shared().query(database,
+                "select key from leader_locks l join leader_epochs e using (key) where key like 'model/%'"
+                        + " and l.epoch > 3 and e.epoch = l.epoch and e.claim = l.holder || '#' || l.token"))
+                .hasSize(4);
     }
 
     @Test
     void ofAnUnknownPoolOneConnectionIsKeptForRenewals() throws SQLException {
         try (HikariDataSource two = newPool(2)) {
-            DataSource unknown = (DataSource) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[]{DataSource.class},
-                    (proxy, method, arguments) -> method.getName().equals("isWrapperFor") ? false : method.invoke(two, arguments));
+            DataSource unknown = (DataSource) Proxy.newProxyInstance(getClass().getClassLoader(),
+                    new Class<?>[]{DataSource.class},
+                    (proxy, method, arguments) -> method.getName().equals("isWrapperFor")
+                            ? false
+                            : method.invoke(two, arguments));
             try (PostgresLeaseStore keeping = open(unknown)) {
                 Server.call(keeping.read(LeaseName.of("unknown")));
                 try (Connection ignored = two.getConnection()) {
@@ -121,7 +130,8 @@ class DataSourceContractTest extends JdbcLeaseStoreContract {
     }
 
     private static PostgresLeaseStore open(DataSource source) {
-        return PostgresLeaseStore.open(PostgresLeaseStoreConfig.using(source).responseTimeout(Duration.ofSeconds(20)).build(),
+        return PostgresLeaseStore.open(
+                PostgresLeaseStoreConfig.using(source).responseTimeout(Duration.ofSeconds(20)).build(),
                 Server.TIME);
     }
 }

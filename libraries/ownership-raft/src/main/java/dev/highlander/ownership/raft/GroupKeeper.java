@@ -86,7 +86,9 @@ final class GroupKeeper implements AutoCloseable {
         this.replica = replica;
         this.folder = folder;
         this.parameters = parameters;
-        this.patience = config.requestTimeout().compareTo(SHORTEST_PATIENCE) < 0 ? SHORTEST_PATIENCE : config.requestTimeout();
+        this.patience = config.requestTimeout().compareTo(SHORTEST_PATIENCE) < 0
+                ? SHORTEST_PATIENCE
+                : config.requestTimeout();
         this.rules = new MembershipRules(config.removalGrace(),
                 config.electionMax().multipliedBy(HEARD_WITHIN_ELECTIONS), CAUGHT_UP);
     }
@@ -209,7 +211,7 @@ final class GroupKeeper implements AutoCloseable {
 
     private Map<String, GroupReport> reports(RaftAdmin admin) throws InterruptedException {
         Map<String, GroupReport> reports = new HashMap<>();
-        for (RaftAdmin.Answer answer : admin.ask()) {
+        for (RaftAdmin.MemberStatus answer : admin.status()) {
             if (!answer.id().equals(config.id())) {
                 reports.put(answer.id(), answer.report());
             }

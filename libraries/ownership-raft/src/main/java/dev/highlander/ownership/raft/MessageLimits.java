@@ -63,7 +63,8 @@ final class MessageLimits {
         int bytes = 0;
         for (int i = 0; i < batch.size(); i++) {
             int size = requestBytes(batch.get(i));
-            if (i > from && (bytes + size > ENTRY - ENVELOPE || (i - from + 1) * LARGEST_LEASE_REPLY > REPLY - ENVELOPE)) {
+            if (i > from
+                    && (bytes + size > ENTRY - ENVELOPE || (i - from + 1) * LARGEST_LEASE_REPLY > REPLY - ENVELOPE)) {
                 entries.add(List.copyOf(batch.subList(from, i)));
                 from = i;
                 bytes = 0;
@@ -85,6 +86,7 @@ final class MessageLimits {
     }
 
     private static int bytes(HolderId holder, @Nullable String successor) {
-        return holder.token().length() + CHARACTER * (holder.name().length() + (successor == null ? 0 : successor.length()));
+        return holder.token().length()
+                + CHARACTER * (holder.name().length() + (successor == null ? 0 : successor.length()));
     }
 }

@@ -88,7 +88,12 @@ public final class RaftAdmin implements AutoCloseable {
                 : client(known.stream().map(RatisSettings::peer).toList(), null, RetryPolicies.noRetry());
     }
 
-    /** What one node has answered. */
+    /**
+     * The former name.
+     *
+     * @deprecated use {@link MemberStatus}
+     */
+    @Deprecated(since = "0.3.0")
     public record Answer(String id, String address, @Nullable RaftStatus status, GroupReport report) {}
 
     /**
@@ -100,7 +105,8 @@ public final class RaftAdmin implements AutoCloseable {
 
     /** Queries the known members, and those that they name, in parallel. The result is sorted by id. */
     public List<MemberStatus> status() throws InterruptedException {
-        return ask().stream().map(each -> new MemberStatus(each.id(), each.address(), each.status(), each.report())).toList();
+        return ask().stream().map(each -> new MemberStatus(each.id(), each.address(), each.status(), each.report()))
+                .toList();
     }
 
     /**

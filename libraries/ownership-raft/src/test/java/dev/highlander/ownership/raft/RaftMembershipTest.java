@@ -189,9 +189,9 @@ class RaftMembershipTest {
                     .orElseThrow();
             group.stop(away);
             try (RaftAdmin admin = group.admin(time)) {
-                List<RaftAdmin.Answer> answers = admin.ask();
+                List<RaftAdmin.MemberStatus> answers = admin.status();
 
-                assertThat(answers).extracting(RaftAdmin.Answer::id).containsExactly("n0", "n1", "n2");
+                assertThat(answers).extracting(RaftAdmin.MemberStatus::id).containsExactly("n0", "n1", "n2");
                 assertThat(answers).filteredOn(answer -> answer.status() != null).hasSize(2).allSatisfy(
                         answer -> assertThat(answer.status()).extracting(RaftStatus::leader).isEqualTo(leader));
                 assertThatThrownBy(() -> admin.remove("n9")).isInstanceOf(RaftException.class)

@@ -74,7 +74,6 @@ public final class RedisLeaseStore implements LeaseStore {
     public static RedisLeaseStore open(RedisLeaseStoreConfig config, TimeSource time) {
         RedisLeaseStore store = new RedisLeaseStore(config, time);
         store.link.open();
-        store.wakeUps.open();
         store.sentinels.open();
         return store;
     }
@@ -112,7 +111,7 @@ public final class RedisLeaseStore implements LeaseStore {
         return link.current().thenCompose(servers::info).thenApply(ServerAdvice::read);
     }
 
-    /** Whether wake-ups come at present; without them, leases are polled. */
+    /** Whether releases are being received by pub/sub; otherwise leases are polled. The first call, or {@link #changes}, subscribes. */
     public boolean isSubscribed() {
         return wakeUps.isSubscribed();
     }

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArraySet;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,6 +29,7 @@ final class WakeUps {
 
     private final String channel;
     private final Subscriber subscriber;
+    private final AtomicBoolean opened = new AtomicBoolean();
     private final Map<LeaseName, Set<Watcher>> watchers = new ConcurrentHashMap<>();
 
     WakeUps(Servers servers, String channel, String where, TimeSource time) {
@@ -46,12 +48,9 @@ final class WakeUps {
                 }, time);
     }
 
-    void open() {
-        subscriber.open();
-    }
-
     /** Whether wake-ups come at present. */
     boolean isSubscribed() {
+        open();
         return subscriber.isSubscribed();
     }
 
@@ -71,6 +70,7 @@ final class WakeUps {
                 return all;
             });
         }
+        open();
         return () -> {
             watcher.ended = true;
             watched.forEach(lease -> watchers.computeIfPresent(lease, (ignored, set) -> {
@@ -82,8 +82,16 @@ final class WakeUps {
 
     /** Ends everything; completes when the connection is gone. Idempotent. */
     CompletionStage<Void> close() {
+        opened.set(true);
         watchers.clear();
         return subscriber.close();
+    }
+
+    /** At first use: a process that only takes locks would otherwise be sent each of its own releases. */
+    private void open() {
+        if (!opened.getAndSet(true)) {
+            subscriber.open();
+        }
     }
 
     private void told(String names) {

@@ -15,14 +15,17 @@ local clock = redis.call('TIME')
 -- Milliseconds since 1970, rounded down, as Redis itself counts when it judges expiry.
 local now = tonumber(clock[1]) * 1000 + math.floor(tonumber(clock[2]) / 1000)
 
+-- In two halves, which fit a 32-bit server's integers: formatting a float costs more than a command.
 local function text(number)
-  return string.format('%.0f', number)
+  if number < 1e9 then
+    return string.format('%d', number)
+  end
+  local low = number % 1e9
+  return string.format('%d%09d', (number - low) / 1e9, low)
 end
 
 -- Howard Hinnant, "chrono-compatible low-level date algorithms": civil_from_days.
-local function rfc3339(millis)
-  local days = math.floor(millis / 86400000)
-  local rest = millis - days * 86400000
+local function date_of(days)
   local shifted = days + 719468
   local era = math.floor(shifted / 146097)
   local day_of_era = shifted - era * 146097
@@ -33,21 +36,20 @@ local function rfc3339(millis)
   local day = day_of_year - math.floor((153 * shifted_month + 2) / 5) + 1
   local month = shifted_month < 10 and shifted_month + 3 or shifted_month - 9
   local year = year_of_era + era * 400 + (month <= 2 and 1 or 0)
-  local seconds = math.floor(rest / 1000)
-  return string.format('%04d-%02d-%02dT%02d:%02d:%02d.%03dZ', year, month, day, math.floor(seconds / 3600),
-    math.floor(seconds / 60) % 60, seconds % 60, rest % 1000)
+  return string.format('%04d-%02d-%02dT', year, month, day)
 end
 
-local now_text = rfc3339(now)
-local cluster_json = cjson.encode(ARGV[2])
-
--- Leases that are renewed together mostly end together.
-local ends = {}
-local function end_text(millis)
-  local known = ends[millis]
+-- By day and by instant, as the steps of one call mostly share them. Nothing is formatted before it is needed.
+local dates, instants = {}, {}
+local function rfc3339(millis)
+  local known = instants[millis]
   if not known then
-    known = rfc3339(millis)
-    ends[millis] = known
+    local rest = millis % 86400000
+    local days = (millis - rest) / 86400000
+    dates[days] = dates[days] or date_of(days)
+    -- %d drops the fraction.
+    known = dates[days] .. string.format('%02d:%02d:%02d.%03dZ', rest / 3600000, rest / 60000 % 60, rest / 1000 % 60, rest % 1000)
+    instants[millis] = known
   end
   return known
 end
@@ -88,7 +90,7 @@ local function look(step)
     released = row[3] == '1',
     successor = row[4] or '',
     till = tonumber(row[5] or '0'),
-    since = row[6] or now_text,
+    since = row[6],
   }
   -- Somebody who doesn't know of epochs has the key.
   found.foreign = found.key_owner and (found.released or found.key_owner ~= found.holder)
@@ -118,8 +120,8 @@ local function end_claim(step, found)
 end
 
 local function show(step, epoch, since, till)
-  redis.call('SET', step.key, beginning(step.holder) .. cluster_json
-    .. ',"createdAt":"' .. since .. '","updatedAt":"' .. now_text .. '","expiresAt":"' .. end_text(till)
+  redis.call('SET', step.key, beginning(step.holder) .. cjson.encode(ARGV[2])
+    .. ',"createdAt":"' .. since .. '","updatedAt":"' .. rfc3339(now) .. '","expiresAt":"' .. rfc3339(till)
     .. '","ttl":' .. text(till - now) .. '000000,"version":' .. epoch .. '}', 'PXAT', text(till))
 end
 
@@ -127,7 +129,7 @@ end
 local function prolong(step, found)
   local till = math.max(now + step.millis, found.till)
   redis.call('HSET', step.companion, 'until', text(till))
-  show(step, found.epoch, found.since, till)
+  show(step, found.epoch, found.since or rfc3339(now), till)
 end
 
 local function belongs(step, found)
@@ -155,12 +157,17 @@ function operations.acquire(step)
     return describe(step, 'H', found)
   end
   -- "Free, or expired by the store's clock: granted with the next epoch."
-  redis.call('HINCRBY', step.companion, 'epoch', 1)
-  local till = now + step.millis
-  redis.call('HSET', step.companion, 'holder', step.holder, 'released', '0', 'until', text(till), 'since', now_text)
-  redis.call('HDEL', step.companion, 'successor')
-  local epoch = redis.call('HGET', step.companion, 'epoch')
-  show(step, epoch, now_text, till)
+  local epoch
+  if #found.epoch < 16 then
+    epoch = text(found.epoch + 1)
+  else
+    redis.call('HINCRBY', step.companion, 'epoch', 1)
+    epoch = redis.call('HGET', step.companion, 'epoch')
+  end
+  local till, since = now + step.millis, rfc3339(now)
+  redis.call('HSET', step.companion, 'epoch', epoch, 'holder', step.holder, 'released', '0', 'until', text(till), 'since', since,
+    'successor', '')
+  show(step, epoch, since, till)
   return { 'G', epoch }
 end
 

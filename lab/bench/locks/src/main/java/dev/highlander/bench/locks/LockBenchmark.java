@@ -33,7 +33,8 @@ final class LockBenchmark {
     private LockBenchmark() {}
 
     static void main(String[] arguments) throws Exception {
-        System.out.println("store       threads  Highlander/s  ShedLock/s  ratio (median of " + ROUNDS + " rounds, range)");
+        System.out.println(
+                "store       threads  Highlander/s  ShedLock/s  ratio (median of " + ROUNDS + " rounds, range)");
         postgres(arguments[0]);
         redis(Integer.parseInt(arguments[1]));
     }
@@ -42,8 +43,9 @@ final class LockBenchmark {
         try (HikariDataSource pool = new HikariDataSource()) {
             pool.setJdbcUrl(url);
             JdbcTemplate jdbc = new JdbcTemplate(pool);
-            jdbc.execute("create table if not exists shedlock (name varchar(64) primary key, lock_until timestamp not null,"
-                    + " locked_at timestamp not null, locked_by varchar(255) not null)");
+            jdbc.execute(
+                    "create table if not exists shedlock (name varchar(64) primary key, lock_until timestamp not null,"
+                            + " locked_at timestamp not null, locked_by varchar(255) not null)");
             try (Highlander highlander = Highlander.connect(pool)) {
                 compare("PostgreSQL", new HighlanderLockProvider(highlander.store()), new JdbcTemplateLockProvider(
                         JdbcTemplateLockProvider.Configuration.builder().withJdbcTemplate(jdbc).usingDbTime().build()));
@@ -71,8 +73,10 @@ final class LockBenchmark {
                 ourRates.add(rate(ours, threads, ROUND));
                 theirRates.add(rate(theirs, threads, ROUND));
             }
-            List<Double> ratios = IntStream.range(0, ROUNDS).mapToObj(i -> ourRates.get(i) / theirRates.get(i)).sorted().toList();
-            System.out.printf(Locale.ROOT, "%-11s %7d %13.0f %11.0f  %.2f (%.2f to %.2f)%n", store, threads, median(ourRates),
+            List<Double> ratios = IntStream.range(0, ROUNDS).mapToObj(i -> ourRates.get(i) / theirRates.get(i)).sorted()
+                    .toList();
+            System.out.printf(Locale.ROOT, "%-11s %7d %13.0f %11.0f  %.2f (%.2f to %.2f)%n", store, threads,
+                    median(ourRates),
                     median(theirRates), median(ratios), ratios.getFirst(), ratios.getLast());
         }
     }
@@ -95,7 +99,9 @@ final class LockBenchmark {
         long pairs = 0;
         while (System.nanoTime() - end < 0) {
             provider.lock(new LockConfiguration(ClockProvider.now(), name, Duration.ofSeconds(30), Duration.ZERO))
-                    .orElseThrow(() -> new IllegalStateException("lock " + name + " was refused, expected it to be free")).unlock();
+                    .orElseThrow(
+                            () -> new IllegalStateException("lock " + name + " was refused, expected it to be free"))
+                    .unlock();
             pairs++;
         }
         return pairs;
