@@ -46,6 +46,7 @@ final class ScheduledRunner {
                 .completeExceptionally(new IllegalStateException("the ownerships were closed before the run started")));
     }
 
+    @SuppressWarnings("CollectionUndefinedEquality") // by identity
     private RunAttempt.Decision await(CompletableFuture<RunAttempt.Decision> decision) throws InterruptedException {
         undecided.add(decision);
         try {

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -70,7 +71,7 @@ class SchedulerSimulationTest {
         forEachSeed(false, world -> {
             for (int loss = 1; loss <= 3; loss++) {
                 // Once every replica has called for the current time; one that has seen nothing cannot notice a loss.
-                world.at(PERIOD.multipliedBy(8 * loss).plusMillis(world.random.nextInt(500, 1_900)),
+                world.at(PERIOD.multipliedBy(8L * loss).plusMillis(world.random.nextInt(500, 1_900)),
                         () -> world.store = new InProcessLeaseStore(world.time));
             }
             world.run(ofMillis(300), ofSeconds(3));
@@ -129,6 +130,7 @@ class SchedulerSimulationTest {
         final List<Run> runs = new ArrayList<>();
         final List<Long> busyAt = new ArrayList<>();
         final Set<Integer> recordedByFaultyHolder = new HashSet<>();
+        final List<CompletableFuture<Void>> decisions = new ArrayList<>();
         final boolean atLeastOnce;
         LeaseStore store = new InProcessLeaseStore(time);
         private Duration longestRun = Duration.ZERO;
@@ -181,6 +183,9 @@ class SchedulerSimulationTest {
                 }
             }
             time.pass(PERIOD.multipliedBy(TIMES + 10));
+            // A replica that was paused in a call may find that the store took too long; nothing else may fail.
+            assertThat(decisions).filteredOn(CompletableFuture::isCompletedExceptionally)
+                    .allMatch(failed -> failed.exceptionNow() instanceof LeaseStoreException);
         }
 
         List<Integer> times() {
@@ -200,7 +205,7 @@ class SchedulerSimulationTest {
             int open = (int) (read("job/last-end").epoch().value() / 2 / PERIOD.toMillis()) + 1;
             int scheduled = atLeastOnce ? Math.min(open, latest) : latest;
             RunAttempt attempt = process.attempt(instant(scheduled), atLeastOnce);
-            attempt.start().thenAccept(decision -> {
+            decisions.add(attempt.start().thenAccept(decision -> {
                 if (decision.outcome() == RunOutcome.BUSY) {
                     busyAt.add(time.nanos());
                 } else if (decision.outcome() == RunOutcome.RAN) {
@@ -216,7 +221,7 @@ class SchedulerSimulationTest {
                                         }));
                     }
                 }
-            });
+            }));
         }
 
         private void work(SimulatedScheduler process, Run run, long until, Runnable finish) {

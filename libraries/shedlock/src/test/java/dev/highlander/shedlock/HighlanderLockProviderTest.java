@@ -121,7 +121,7 @@ class HighlanderLockProviderTest {
     @Test
     void afterTheStoreLosesItsDataAForgottenHolderIsWaitedOutAndTheEpochGrows() {
         lock(ann, "job", 60, 0).orElseThrow().unlock();
-        lock(ann, "job", 60, 0).orElseThrow();
+        assertThat(lock(ann, "job", 60, 0)).isPresent();
         assertThat(lock(bob, "job", 60, 0)).isEmpty();
         loseData();
 
