@@ -9,13 +9,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * Steps on their way to the database: who asks never blocks, and what is asked while the connections are busy goes together in
  * the next call.
  *
- * <p>Each worker is a virtual thread that runs while there is something to do. A batch is carried out by one worker, in calls of
+ * <p>Each worker has a platform thread while there is something to do: a virtual thread's socket reads go through a poller thread, which
+ * adds two thread switches to each call. A batch is carried out by one worker, in calls of
  * at most {@link #LARGEST_CALL} steps one after the other, so steps on the same lease keep their order.
  */
 public final class LeaseQueue {
@@ -32,6 +37,10 @@ public final class LeaseQueue {
     private final TimeSource time;
     private final int limit;
     private final List<Worker> workers = new ArrayList<>();
+    /** What is discarded after the close has been failed by it. */
+    private final ExecutorService threads = new ThreadPoolExecutor(0, Integer.MAX_VALUE, 10, TimeUnit.SECONDS,
+            new SynchronousQueue<>(), Thread.ofPlatform().daemon().name("lease-call-", 1).factory(),
+            new ThreadPoolExecutor.DiscardPolicy());
     private final ReentrantLock lock = new ReentrantLock();
     // Guarded by lock.
     private final ArrayDeque<Pending> waiting = new ArrayDeque<>();
@@ -44,7 +53,7 @@ public final class LeaseQueue {
         this.time = time;
         this.limit = limit;
         for (Caller caller : callers) {
-            workers.add(new Worker(caller, workers.size() + 1));
+            workers.add(new Worker(caller));
         }
     }
 
@@ -95,6 +104,7 @@ public final class LeaseQueue {
         } finally {
             lock.unlock();
         }
+        threads.shutdown();
         left.forEach(pending -> pending.answers.completeExceptionally(closed()));
     }
 
@@ -128,17 +138,15 @@ public final class LeaseQueue {
     /** One thread at a time, which has its caller to itself. */
     private final class Worker {
         private final Caller caller;
-        private final String name;
         /** Guarded by lock. */
         boolean running;
 
-        Worker(Caller caller, int number) {
+        Worker(Caller caller) {
             this.caller = caller;
-            this.name = "lease-call-" + number;
         }
 
         void start() {
-            Thread.ofVirtual().name(name).start(this::run);
+            threads.execute(this::run);
         }
 
         private void run() {
