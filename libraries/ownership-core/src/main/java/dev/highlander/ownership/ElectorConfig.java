@@ -3,7 +3,7 @@ package dev.highlander.ownership;
 import java.time.Duration;
 
 /**
- * What an elector is told: which lease, for whom, and the times it lives by.
+ * An elector's settings: the lease, the holder's name and the timing.
  *
  * @param lease the lease to own
  * @param holder the name of the holder; two electors with one name still exclude each other
@@ -58,6 +58,22 @@ public record ElectorConfig(LeaseName lease, String holder, Duration ttl, Durati
         return new Builder(LeaseName.of(lease), holder);
     }
 
+    /** How long a released lease is reserved for the named successor. */
+    public Duration successorGracePeriod() {
+        return courtesy;
+    }
+
+    /**
+     * The former name.
+     *
+     * @deprecated use {@link #successorGracePeriod}
+     */
+    @Deprecated(since = "0.3.0")
+    @Override
+    public Duration courtesy() {
+        return courtesy;
+    }
+
     /** The same for another lease. */
     ElectorConfig on(LeaseName other) {
         return new ElectorConfig(other, holder, ttl, renewal, drift, margin, drain, courtesy, priority);
@@ -89,7 +105,7 @@ public record ElectorConfig(LeaseName lease, String holder, Duration ttl, Durati
         return value.toNanosPart() == 0 ? value.toSeconds() + "s" : value.toMillis() + "ms";
     }
 
-    /** Collects what differs from the defaults. */
+    /** Starts from the defaults. */
     public static final class Builder {
         private final LeaseName lease;
         private final String holder;
@@ -106,7 +122,7 @@ public record ElectorConfig(LeaseName lease, String holder, Duration ttl, Durati
             this.holder = holder;
         }
 
-        /** How long the lease lasts without renewal; renewal, margin and courtesy follow it unless they are set. */
+        /** How long the lease lasts without renewal; renewal, margin and the successor's grace period follow it unless they are set. */
         public Builder ttl(Duration value) {
             ttl = value;
             return this;
@@ -118,7 +134,7 @@ public record ElectorConfig(LeaseName lease, String holder, Duration ttl, Durati
             return this;
         }
 
-        /** By what part the rates of two clocks may differ. */
+        /** The fraction by which the rates of two clocks may differ. */
         public Builder drift(double value) {
             drift = value;
             return this;
@@ -137,12 +153,23 @@ public record ElectorConfig(LeaseName lease, String holder, Duration ttl, Durati
         }
 
         /** How long a released lease is kept back for its named successor. */
-        public Builder courtesy(Duration value) {
+        public Builder successorGracePeriod(Duration value) {
             courtesy = value;
             return this;
         }
 
-        /** Who goes first when the lease becomes free. */
+        /**
+         * The former name.
+         *
+         * @deprecated use {@link #successorGracePeriod}
+         */
+        @Deprecated(since = "0.3.0")
+        @SuppressWarnings("InlineMeSuggester")
+        public Builder courtesy(Duration value) {
+            return successorGracePeriod(value);
+        }
+
+        /** The order of candidates for a free lease: 9, the default, goes first, and 0 last. */
         public Builder priority(int value) {
             priority = value;
             return this;

@@ -1,14 +1,28 @@
 package dev.highlander.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.highlander.ownership.Ownerships;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.data.redis.connection.RedisClusterConfiguration;
+import org.springframework.data.redis.connection.RedisConfiguration;
+import org.springframework.data.redis.connection.RedisConnectionFactory;
+import org.springframework.data.redis.connection.RedisPassword;
 import org.springframework.data.redis.connection.RedisSentinelConfiguration;
+import org.springframework.data.redis.connection.RedisSocketConfiguration;
 import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
+import org.springframework.data.redis.connection.RedisStaticMasterReplicaConfiguration;
+import org.springframework.data.redis.connection.jedis.JedisConnectionFactory;
 import org.springframework.data.redis.connection.lettuce.LettuceClientConfiguration;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
+import redis.embedded.RedisServer;
 
 class RedisSettingsTest {
     @Test
@@ -36,7 +50,65 @@ class RedisSettingsTest {
                 .isEqualTo("redis-cluster://127.0.0.1:7000,127.0.0.1:7001");
     }
 
-    private static String uri(LettuceConnectionFactory factory) {
-        return RedisSettings.of(factory).build().uri();
+    @Test
+    void aStaticPrimaryAndItsReplicasKeepTheirAddressesAndLogin() {
+        RedisStaticMasterReplicaConfiguration group = new RedisStaticMasterReplicaConfiguration("127.0.0.2", 7000)
+                .node("127.0.0.3", 7001);
+        group.setDatabase(2);
+        group.setPassword(RedisPassword.of("secret"));
+
+        assertThat(RedisSettings.of(new LettuceConnectionFactory(group))).map(server -> server.build().uri())
+                .containsExactly("redis://:***@127.0.0.2:7000/2", "redis://:***@127.0.0.3:7001/2");
+    }
+
+    @Test
+    void jedisAndAServerGivenAsAnyConfigurationDoNotGoToLocalhost() {
+        RedisStandaloneConfiguration server = new RedisStandaloneConfiguration("127.0.0.2", 7000);
+
+        assertThat(uri(new JedisConnectionFactory(server))).isEqualTo("redis://127.0.0.2:7000");
+        assertThat(uri(new LettuceConnectionFactory((RedisConfiguration) server))).isEqualTo("redis://127.0.0.2:7000");
+        assertThat(uri(new JedisConnectionFactory(new RedisClusterConfiguration(List.of("127.0.0.2:7000")))))
+                .isEqualTo("redis-cluster://127.0.0.2:7000");
+    }
+
+    @Test
+    void anyOtherSetUpIsRefused() {
+        assertThatThrownBy(() -> uri(new LettuceConnectionFactory(new RedisSocketConfiguration("redis.sock"))))
+                .hasMessageContaining("RedisSocketConfiguration").hasMessageContaining("define a LeaseStore bean");
+        assertThatThrownBy(() -> uri(new LettuceConnectionFactory(new RedisConfiguration() {})))
+                .hasMessageContaining("highlander.store: Redis is set up with");
+    }
+
+    @Test
+    void ofAStaticListTheLeasesGoToThePrimaryWhereverItIsListed() throws IOException {
+        int primaryPort = freePort();
+        RedisServer primary = RedisServer.newRedisServer().port(primaryPort).setting("save ''").build();
+        primary.start();
+        int replicaPort = freePort();
+        // Its own primary never comes, so that it writes no dump file.
+        RedisServer replica = RedisServer.newRedisServer().port(replicaPort).setting("save ''")
+                .slaveOf("127.0.0.1", freePort()).build();
+        try {
+            replica.start();
+            new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(HighlanderAutoConfiguration.class))
+                    .withPropertyValues("spring.application.name=shop")
+                    .withBean(LettuceConnectionFactory.class, () -> new LettuceConnectionFactory(
+                            new RedisStaticMasterReplicaConfiguration("127.0.0.1", replicaPort).node("127.0.0.1",
+                                    primaryPort)))
+                    .run(context -> assertThat(context.getBean(Ownerships.class).tryTake("lock")).isPresent());
+        } finally {
+            replica.stop();
+            primary.stop();
+        }
+    }
+
+    private static int freePort() throws IOException {
+        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            return free.getLocalPort();
+        }
+    }
+
+    private static String uri(RedisConnectionFactory factory) {
+        return RedisSettings.of(factory).getFirst().build().uri();
     }
 }

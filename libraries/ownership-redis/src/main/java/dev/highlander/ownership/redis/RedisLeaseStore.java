@@ -74,7 +74,6 @@ public final class RedisLeaseStore implements LeaseStore {
     public static RedisLeaseStore open(RedisLeaseStoreConfig config, TimeSource time) {
         RedisLeaseStore store = new RedisLeaseStore(config, time);
         store.link.open();
-        store.wakeUps.open();
         store.sentinels.open();
         return store;
     }
@@ -112,9 +111,20 @@ public final class RedisLeaseStore implements LeaseStore {
         return link.current().thenCompose(servers::info).thenApply(ServerAdvice::read);
     }
 
-    /** Whether wake-ups come at present; without them, leases are polled. */
-    public boolean hearsWakeUps() {
+    /** Whether releases are being received by pub/sub; otherwise leases are polled. The first call, or {@link #changes}, subscribes. */
+    public boolean isSubscribed() {
         return wakeUps.isSubscribed();
+    }
+
+    /**
+     * The former name.
+     *
+     * @deprecated use {@link #isSubscribed}
+     */
+    @Deprecated(since = "0.3.0")
+    @SuppressWarnings("InlineMeSuggester")
+    public boolean hearsWakeUps() {
+        return isSubscribed();
     }
 
     @Override

@@ -1,4 +1,4 @@
-package dev.highlander.ownership.postgres;
+package dev.highlander.ownership.internal;
 
 import dev.highlander.ownership.LeaseAnswer;
 import dev.highlander.ownership.LeaseRequest;
@@ -9,47 +9,60 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * Steps on their way to the database: who asks never blocks, and what is asked while the connections are busy goes together in
  * the next call.
  *
- * <p>Each worker is a virtual thread that runs while there is something to do. A batch is carried out by one worker, in calls of
+ * <p>Each worker has a platform thread while there is something to do: a virtual thread's socket reads go through a poller thread, which
+ * adds two thread switches to each call. A batch is carried out by one worker, in calls of
  * at most {@link #LARGEST_CALL} steps one after the other, so steps on the same lease keep their order.
  */
-final class LeaseQueue {
+public final class LeaseQueue {
     /** Bounds how long the rows of one call stay locked: about 10 ms. */
     static final int LARGEST_CALL = 500;
 
     /** Carries out calls; blocks. One for each connection. */
-    interface Caller {
+    public interface Caller {
         /** Answers the steps in order, or throws why not. */
         List<LeaseAnswer> call(List<LeaseRequest> steps);
     }
 
+    private final String store;
     private final TimeSource time;
     private final int limit;
     private final List<Worker> workers = new ArrayList<>();
+    /** What is discarded after the close has been failed by it. */
+    private final ExecutorService threads = new ThreadPoolExecutor(0, Integer.MAX_VALUE, 10, TimeUnit.SECONDS,
+            new SynchronousQueue<>(), Thread.ofPlatform().daemon().name("lease-call-", 1).factory(),
+            new ThreadPoolExecutor.DiscardPolicy());
     private final ReentrantLock lock = new ReentrantLock();
     // Guarded by lock.
     private final ArrayDeque<Pending> waiting = new ArrayDeque<>();
     private int waitingSteps;
     private boolean closed;
 
-    LeaseQueue(TimeSource time, int limit, List<? extends Caller> callers) {
+    /** A queue for up to {@code limit} steps; {@code store} begins its messages. */
+    public LeaseQueue(String store, TimeSource time, int limit, List<? extends Caller> callers) {
+        this.store = store;
         this.time = time;
         this.limit = limit;
         for (Caller caller : callers) {
-            workers.add(new Worker(caller, workers.size() + 1));
+            workers.add(new Worker(caller));
         }
     }
 
-    CompletionStage<List<LeaseAnswer>> submit(List<LeaseRequest> batch, long patience) {
+    /** Queues a batch, which fails if no worker takes it within {@code timeout} nanoseconds. */
+    public CompletionStage<List<LeaseAnswer>> submit(List<LeaseRequest> batch, long timeout) {
         if (batch.isEmpty()) {
             return CompletableFuture.completedFuture(List.of());
         }
-        Pending pending = new Pending(List.copyOf(batch), time.nanos(), patience, new CompletableFuture<>());
+        Pending pending = new Pending(List.copyOf(batch), time.nanos(), timeout, new CompletableFuture<>());
         Worker idle = null;
         lock.lock();
         try {
@@ -58,7 +71,7 @@ final class LeaseQueue {
             }
             // A batch may be larger than the limit if nothing else waits: it has to go at some time.
             if (waitingSteps > 0 && waitingSteps + batch.size() > limit) {
-                return CompletableFuture.failedFuture(new LeaseStoreException("PostgreSQL lease store: " + waitingSteps
+                return CompletableFuture.failedFuture(new LeaseStoreException(store + ": " + waitingSteps
                         + " steps wait already, expected at most " + limit + "; the database is too slow or away"));
             }
             waiting.addLast(pending);
@@ -80,7 +93,7 @@ final class LeaseQueue {
     }
 
     /** Fails what waits; what is at the database fails or is answered there. */
-    void close() {
+    public void close() {
         List<Pending> left;
         lock.lock();
         try {
@@ -91,11 +104,12 @@ final class LeaseQueue {
         } finally {
             lock.unlock();
         }
+        threads.shutdown();
         left.forEach(pending -> pending.answers.completeExceptionally(closed()));
     }
 
-    private static LeaseStoreException closed() {
-        return new LeaseStoreException("PostgreSQL lease store: closed");
+    private LeaseStoreException closed() {
+        return new LeaseStoreException(store + ": closed");
     }
 
     /** As many batches as fit one call, at least one if any waits; otherwise the worker is idle from now on. */
@@ -118,35 +132,33 @@ final class LeaseQueue {
         return taken;
     }
 
-    private record Pending(List<LeaseRequest> steps, long since, long patience,
+    private record Pending(List<LeaseRequest> steps, long since, long timeout,
             CompletableFuture<List<LeaseAnswer>> answers) {}
 
     /** One thread at a time, which has its caller to itself. */
     private final class Worker {
         private final Caller caller;
-        private final String name;
         /** Guarded by lock. */
         boolean running;
 
-        Worker(Caller caller, int number) {
+        Worker(Caller caller) {
             this.caller = caller;
-            this.name = "lease-call-" + number;
         }
 
         void start() {
-            Thread.ofVirtual().name(name).start(this::run);
+            threads.execute(this::run);
         }
 
         private void run() {
             for (List<Pending> taken = take(this); !taken.isEmpty(); taken = take(this)) {
                 List<Pending> fresh = new ArrayList<>(taken.size());
                 for (Pending pending : taken) {
-                    if (time.nanos() - pending.since <= pending.patience) {
+                    if (time.nanos() - pending.since <= pending.timeout) {
                         fresh.add(pending);
                     } else {
                         pending.answers.completeExceptionally(new LeaseStoreException(
-                                "PostgreSQL lease store: waited for a connection for more than "
-                                        + pending.patience / 1_000_000 + " ms"));
+                                store + ": waited for a connection for more than "
+                                        + pending.timeout / 1_000_000 + " ms"));
                     }
                 }
                 if (!fresh.isEmpty()) {
