@@ -53,6 +53,15 @@ spec:
         !(has((oldObject == null ? object : oldObject).metadata.ownerReferences)
         && (oldObject == null ? object : oldObject).metadata.ownerReferences.exists(owner,
         has(owner.controller) && owner.controller && !owner.apiVersion.startsWith('highlander.plexobject.io/')))
+    # A backup has the epochs of its time. No controller creates an object with Velero's label, or a record under a field manager such
+    # as kubectl's.
+    - name: not-restored
+      expression: >-
+        oldObject != null
+        || !((has(object.metadata.labels) && 'velero.io/restore-name' in object.metadata.labels)
+        || (request.resource.resource == 'workloadrecords'
+        && has(request.options) && request.options != null && has(request.options.fieldManager)
+        && request.options.fieldManager != '' && request.options.fieldManager != 'k8-highlander'))
   variables:
     - name: epoch
       expression: >-

@@ -125,6 +125,12 @@ class FencingTest {
                 create("creation, a higher epoch", ours("9"), "8"),
                 create("creation, many digits", ours("10"), "9"),
                 create("creation, a lower epoch", ours("7"), "8").refused("epoch 7 is stale" + fencedAt("8")),
+                create("restore by Velero", ours("7").with("velero.io/restore-name", "r"), "8"),
+                create("creation by kubectl, a lower epoch", ours("7"), "8").by("kubectl-create")
+                        .refused("epoch 7 is stale" + fencedAt("8")),
+                update("update of what Velero restored", ours("7").with("velero.io/restore-name", "r"),
+                        ours("7").with("velero.io/restore-name", "r").with("a", "b"), "8").by("k8-highlander")
+                        .refused("epoch 7 is stale" + fencedAt("8")),
                 create("creation, a lower epoch, no fence yet", ours("7"), null),
                 create("creation, a lower epoch, a fence without data", ours("7"), ""),
                 create("creation, no epoch", ours(null), "8").refused(missing + fencedAt("8")),
@@ -248,6 +254,16 @@ class FencingTest {
             assertThat(answer.at("/details/kind").asText()).isEqualTo(given.resource);
             assertThat(answer.at("/details/causes/0/message").asText()).isEqualTo(why);
         }
+    }
+
+    @Test
+    void anOldRecordIsAcceptedFromKubectlButNotFromAController() {
+        JsonNode record = object("pods", "a-record", ours("7"), "restored");
+        List<JsonNode> fences = List.of(fence("restored", "8"));
+        assertThat(Stream.of("kubectl-create", "k8-highlander", "").map(manager -> FencingManifests
+                .deny(policies, new Write("highlander.plexobject.io", "workloadrecords", "", manager, record, null),
+                        fences)
+                .isPresent())).containsExactly(false, true, true);
     }
 
     @Test

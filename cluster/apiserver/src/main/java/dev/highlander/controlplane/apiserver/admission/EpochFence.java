@@ -111,7 +111,8 @@ public final class EpochFence implements AdmissionStep {
         String tenant = labels(old).path(TENANT).asText(labels(object).path(TENANT).asText());
         boolean creation = request.operation() == Operation.CREATE;
         boolean shows = creation || request.fieldManager().equals(MANAGER) || !epochOf(object).equals(epochOf(old));
-        if (tenant.isEmpty() || !shows || derived(creation ? object : old)) {
+        if (tenant.isEmpty() || !shows || derived(creation ? object : old)
+                || (creation && restored(request, object))) {
             return;
         }
         for (ObjectNode fence : fences(tenant, cluster)) {
@@ -155,6 +156,12 @@ public final class EpochFence implements AdmissionStep {
             }
         }
         return false;
+    }
+
+    /** Whether a creation comes from a backup: anything by Velero, or a record by a named field manager that is not the controller. */
+    private static boolean restored(AdmissionRequest request, JsonNode object) {
+        return labels(object).has("velero.io/restore-name") || (request.kind().plural().equals("workloadrecords")
+                && !request.fieldManager().isEmpty() && !request.fieldManager().equals(MANAGER));
     }
 
     private static JsonNode labels(JsonNode object) {
