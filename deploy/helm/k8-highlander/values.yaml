@@ -130,6 +130,8 @@ rbac:
   # -- Namespaces in which the controllers may write; reading is always allowed everywhere. Empty: everywhere.
   #    The namespaces of the tenants belong to them by themselves.
   namespaces: []
+  # -- Whether they may get ConfigMaps where they may write, which `restartOnChange` needs.
+  readConfigMaps: false
 crds:
   # -- Whether the controllers may bring the definitions of their custom resources up to date. Helm installs those in the chart's crds
   #    folder, but never changes them; without this an upgrade asks for `kubectl apply --server-side -f` of that folder.

@@ -120,6 +120,12 @@ rules:
   - apiGroups: ["rbac.authorization.k8s.io"]
     resources: ["rolebindings"]
     verbs: ["create"]
+  {{- if .Values.rbac.readConfigMaps }}
+  # For restartOnChange.
+  - apiGroups: [""]
+    resources: ["configmaps"]
+    verbs: ["get"]
+  {{- end }}
   # Completions, schedule positions and last exits.
   - apiGroups: ["highlander.plexobject.io"]
     resources: ["workloadrecords"]

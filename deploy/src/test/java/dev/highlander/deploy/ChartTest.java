@@ -71,6 +71,16 @@ class ChartTest {
         assertThat(HelmRelease.CHART.resolve("Chart.yaml")).content().contains("appVersion: " + Version.text() + "\n");
     }
 
+    @Test
+    void configMapsCanBeReadOnlyOnRequest() {
+        String rule = "resources: [\"configmaps\"]\n    verbs: [\"get\"]";
+        HelmRelease release = HelmRelease.install(cluster, "reads", "system-reads", Map.of());
+        assertThat(release.manifestText()).doesNotContain(rule);
+
+        release.upgrade(Map.of("rbac.readConfigMaps", "true"));
+        assertThat(release.manifestText()).contains(rule);
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             console.existingSecret=tokens redis.addr=redis:6379 redis.password=secret

@@ -39,7 +39,7 @@ final class WorkloadRoutes {
     private static final Logger log = LoggerFactory.getLogger(WorkloadRoutes.class);
     private static final String NAME = "([a-z0-9][-a-z0-9.]*(?:/[a-z0-9][-a-z0-9.]*)?)";
     private static final Pattern ORDER = Pattern
-            .compile("/api/workloads/" + NAME + "/(suspend|resume|restart|run|switchover)");
+            .compile("/api/workloads/" + NAME + "/(suspend|resume|restart|run|backfill|switchover)");
     private static final Pattern DETAIL = Pattern.compile("/api/workloads/" + NAME + "/detail");
     private static final Pattern LOG = Pattern.compile("/api/logs/" + NAME);
     private static final Pattern TEXT = Pattern.compile("[a-z0-9][-a-z0-9.]{0,252}");
@@ -110,9 +110,12 @@ final class WorkloadRoutes {
         String order = order(path).toUpperCase(Locale.ROOT);
         try {
             WorkloadControl.Name name = find(ORDER, path, query);
-            String said = order.equals("SWITCHOVER")
-                    ? control.switchover(name, text(query, "to"))
-                    : control.carryOut(WorkloadControl.Order.valueOf(order), name);
+            String said = switch (order) {
+                case "SWITCHOVER" -> control.switchover(name, text(query, "to"));
+                case "BACKFILL" -> control.backfill(name, requiredTime(query, "from"), requiredTime(query, "to"),
+                        flag(query, "force"));
+                default -> control.carryOut(WorkloadControl.Order.valueOf(order), name);
+            };
             log.info("event=order order={} workload=\"{}\" said=\"{}\"", order, name, said);
             Map<String, Object> done = new LinkedHashMap<>();
             done.put("type", name.kind().type());
@@ -171,13 +174,22 @@ final class WorkloadRoutes {
     private static WorkloadControl.LogPart part(Fields query) {
         return new WorkloadControl.LogPart(text(query, "pod"), text(query, "container"), flag(query, "previous"),
                 number(query, "tail"), number(query, "sinceSeconds"),
-                read(query, "sinceTime", "a time such as 2026-03-14T12:00:00Z", text -> {
-                    try {
-                        return Optional.of(Instant.parse(text));
-                    } catch (DateTimeParseException e) {
-                        return Optional.empty();
-                    }
-                }), flag(query, "timestamps"));
+                time(query, "sinceTime"), flag(query, "timestamps"));
+    }
+
+    private static Optional<Instant> time(Fields query, String name) {
+        return read(query, name, "a time such as 2026-03-14T12:00:00Z", text -> {
+            try {
+                return Optional.of(Instant.parse(text));
+            } catch (DateTimeParseException e) {
+                return Optional.empty();
+            }
+        });
+    }
+
+    private static Instant requiredTime(Fields query, String name) {
+        return time(query, name).orElseThrow(() -> new Unanswerable(400,
+                "the parameter " + name + " is missing; expected a time such as 2027-03-01T02:00:00Z"));
     }
 
     private static Optional<String> text(Fields query, String name) {

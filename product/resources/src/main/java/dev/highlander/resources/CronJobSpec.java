@@ -15,9 +15,15 @@ public record CronJobSpec(@Inline PodTemplate template,
         @Field(doc = "The schedule: five cron fields, or a macro such as @hourly.", presence = Field.Presence.REQUIRED, format = Format.CRON) String schedule,
         @Field(doc = "Time zone of the schedule, such as Europe/Berlin; the controller's by default.", format = Format.TIME_ZONE) Optional<String> timeZone,
         @Field(doc = "What happens when a run is due while the previous one is still active.", byDefault = "Forbid") ConcurrencyPolicy concurrencyPolicy,
-        @Inline RunLimits limits)
+        @Inline RunLimits limits,
+        @Field(doc = "Which times run after an outage or a long run: the Latest, by default, or All of them in order.") Optional<CatchUpPolicy> catchUpPolicy)
         implements
             WorkloadSpec {
+    /** With the default catch-up policy. */
+    public CronJobSpec(PodTemplate template, String schedule, Optional<String> timeZone,
+            ConcurrencyPolicy concurrencyPolicy, RunLimits limits) {
+        this(template, schedule, timeZone, concurrencyPolicy, limits, Optional.empty());
+    }
 
     /** With the default limits. */
     public CronJobSpec(PodTemplate template, String schedule, Optional<String> timeZone,

@@ -48,7 +48,25 @@ public record PodTemplate(
         @Field(doc = "Node affinity, pod affinity and pod anti-affinity.") Optional<Affinity> affinity,
         @Field(doc = "Whether the workload is suspended.", byDefault = "false") boolean suspend,
         @Field(doc = "A whole PodTemplateSpec. The short fields are merged over it; the main container is the one named main, else the first.") Optional<PodTemplateSpec> template,
-        @Field(doc = "Makes the workload hold a lease itself, so that it fails over from a lost node and never runs twice.") Optional<Guard> guard) {
+        @Field(doc = "Makes the workload hold a lease itself, so that it fails over from a lost node and never runs twice.") Optional<Guard> guard,
+        @Field(doc = "Whether its pods are replaced when a ConfigMap that they use changes; false by default. Cron runs always see the current content.") Optional<Boolean> restartOnChange) {
+    /** Without {@code restartOnChange}. */
+    public PodTemplate(String image, Optional<Script> script, List<String> command, List<String> args,
+            Map<String, String> env, List<EnvSource> envFrom,
+            ResourceAmounts resources, List<String> configMaps, List<String> secrets, Map<String, String> labels,
+            Map<String, String> annotations,
+            Map<String, String> nodeSelector, Optional<RestartPolicy> restartPolicy, List<Port> ports,
+            List<Sidecar> sidecars,
+            Duration terminationGracePeriod, Optional<SecurityContext> securityContext,
+            Optional<String> serviceAccountName,
+            List<PullSecret> imagePullSecrets, List<Toleration> tolerations, Optional<Affinity> affinity,
+            boolean suspend,
+            Optional<PodTemplateSpec> template, Optional<Guard> guard) {
+        this(image, script, command, args, env, envFrom, resources, configMaps, secrets, labels, annotations,
+                nodeSelector, restartPolicy, ports, sidecars,
+                terminationGracePeriod, securityContext, serviceAccountName, imagePullSecrets, tolerations, affinity,
+                suspend, template, guard, Optional.empty());
+    }
 
     /** Short fields only. */
     public PodTemplate(String image, Optional<Script> script, List<String> command, List<String> args,
@@ -96,6 +114,6 @@ public record PodTemplate(
         together.putAll(more);
         return new PodTemplate(image, script, command, args, env, envFrom, resources, configMaps, secrets, labels,
                 together, nodeSelector, restartPolicy, ports, sidecars, terminationGracePeriod, securityContext,
-                serviceAccountName, imagePullSecrets, tolerations, affinity, stopped, template, guard);
+                serviceAccountName, imagePullSecrets, tolerations, affinity, stopped, template, guard, restartOnChange);
     }
 }

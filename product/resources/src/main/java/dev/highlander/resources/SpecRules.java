@@ -66,7 +66,12 @@ final class SpecRules {
                 checkHealth(template, persistent.healthCheckPath(), persistent.healthCheckPort());
             case ProcessSpec ignored -> {
             }
-            case CronJobSpec ignored -> {
+            case CronJobSpec cron -> {
+                if (cron.catchUpPolicy().equals(Optional.of(CatchUpPolicy.All))
+                        && cron.concurrencyPolicy() == ConcurrencyPolicy.Replace) {
+                    refuse("catchUpPolicy", "All",
+                            "each run would replace the one before; set concurrencyPolicy to Forbid or Allow");
+                }
             }
         }
         return fine;

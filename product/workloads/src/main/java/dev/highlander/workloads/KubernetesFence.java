@@ -4,6 +4,8 @@ import dev.highlander.ownership.Epoch;
 import dev.highlander.ownership.Fence;
 import dev.highlander.ownership.HolderId;
 import dev.highlander.ownership.LeaseName;
+import dev.highlander.workloads.internal.apply.ApiErrors;
+import dev.highlander.workloads.internal.apply.StaleEpochException;
 import dev.highlander.workloads.render.Marks;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
@@ -53,7 +55,7 @@ public final class KubernetesFence implements Fence {
                 answer.completeExceptionally(new IllegalStateException(
                         (e.getCode() > 0 ? "the cluster refuses" : "no response about") + " ConfigMap " + namespace
                                 + "/"
-                                + name() + ", in which a new owner shows its epoch: " + WorkloadReconciler.words(e),
+                                + name() + ", in which a new owner shows its epoch: " + ApiErrors.message(e),
                         e));
             } catch (RuntimeException e) {
                 answer.completeExceptionally(e);
@@ -62,7 +64,13 @@ public final class KubernetesFence implements Fence {
         return answer;
     }
 
-    private Answer raiseNow(HolderId holder, Epoch epoch) {
+    /** The highest epoch, or 0 if there is no fence. Waits for the API server. */
+    public Epoch current() {
+        return epochOf(client.configMaps().inNamespace(namespace).withName(name()).get());
+    }
+
+    /** As {@link #raise}, but waits for the API server. */
+    public Answer raiseNow(HolderId holder, Epoch epoch) {
         for (int i = 0; i < MOST_TRIES; i++) {
             ConfigMap seen = client.configMaps().inNamespace(namespace).withName(name()).get();
             Epoch highest = epochOf(seen);

@@ -1,184 +1,110 @@
 package dev.highlander.workloads;
 
 import dev.highlander.ownership.time.TimeSource;
-import dev.highlander.reconcile.Controller;
-import dev.highlander.reconcile.Events;
-import dev.highlander.reconcile.Outcome;
 import dev.highlander.resources.Workload;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.custom.WorkloadResource;
-import dev.highlander.workloads.guard.LeaseWatch;
-import dev.highlander.workloads.history.HolderHistory;
+import dev.highlander.workloads.internal.ControllerContext;
+import dev.highlander.workloads.internal.LeaderTerm;
+import dev.highlander.workloads.internal.apply.RecordStore;
+import dev.highlander.workloads.internal.cron.CronStrategy;
+import dev.highlander.workloads.internal.desired.Rendering;
+import dev.highlander.workloads.internal.snapshot.Snapshot;
+import dev.highlander.workloads.internal.status.UnknownStatus;
 import dev.highlander.workloads.render.Marks;
 import io.fabric8.kubernetes.api.model.ObjectReference;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.EnumSet;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
-import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The singleton controller. It looks on from its start, so that its view is warm, and acts from {@link #lead} to {@link #standDown}.
+ * The singleton controller. It is a standby with a warm informer cache from its start, and reconciles from {@link #lead} to {@link #standDown}.
  *
- * <p>Thread-safe. Closing stops acting and looking on; pods keep running.
+ * <p>Thread-safe. Pods keep running when it is closed.
  */
 public final class WorkloadController implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(WorkloadController.class);
-
     private static final Duration FIRST_SYNC = Duration.ofSeconds(1);
     private static final Duration SYNC_TIMEOUT = Duration.ofSeconds(10);
 
-    private final KubernetesClient client;
-    private final WorkloadSettings settings;
-    private final InstantSource clock;
-    private final TimeSource time;
+    /** Empty on a standby. */
+    private volatile Optional<LeaderTerm> term = Optional.empty();
+    private final Thread warmUp = Thread.ofVirtual().name("workloads-warm-up").unstarted(this::warmUp);
     private final WorkloadListener listener;
-    private final Stopwatch stopwatch;
-    private final HolderHistory holders;
-    private final WorkloadView view;
-    private final DesiredStates desiredStates;
-    private final Ledger ledger;
-    private final ObjectLedger objectLedger;
-    private final PendingWrites pending;
-    private final Predecessors predecessors;
-    private final WorkloadObserver observer;
-    private final WorkloadOrders orders;
-    private final Renderings renderings;
-    private final Records records;
-    private final GuardStates guards;
-    private final LeaseWatch leases;
-    private final ProcessPlanner processPlanner;
-    private final ObjectPlanner objectPlanner;
-    private final Thread onlooker = Thread.ofVirtual().name("workloads-onlooker").unstarted(this::lookOn);
-    /** Set while this controller acts. */
-    private final AtomicReference<@Nullable Acting> acting = new AtomicReference<>();
+    private final ControllerContext context;
 
     private WorkloadController(KubernetesClient client, WorkloadSettings settings, InstantSource clock, TimeSource time,
             WorkloadListener listener) {
-        this.client = client;
-        this.settings = settings;
-        this.clock = clock;
-        this.time = time;
         this.listener = listener;
-        this.stopwatch = new Stopwatch(time, listener);
-        this.ledger = new Ledger(time);
-        this.objectLedger = new ObjectLedger(time);
-        this.guards = new GuardStates(new SuspectNodes(clock));
-        this.leases = new LeaseWatch(client, time);
-        this.holders = new HolderHistory(leases, settings.identity().tenant(), clock);
-        this.view = new WorkloadView(client, settings, holders, this::concern);
-        this.desiredStates = new DesiredStates(view);
-        this.pending = new PendingWrites(view);
-        this.renderings = new Renderings(settings.identity(), settings.guardImage());
-        this.predecessors = new Predecessors(view, desiredStates, renderings);
-        this.records = new Records(view, settings.identity().tenant(), listener::recorded);
-        this.objectPlanner = new ObjectPlanner(view, objectLedger, pending, predecessors, renderings,
-                settings.identity(), records);
-        this.processPlanner = new ProcessPlanner(view, ledger, pending, predecessors, renderings, settings.identity(),
-                records, guards);
-        this.observer = new WorkloadObserver(desiredStates, processPlanner, objectPlanner, predecessors, renderings,
-                clock);
-        this.orders = new WorkloadOrders(client, desiredStates, view, clock);
+        this.context = new ControllerContext(client, settings, clock, time, listener, this::changed);
     }
 
     /**
-     * Starts looking on.
+     * Starts a standby.
      *
-     * @param client reaches the API server; stays the caller's
+     * @param client stays the caller's
      * @param configured the workloads of the config file
-     * @param clock the time of day that stands in statuses and events
+     * @param clock the time of day for schedules, statuses and events
      * @param time the clock for delays
-     * @param listener told what this controller does and sees
      */
     public static WorkloadController start(KubernetesClient client, WorkloadSettings settings,
-            List<Workload> configured,
-            InstantSource clock, TimeSource time, WorkloadListener listener) {
+            List<Workload> configured, InstantSource clock,
+            TimeSource time, WorkloadListener listener) {
         WorkloadController controller = new WorkloadController(client, settings, clock, time, listener);
         controller.configure(configured);
-        controller.onlooker.start();
+        controller.warmUp.start();
         return controller;
     }
 
-    /** Looks at everything once before it matters: who takes over then finds most of the work done, and the code for it loaded. */
-    private void lookOn() {
-        try {
-            if (!view.awaitSync(FIRST_SYNC)) {
-                Records.installDefinition(client);
-            }
-            while (!view.awaitSync(SYNC_TIMEOUT)) {
-                log.debug("looks on when the first lists are here");
-            }
-            holders.synced(desiredStates::mentions);
-            renderings.detectVersion(client);
-            Set<WorkloadKind> rehearsed = EnumSet.noneOf(WorkloadKind.class);
-            for (WorkloadKey key : desiredStates.keys()) {
-                if (acting.get() != null || Thread.interrupted()) {
-                    return;
-                }
-                observer.report(key);
-                if (rehearsed.add(key.kind())) {
-                    Stream.concat(view.mainOf(key), view.resource(key).stream())
-                            .forEach(object -> Applier.rehearse(client, object));
-                }
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt(); // closed
-        }
-    }
-
-    /** Whether the view holds everything; until then nothing is done. */
+    /** Whether the informer cache has synced; nothing is reconciled before. */
     public boolean synced() {
-        return view.synced();
+        return context.informers.synced();
     }
 
-    /** Takes a new set of configured workloads in place of the last: new ones are started, changed ones replaced, others stopped. */
+    /** Replaces the workloads of the config file. */
     public void configure(List<Workload> configured) {
-        predecessors.configure(configured).forEach(this::concern);
+        context.predecessors.configure(configured).forEach(this::changed);
         listener.changed();
     }
 
-    /** Whether what an entry of a config file once made is removed if no entry here wants it, as it is by default. If not, it is left as it is. */
+    /** Whether objects from a config file are removed when this controller's has no entry for them, as they are by default. */
     public void pruneFileWorkloads(boolean prune) {
-        desiredStates.pruneFileWorkloads(prune);
-        view.present().forEach(predecessors::note);
+        context.desired.pruneFileWorkloads(prune);
+        context.cache.present().forEach(context.predecessors::note);
         recheck(_ -> true);
     }
 
     /** Which processes have completed and how far cron jobs have come, as short opaque texts by workload, for {@link #importRunRecords} in another cluster. */
     public Map<String, String> runRecords() {
-        return records.export();
+        return context.records.export();
     }
 
     /** Takes the {@link #runRecords} of another cluster, before {@link #lead}. For each workload the newer record counts. */
     public void importRunRecords(Map<String, String> exported) {
-        records.importFrom(exported);
+        context.records.importFrom(exported);
     }
 
     /** Whether any custom resource is this tenant's. */
     public boolean hasResources() {
-        return view.resources().anyMatch(view::isOurs);
+        return context.cache.resources().anyMatch(context.cache::isOurs);
     }
 
     /** While no controller of the tenant leads, {@link #reports} show every status as unknown. */
     public void leaderless(boolean nobodyLeads) {
-        observer.leaderless(nobodyLeads);
+        context.statuses.leaderless(nobodyLeads);
         listener.changed();
     }
 
@@ -188,286 +114,174 @@ public final class WorkloadController implements AutoCloseable {
      * @param stillLeaderless asked before each write
      */
     public void markStatusUnknown(BooleanSupplier stillLeaderless) {
-        view.resources().filter(view::isOurs).takeWhile(_ -> acting.get() == null && stillLeaderless.getAsBoolean())
-                .forEach(resource -> UnknownStatus.write(client, resource, clock.instant()));
+        context.cache.resources().filter(context.cache::isOurs)
+                .takeWhile(_ -> term.isEmpty() && stillLeaderless.getAsBoolean())
+                .forEach(resource -> UnknownStatus.write(context.client, resource, context.clock.instant()));
     }
 
     /**
-     * Begins to act, as the owner. Returns at once; work begins when the view is complete.
+     * Becomes the leader. Returns at once; reconciling starts when the cache has synced.
      *
-     * @throws IllegalStateException it acts already
+     * @throws IllegalStateException if it leads already
      */
     public synchronized void lead(Authority authority) {
-        if (acting.get() != null) {
+        if (term.isPresent()) {
             throw new IllegalStateException("leads already; stand down before leading with epoch " + authority.epoch());
         }
-        Acting next = new Acting(authority);
-        observer.leading(true);
-        acting.set(next);
-        next.begin();
+        LeaderTerm next = new LeaderTerm(context, authority, this::changed);
+        context.statuses.leading(true);
+        term = Optional.of(next);
+        next.start();
     }
 
     /**
-     * Begins to end every workload of the tenant in this cluster, because they are to run in another. What is configured stays so, and is wanted
-     * again by the next to {@link #lead}. Claims of persistent sets stay.
+     * Leads only to stop every workload of the tenant in this cluster, because they are to run in another. The next {@link #lead} starts them again.
+     * Claims of persistent sets stay.
      *
-     * @throws IllegalStateException it acts already
+     * @throws IllegalStateException if it leads already
      */
     public synchronized void evacuate(Authority authority) {
-        desiredStates.evacuate(true);
+        context.desired.evacuate(true);
         lead(authority);
     }
 
-    /** Looks anew at some workloads, because they have just come to this owner. Without effect while this controller does not act. */
+    /** Reconciles some workloads again, because they have just come to this leader. No effect on a standby. */
     public void recheck(Predicate<WorkloadKey> some) {
-        Acting now = acting.get();
-        if (now != null) {
-            Stream.of(desiredStates.keys().stream(), view.present(), view.recorded()).flatMap(keys -> keys).filter(some)
-                    .distinct()
-                    .forEach(now.controller::enqueue);
-        }
+        term.ifPresent(leader -> context.allKeys().filter(some).distinct().forEach(leader.queue()::enqueue));
     }
 
-    /** Every workload that is wanted, whoever looks after it. */
+    /** Every desired workload, whichever controller reconciles it. */
     public Set<WorkloadKey> workloads() {
-        return desiredStates.keys();
+        return context.desired.keys();
     }
 
-    /** How many workloads wait for a turn; zero while this controller only looks on. */
+    /** The length of the work queue; zero on a standby. */
     public int waiting() {
-        Acting now = acting.get();
-        return now == null ? 0 : now.controller.metrics().ready();
+        return term.map(leader -> leader.queue().metrics().ready()).orElse(0);
     }
 
-    /** Whether there is anything of the tenant's workloads in this cluster, as far as the view shows. */
+    /** Whether the cache shows an object of the tenant's workloads, or has not synced. */
     public boolean occupied() {
-        return !view.synced() || view.present().findAny().isPresent();
+        return !synced() || context.cache.present().findAny().isPresent();
     }
 
-    /** Whether there is no pod of the tenant's workloads in this cluster, by the API server's own word. */
+    /** Whether the API server confirms that the tenant has no pod in this cluster. */
     public boolean vacant() {
-        return !occupied() && client.pods().inAnyNamespace().withLabel(Marks.MANAGED_BY, Marks.MANAGER)
-                .withLabel(Marks.TENANT, settings.identity().tenant()).list().getItems().isEmpty();
+        return !occupied() && context.client.pods().inAnyNamespace().withLabel(Marks.MANAGED_BY, Marks.MANAGER)
+                .withLabel(Marks.TENANT, context.settings.identity().tenant()).list().getItems().isEmpty();
     }
 
-    /** Stops acting and waits for what is being written. Pods keep running. Idempotent. */
+    /** Becomes a standby again, after the writes in flight. Pods keep running. Idempotent. */
     public synchronized void standDown() {
-        Acting ending = acting.getAndSet(null);
-        if (ending != null) {
-            ending.close();
-            guards.clear();
-            observer.leading(false);
-
-            desiredStates.evacuate(false);
+        term.ifPresent(leader -> {
+            term = Optional.empty();
+            leader.close();
+            context.guards.clear();
+            context.statuses.leading(false);
+            context.desired.evacuate(false);
             listener.changed();
-        }
+        });
     }
 
-    /** How every workload stands, in the order of their keys; complete only once {@link #synced}. */
+    /** The status of every workload, in the order of their keys; complete only once {@link #synced}. */
     public List<WorkloadReport> reports() {
-        return desiredStates.keys().stream().map(observer::report).toList();
+        return workloads().stream().map(context::report).toList();
     }
 
-    /** The same of the workloads with one name, in any namespace. */
+    /** The same for the workloads with one name, in any namespace. */
     public List<WorkloadReport> reports(String name) {
-        return desiredStates.unsortedKeys().filter(key -> key.name().equals(name)).distinct().sorted()
-                .map(observer::report).toList();
+        return context.desired.unsortedKeys().filter(key -> key.name().equals(name)).distinct().sorted()
+                .map(context::report).toList();
     }
 
     /** Everything that is known of one workload, from memory. */
     public WorkloadInspection inspect(WorkloadKey key) {
-        return new WorkloadInspection(observer.report(key),
-                desiredStates.of(key) instanceof DesiredState.Run(Workload workload)
-                        ? workload.spec()
-                        : Optional.empty(),
-                view.podsOf(key),
-                observer.look(key, Long.MAX_VALUE).plan() instanceof Plan.OfObjects plan
-                        ? plan.cron()
-                        : Optional.empty(),
-                records.history(key).lastExit(), holders.of(key));
+        Snapshot snapshot = context.snapshots.readOrBare(key, OptionalLong.empty());
+        return new WorkloadInspection(context.report(key), snapshot.rendering().map(Rendering::spec),
+                snapshot.observed().pods(),
+                CronStrategy.state(snapshot), snapshot.history().lastExit(), context.holders.of(key));
     }
 
-    /**
-     * Whether an object is this tenant's, or was made for a workload of it; complete only once {@link #synced}. What is gone, or of a kind that is not
-     * looked at, is told by its name.
-     */
+    /** Whether an object is this tenant's, or was created for one of its workloads. An object that is not cached is judged by its name. */
     public boolean concerns(ObjectReference about) {
-        return view.tenantOf(about).map(settings.identity().tenant()::equals)
-                .orElseGet(() -> desiredStates.isNamedAfterOne(about));
+        return context.cache.tenantOf(about).map(context.settings.identity().tenant()::equals)
+                .orElseGet(() -> context.desired.isNamedAfterWorkload(about));
     }
 
     /** The custom resources that this tenant neither serves nor takes a spec from. */
     public List<WorkloadResource> foreignResources() {
-        return view.resources()
-                .filter(resource -> !view.isOurs(resource) && desiredStates.referrers(resource.key()).isEmpty())
+        return context.cache.resources().filter(
+                resource -> !context.cache.isOurs(resource) && context.desired.referrers(resource.key()).isEmpty())
                 .toList();
     }
 
-    /** Every pod that this tenant's controllers made. */
+    /** Every pod of this tenant. */
     public List<Pod> pods() {
-        return view.pods().toList();
+        return context.cache.pods().toList();
     }
 
-    /** What operators may ask of single workloads, whether this controller acts or only looks on. */
+    /** Operator commands, which a standby accepts too. */
     public WorkloadOrders orders() {
-        return orders;
+        return new WorkloadOrders(context);
     }
 
-    /** What the pods of workloads have written. */
+    /** The logs of workloads. */
     public WorkloadLogs logs() {
-        return new WorkloadLogs(client, view, records);
+        return new WorkloadLogs(context.client, context.cache, context.records);
     }
 
-    /** How many workloads failed at their last turn; zero while this controller only looks on. */
+    /** How many workloads failed their last reconciliation; zero on a standby. */
     public int failing() {
-        Acting now = acting.get();
-        return now == null ? 0 : now.controller.failing();
+        return term.map(leader -> leader.queue().failing()).orElse(0);
     }
 
     /** Why one of the {@link #failing} workloads fails; empty if none does. */
     public Optional<String> failure() {
-        Acting now = acting.get();
-        return now == null
-                ? Optional.empty()
-                : now.failures.entrySet().stream().findFirst().map(entry -> entry.getKey() + ": " + entry.getValue());
+        return term.flatMap(LeaderTerm::failure);
     }
 
     @Override
     public void close() {
-        onlooker.interrupt();
+        warmUp.interrupt();
         standDown();
-        view.close();
-        leases.close();
+        context.close();
     }
 
-    /** Something about a key has changed. The view calls this while it is still being built: nobody acts then. */
-    private void concern(WorkloadKey key) {
-        Acting now = acting.get();
-        if (now != null) {
-            predecessors.note(key);
-            now.controller.enqueue(key);
-            desiredStates.referrers(key).forEach(now.controller::enqueue);
-
+    /** Plans every workload once, so that a takeover finds the renderings cached and the classes loaded. */
+    private void warmUp() {
+        try {
+            if (!context.informers.awaitSync(FIRST_SYNC)) {
+                RecordStore.installDefinition(context.client);
+            }
+            while (!context.informers.awaitSync(SYNC_TIMEOUT)) {
+                log.debug("waiting for the informer cache");
+            }
+            context.holders.synced(context.desired::isDeclared);
+            context.renderings.detectVersion(context.client);
+            Set<WorkloadKind> loaded = EnumSet.noneOf(WorkloadKind.class);
+            for (WorkloadKey key : workloads()) {
+                if (term.isPresent() || Thread.interrupted()) {
+                    return;
+                }
+                context.report(key);
+                if (loaded.add(key.kind())) {
+                    // The first serialization of a type takes a tenth of a second.
+                    Stream.concat(context.cache.mainObjectsOf(key), context.cache.resource(key).stream())
+                            .forEach(context.client.getKubernetesSerialization()::clone);
+                }
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt(); // closed
         }
+    }
+
+    /** Informers call this before {@link #context} is set, but there is no term by then. */
+    private void changed(WorkloadKey key) {
+        term.ifPresent(leader -> {
+            context.predecessors.note(key);
+            leader.queue().enqueue(key);
+            context.desired.referrers(key).forEach(leader.queue()::enqueue);
+        });
         listener.changed();
-    }
-
-    /** One term of office. */
-    private final class Acting implements AutoCloseable {
-        private final Events events;
-        private final Controller<WorkloadKey> controller;
-        private final GuardSupervisor guardSupervisor;
-        private final Thread starter;
-        private final long epoch;
-        private final Map<WorkloadKey, String> failures = new ConcurrentSkipListMap<>();
-
-        Acting(Authority authority) {
-            epoch = authority.epoch();
-            events = new Events(client, "k8-highlander", null, clock, time);
-            Applier applier = new Applier(client, authority, settings);
-            Reporter reporter = new Reporter(observer, applier, events, stopwatch, guards, clock);
-            PodSupervisor supervisor = new PodSupervisor(client, applier, reporter,
-                    new CronExecutor(applier, objectPlanner, records, reporter, stopwatch, clock), guards, clock);
-            guardSupervisor = new GuardSupervisor(view, leases, applier, reporter, guards, listener,
-                    WorkloadController.this::concern, time, clock);
-            WorkloadReconciler reconciler = new WorkloadReconciler(observer, applier, reporter,
-                    new ProcessExecutor(applier, processPlanner, ledger, pending, reporter, stopwatch, records),
-                    new ObjectExecutor(applier, objectLedger, pending, reporter, stopwatch, supervisor),
-                    new HistoryKeeper(applier, records, new ExitRecorder(client, view), desiredStates),
-                    new GuardProvisioner(view, desiredStates, renderings, records, applier, guards, time),
-                    guardSupervisor, predecessors,
-                    stopwatch, this::superseded);
-            controller = Controller.named("workloads").<WorkloadKey>reconciler(key -> {
-                try {
-                    Outcome outcome = authority.turn(key, () -> reconciler.reconcile(key));
-                    failures.remove(key);
-                    return outcome;
-                } catch (RuntimeException e) {
-                    failures.put(key,
-                            e instanceof KubernetesClientException refusal
-                                    ? WorkloadReconciler.words(refusal)
-                                    : e.toString());
-                    throw e;
-                } finally {
-                    listener.changed();
-                }
-            }).workers(settings.workers()).time(time).build();
-            starter = Thread.ofVirtual().name("workloads-start").unstarted(this::start);
-        }
-
-        void begin() {
-            leases.subscribe(guardSupervisor);
-            starter.start();
-        }
-
-        private void start() {
-            try {
-                while (!view.awaitSync(SYNC_TIMEOUT)) {
-                    log.warn(
-                            "epoch={} waits for the first lists of custom resources, pods, what makes them, and what operators have told; are the definitions installed, and may it list?",
-                            epoch);
-                }
-                renderings.detectVersion(client);
-                predecessors.beginTerm().forEach(controller::enqueue);
-                log.info("epoch={} leads tenant={}", epoch, settings.identity().tenant());
-                controller.start();
-                verify();
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt(); // the term ended before it began
-            } catch (IllegalStateException e) {
-                log.debug("epoch={} ended before it began: {}", epoch, e.getMessage());
-            }
-        }
-
-        /**
-         * Gives everybody a turn, and first those who need more than the new epoch: what has failed while nobody led must not wait behind thousands that run
-         * well. Nothing that grows with their number comes before the first turn.
-         */
-        private void verify() {
-            long began = time.nanos();
-            Set<WorkloadKey> all = new HashSet<>();
-            List<WorkloadKey> calm = new ArrayList<>();
-            List<WorkloadKey> troubled = new ArrayList<>();
-            Consumer<WorkloadKey> look = key -> {
-                if (!isCalm(key)) {
-                    troubled.add(key);
-                    controller.enqueue(key);
-                } else if (controller.metrics().ready() > 0) {
-                    calm.add(key);
-                } else {
-                    controller.enqueue(key);
-                }
-            };
-            desiredStates.unsortedKeys().filter(all::add).forEach(look);
-            Stream.concat(view.present(), view.recorded()).filter(all::add).forEach(look);
-            calm.forEach(controller::enqueue);
-            Duration took = time.since(began);
-            log.info("epoch={} has looked at workloads={} in {} ms, not as wanted={}", epoch, all.size(),
-                    took.toMillis(), troubled.size());
-            listener.verified(all.size(), troubled.size(), took);
-        }
-
-        private boolean isCalm(WorkloadKey key) {
-            try {
-                return observer.look(key, epoch).plan().calm();
-            } catch (RuntimeException e) {
-                log.debug("workload=\"{}\" can't be looked at, as its turn will tell: {}", key, e.toString());
-                return false;
-            }
-        }
-
-        /** The tenant's fence has refused this term: from now on it only looks on, until it is told that the term is over. */
-        private void superseded(StaleEpochException refusal) {
-            observer.leading(false);
-            listener.superseded(epoch, refusal.fenced(), String.valueOf(refusal.getMessage()));
-        }
-
-        @Override
-        public void close() {
-            starter.interrupt();
-            leases.unsubscribe(guardSupervisor);
-            controller.close();
-            events.close();
-        }
     }
 }

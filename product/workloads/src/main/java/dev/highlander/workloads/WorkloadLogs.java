@@ -4,6 +4,8 @@ import dev.highlander.guard.agent.PodLayout;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.custom.RunHistory;
+import dev.highlander.workloads.internal.apply.RecordStore;
+import dev.highlander.workloads.internal.cache.InformerCache;
 import dev.highlander.workloads.report.PodFacts;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -24,13 +26,13 @@ import java.util.stream.Stream;
 public final class WorkloadLogs {
 
     private final KubernetesClient client;
-    private final WorkloadView view;
-    private final Records records;
+    private final InformerCache cache;
+    private final RecordStore records;
 
-    WorkloadLogs(KubernetesClient client, WorkloadView view, Records records) {
+    WorkloadLogs(KubernetesClient client, InformerCache cache, RecordStore records) {
         this.records = records;
         this.client = client;
-        this.view = view;
+        this.cache = cache;
     }
 
     /**
@@ -64,9 +66,9 @@ public final class WorkloadLogs {
      */
     public Log open(WorkloadKey key, Part part) {
         List<Pod> pods = key.kind() == WorkloadKind.PROCESS
-                ? Stream.concat(view.pod(key).stream(), view.podsOf(key).stream()).distinct()
+                ? cache.podsOf(key).stream().sorted(Comparator.comparing(pod -> pod.getMetadata().getName()))
                         .sorted(Comparator.comparing(pod -> !new PodFacts(pod).ready())).toList()
-                : view.podsOf(key).stream()
+                : cache.podsOf(key).stream()
                         .sorted(Comparator.comparing((Pod pod) -> new PodFacts(pod).label(PodLayout.ROLE_LABEL))
                                 .thenComparing(pod -> String.valueOf(pod.getMetadata().getCreationTimestamp()))
                                 .reversed())

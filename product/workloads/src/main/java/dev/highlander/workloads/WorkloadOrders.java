@@ -9,52 +9,67 @@ import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.custom.CustomResources;
 import dev.highlander.resources.custom.WorkloadResource;
-import dev.highlander.workloads.Interventions.Intervention;
+import dev.highlander.workloads.cron.CronState;
 import dev.highlander.workloads.cron.Run;
 import dev.highlander.workloads.guard.Switchover;
-import dev.highlander.workloads.render.Marks;
+import dev.highlander.workloads.internal.ControllerContext;
+import dev.highlander.workloads.internal.apply.ApiReader;
+import dev.highlander.workloads.internal.cache.InformerCache;
+import dev.highlander.workloads.internal.cron.Backfill;
+import dev.highlander.workloads.internal.desired.DesiredState;
+import dev.highlander.workloads.internal.desired.DesiredStates;
+import dev.highlander.workloads.internal.desired.Overrides;
+import dev.highlander.workloads.internal.plan.Planner;
+import dev.highlander.workloads.internal.snapshot.Scope;
+import dev.highlander.workloads.render.MarkedObject;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import java.io.IOException;
+import java.time.Instant;
 import java.time.InstantSource;
+import java.time.ZoneId;
+import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
 
 /**
- * What operators ask of single workloads.
+ * Operator commands for single workloads. Any controller of the tenant accepts them: it changes the desired state, in the custom resource or in a
+ * ConfigMap for an entry of the config file, and the leader reconciles that.
  *
- * <p>Any controller of the tenant can be asked: it writes down what is wanted, in the custom resource or for an entry of the config file in
- * {@link Interventions}, and the owner acts upon that as upon every other wish. So an order outlives whoever took it, and a process that
- * begins anew still never has two pods. All methods wait for the cluster; they fail with {@link OrderRefusedException}, or with
- * {@link io.fabric8.kubernetes.client.KubernetesClientException} if the cluster refuses or does not answer.
+ * <p>Every method waits for the API server and returns a sentence for the operator. It fails with {@link OrderRefusedException} or
+ * {@link KubernetesClientException}.
  */
 public final class WorkloadOrders {
-    /** Another name than the owner's, whose writes carry an epoch. */
+    /** Not the leader's field manager, whose writes the fence checks. */
     private static final PatchContext MERGE = new PatchContext.Builder().withPatchType(PatchType.JSON_MERGE)
             .withFieldManager("highlander-console").build();
 
+    private final ControllerContext context;
     private final KubernetesClient client;
     private final DesiredStates desiredStates;
-    private final WorkloadView view;
-    private final Interventions interventions;
+    private final InformerCache cache;
+    private final Overrides overrides;
     private final InstantSource clock;
 
-    WorkloadOrders(KubernetesClient client, DesiredStates desiredStates, WorkloadView view,
-            InstantSource clock) {
-        this.client = client;
-        this.desiredStates = desiredStates;
-        this.view = view;
-        this.interventions = view.interventions();
-        this.clock = clock;
+    WorkloadOrders(ControllerContext context) {
+        this.context = context;
+        this.client = context.client;
+        this.desiredStates = context.desired;
+        this.cache = context.cache;
+        this.overrides = context.overrides;
+        this.clock = context.clock;
     }
 
-    /** Stops a workload for now; what it has stored stays. Returns what that means, in a sentence. */
+    /** Stops a workload; its volumes stay. */
     public String suspend(WorkloadKey key) {
-        boolean already = isSuspended(wanted(key));
+        boolean already = isSuspended(declared(key));
         if (!already && desiredStates.entry(key).isPresent()) {
-            already = interventions.change(key, told -> new Intervention(true, told.restartedAt())).suspended();
+            already = overrides.change(key, override -> new Overrides.Entry(true, override.restartedAt())).suspended();
         } else if (!already) {
             patch(key, JsonNodeFactory.instance.objectNode().put("suspend", true));
         }
@@ -66,41 +81,43 @@ public final class WorkloadOrders {
         });
     }
 
-    /** Lets a workload go on that was suspended. Returns what that means, in a sentence. */
+    /** Starts a suspended workload. */
     public String resume(WorkloadKey key) {
-        Workload written = wanted(key);
-        boolean suspended = isSuspended(written);
+        Workload workload = declared(key);
+        boolean suspended = isSuspended(workload);
         if (desiredStates.entry(key).isPresent()) {
             if (suspended) {
-                throw new OrderRefusedException(key + " is suspended by " + written.origin().describe()
+                throw new OrderRefusedException(key + " is suspended by " + workload.origin().describe()
                         + " itself, which says `suspend: true`; take that out");
             }
-            suspended = interventions.change(key, told -> new Intervention(false, told.restartedAt())).suspended();
+            suspended = overrides.change(key, override -> new Overrides.Entry(false, override.restartedAt()))
+                    .suspended();
         } else if (suspended) {
             patch(key, JsonNodeFactory.instance.objectNode().putNull("suspend"));
         }
         return key + (suspended ? " is resumed" : " was not suspended");
     }
 
-    /** Has a workload's pods made anew. Returns what that means, in a sentence. */
+    /** Replaces a workload's pods. */
     public String restart(WorkloadKey key) {
-        Workload written = wanted(key);
+        Workload workload = declared(key);
         if (key.kind() == WorkloadKind.CRON_JOB) {
             throw new OrderRefusedException(
                     key + " has no pods that stay, so there is nothing to restart; a run of it begins with `highlander run "
                             + key.name() + "`");
         }
-        if (isSuspended(written)
-                || (desiredStates.of(key) instanceof DesiredState.Run(Workload told) && isSuspended(told))) {
+        if (isSuspended(workload)
+                || (desiredStates.of(key) instanceof DesiredState.Present(Workload effective)
+                        && isSuspended(effective))) {
             throw new OrderRefusedException(
                     key + " is suspended; start it with `highlander resume " + key.name() + "`");
         }
         String now = clock.instant().toString();
         if (desiredStates.entry(key).isPresent()) {
-            interventions.change(key, told -> new Intervention(told.suspended(), now));
+            overrides.change(key, override -> new Overrides.Entry(override.suspended(), now));
         } else {
             ObjectNode spec = JsonNodeFactory.instance.objectNode();
-            spec.putObject("annotations").put(Interventions.RESTARTED_AT, now);
+            spec.putObject("annotations").put(Overrides.RESTARTED_AT, now);
             patch(key, spec);
         }
         return key + " is restarting: " + switch (key.kind()) {
@@ -109,26 +126,44 @@ public final class WorkloadOrders {
         };
     }
 
-    /** Begins a run of a cron job now. Returns which, in a sentence. */
+    /** Starts a run of a cron job now. */
     public String run(WorkloadKey key) {
-        Workload written = wanted(key);
-        if (!(written.spec().orElseThrow() instanceof CronJobSpec spec)) {
-            throw new OrderRefusedException(key
-                    + " is no cron job, so it has no runs; restart it with `highlander restart " + key.name()
-                    + "`");
+        CronState state = runs(key);
+        String policy = state.cron().getSpec().getConcurrencyPolicy();
+        if (!ConcurrencyPolicy.Allow.name().equals(policy) && !state.unfinished().isEmpty()) {
+            throw new OrderRefusedException(key + " still runs: job " + state.unfinished().getFirst().name()
+                    + " has not ended, and concurrencyPolicy is " + policy);
         }
-        CronJob cron = client.batch().v1().cronjobs().inNamespace(key.namespace()).withName(key.name()).get();
-        if (cron == null) {
-            throw new OrderRefusedException(key + " has no CronJob yet; is there a controller that leads?");
+        return key + " runs now, as job " + client.resource(Run.manual(state.cron())).create().getMetadata().getName();
+    }
+
+    /**
+     * Queues a run for each scheduled time of a cron job from {@code from} to {@code to}, both included. Repeating it is safe: it skips times that run
+     * or wait, and unless {@code force} is set, those that have succeeded.
+     */
+    public String backfill(WorkloadKey key, Instant from, Instant to, boolean force) {
+        CronState state = runs(key);
+        Backfill backfill;
+        try {
+            backfill = Backfill.of(state, from, to, force);
+        } catch (IllegalArgumentException e) {
+            throw new OrderRefusedException(key + " " + e.getMessage());
         }
-        if (spec.concurrencyPolicy() != ConcurrencyPolicy.Allow) {
-            goingOn(key).ifPresent(job -> {
-                throw new OrderRefusedException(key + " still runs: job " + job.getMetadata().getName()
-                        + " has not ended, and concurrencyPolicy is " + spec.concurrencyPolicy());
-            });
+        int queued = 0;
+        for (Job job : backfill.jobs()) {
+            try {
+                client.resource(job).create();
+                queued++;
+            } catch (KubernetesClientException e) {
+                // On a conflict, a concurrent request has queued this time.
+                if (e.getCode() != 409) {
+                    throw e;
+                }
+            }
         }
-        Job made = client.resource(Run.manual(cron)).create();
-        return key + " runs now, as job " + made.getMetadata().getName();
+        int skipped = backfill.skipped() + backfill.jobs().size() - queued;
+        return key + ": queued " + queued + " of " + (queued + skipped) + " scheduled times"
+                + (skipped == 0 ? "" : "; the others have succeeded, run or wait");
     }
 
     /**
@@ -138,24 +173,37 @@ public final class WorkloadOrders {
     */
     public String switchover(WorkloadKey key, Optional<String> successor) {
         try {
-            return key + ": " + Switchover.request(client, view.podsOf(key), successor);
+            return key + ": " + Switchover.request(client, cache.podsOf(key), successor);
         } catch (Switchover.ImpossibleException | IOException e) {
             throw new OrderRefusedException(key + " cannot switch over: " + e.getMessage());
         }
     }
 
-    private Optional<Job> goingOn(WorkloadKey key) {
-        return client.batch().v1().jobs().inNamespace(key.namespace()).withLabel(Marks.APP, key.name())
-                .withLabel(Marks.KIND, key.kind().type()).list().getItems().stream()
-                .filter(job -> !new Run(job).finished()).findFirst();
+    /** The runs of a cron job as the API server has them. A CronJob of its name that is somebody else's does not count. */
+    private CronState runs(WorkloadKey key) {
+        if (!(declared(key).spec().orElseThrow() instanceof CronJobSpec)) {
+            throw new OrderRefusedException(key
+                    + " is no cron job, so it has no runs; restart it with `highlander restart " + key.name() + "`");
+        }
+        Scope scope = context.snapshots.scope(key, OptionalLong.empty());
+        ApiReader reader = new ApiReader(client);
+        CronJob cron = reader.get(CronJob.class, key.namespace(), key.name())
+                .orElseThrow(() -> new OrderRefusedException(
+                        key + " has no CronJob yet; is there a controller that leads?"));
+        if (!scope.owns(cron)) {
+            throw new OrderRefusedException(key + " cannot run: " + Planner.clashMessage(new MarkedObject(cron)));
+        }
+        return new CronState(cron, reader.list(Job.class, scope).stream().map(Run::new).toList(), List.of(),
+                context.records.history(key), Set.of(),
+                clock.instant(), ZoneId.systemDefault());
     }
 
-    private Workload wanted(WorkloadKey key) {
-        return switch (desiredStates.written(key)) {
-            case DesiredState.Run(Workload workload) -> workload;
-            case DesiredState.Flawed flawed ->
-                throw new OrderRefusedException(key + " can't be run as it is written: " + flawed.message());
-            case DesiredState.Nothing _ -> throw new OrderRefusedException("nobody wants " + key);
+    private Workload declared(WorkloadKey key) {
+        return switch (desiredStates.declared(key)) {
+            case DesiredState.Present(Workload workload) -> workload;
+            case DesiredState.Invalid invalid ->
+                throw new OrderRefusedException(key + " can't be run as it is written: " + invalid.message());
+            case DesiredState.Absent _ -> throw new OrderRefusedException("nobody wants " + key);
         };
     }
 

@@ -1,9 +1,8 @@
 /**
- * The singleton controller: keeps in the cluster what files and custom resources want, as the one owner of its tenant.
+ * The singleton controller: reconciles the workloads of one tenant while it holds an {@link dev.highlander.workloads.Authority}.
  *
- * <p>In: configured workloads, custom resources and pods (by informers), an {@link dev.highlander.workloads.Authority} while this
- * process is the owner. Out: pods, the status of custom resources, events, {@link dev.highlander.workloads.WorkloadReport}s for the
- * console. Decisions are pure ({@code render}, {@code process}); this package observes, and does what they say, with preconditions.
+ * <p>In: the config file's workloads, and custom resources. Out: Kubernetes objects, statuses, events and {@link dev.highlander.workloads.WorkloadReport}s.
+ * This package is the API; the pipeline is in {@code internal}, and {@code docs/reconciliation.md} explains it.
  */
 @NullMarked
 package dev.highlander.workloads;

@@ -1,16 +1,20 @@
 package dev.highlander.workloads;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.custom.Phase;
+import dev.highlander.resources.custom.WorkloadRecord;
 import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -148,6 +152,129 @@ class CronRunsTest {
         cluster.until("the sidecar is stopped", () -> cluster.all(Pod.class).isEmpty());
         cluster.pass(MINUTE);
         cluster.until("the next time runs", () -> runs().size() == 2 && cluster.status("c").healthy());
+    }
+
+    @Test
+    void aTimeBeforeTheCronJobExistsRunsLateAndSeesItsTime() {
+        write("schedule: '1 12 * * *'");
+        cluster.pass(Duration.ofMinutes(10));
+        cluster.lead();
+
+        assertThat(scheduledTime(running())).isEqualTo("2027-03-01T12:01:00Z");
+    }
+
+    @Test
+    void aClockThatWasAheadStopsNoScheduleAndOneThatIsBehindRepeatsNoRun() {
+        start("schedule: '* * * * *', startingDeadlineSeconds: 45");
+        cluster.skew(Duration.ofDays(1));
+        complete(1);
+        cluster.skew(Duration.ZERO);
+        cluster.until("it warns",
+                () -> cluster.all(Event.class).stream().anyMatch(event -> event.getReason().equals("ClockSkew")));
+        cluster.pass(MINUTE);
+        complete(2);
+
+        cluster.skew(Duration.ofHours(-1));
+        cluster.until("it blames its own clock", () -> cluster.reason("c").equals("ClockSkew"));
+        cluster.skew(Duration.ZERO);
+        cluster.pass(MINUTE);
+        complete(3);
+        assertThat(runs()).map(CronRunsTest::scheduledTime).containsExactly("2027-03-02T12:00:00Z",
+                "2027-03-01T12:01:00Z", "2027-03-01T12:02:00Z");
+    }
+
+    @Test
+    void aSuspendedWorkloadIsActiveWhileItRunsAndResumingItsCronJobStartsNothing() {
+        start("schedule: '* * * * *'");
+        cluster.pass(MINUTE);
+        Pod pod = running();
+        write("schedule: '* * * * *', suspend: true");
+        cluster.until("it is suspended", () -> cluster.status("c").phase() == Phase.Suspended);
+        assertThat(cluster.status("c").active()).isTrue();
+        cluster.kubelet.exit(pod, 0);
+        cluster.until("it is inactive", () -> !cluster.status("c").active());
+
+        cluster.stopLeader();
+        cluster.pass(MINUTE);
+        cluster.client.batch().v1().cronjobs().inNamespace("default").withName("c")
+                .patch("{\"spec\":{\"suspend\":false}}");
+        cluster.until("Kubernetes has created a Job", () -> cluster.all(Job.class).size() == 2);
+        cluster.lead();
+        cluster.until("the Job is deleted", () -> cluster.all(Job.class).size() == 1
+                && cluster.all(CronJob.class).getFirst().getSpec().getSuspend());
+        assertThat(runs()).hasSize(1);
+    }
+
+    @Test
+    void everyMissedTimeIsCaughtUpInOrderIfThePolicySaysSo() {
+        start("schedule: '0 */6 * * *', catchUpPolicy: All");
+        cluster.stopLeader();
+        cluster.pass(Duration.ofHours(18));
+        cluster.lead();
+
+        IntStream.rangeClosed(1, 3).forEach(this::complete);
+        assertThat(runs()).map(CronRunsTest::scheduledTime).containsExactly("2027-03-01T18:00:00Z",
+                "2027-03-02T00:00:00Z", "2027-03-02T06:00:00Z");
+
+        write("schedule: '0 */6 * * *', catchUpPolicy: All, concurrencyPolicy: Replace");
+        cluster.until("it is refused",
+                () -> cluster.status("c").lastError().contains("set concurrencyPolicy to Forbid or Allow"));
+    }
+
+    @Test
+    void aBackfillRunsEachTimeOnceAndLetsTheScheduleGoFirst() {
+        WorkloadKey key = new WorkloadKey(WorkloadKind.CRON_JOB, "default", "c");
+        Instant from = Instant.parse("2027-03-01T11:58:00Z");
+        start("schedule: '* * * * *', concurrencyPolicy: Replace, successfulJobsHistoryLimit: 0");
+        assertThat(cluster.leader().orders().backfill(key, from, from.plus(MINUTE), false))
+                .endsWith("queued 2 of 2 scheduled times");
+        running();
+        assertThat(cluster.leader().orders().backfill(key, from, from.plus(MINUTE), true)).contains("queued 0 of 2");
+
+        cluster.pass(MINUTE);
+        cluster.stopLeader();
+        cluster.lead();
+        IntStream.rangeClosed(1, 3).forEach(this::complete);
+        cluster.until("the Jobs are pruned", () -> cluster.all(Job.class).isEmpty());
+        assertThat(cluster.leader().orders().backfill(key, from, cluster.clock.instant(), false))
+                .contains("queued 1 of 4");
+        complete(4);
+        assertThat(cluster.leader().orders().backfill(key, from, from, true)).contains("queued 1 of 1");
+        complete(5);
+
+        assertThat(runs()).map(pod -> scheduledTime(pod).substring(11, 16)).containsExactly("11:58", "12:01", "11:59",
+                "12:00", "11:58");
+        assertThatThrownBy(
+                () -> cluster.leader().orders().backfill(key, from.plusSeconds(1), from.plusSeconds(1), false))
+                .isInstanceOf(OrderRefusedException.class)
+                .hasMessageContaining("the next time after that is 2027-03-01T11:59:00Z");
+        assertThatThrownBy(() -> cluster.leader().orders().backfill(key, from, from.plus(Duration.ofDays(1)), false))
+                .hasMessageContaining("up to now");
+        assertThatThrownBy(() -> cluster.leader().orders().backfill(key, from.minus(Duration.ofDays(1)), from, false))
+                .hasMessageContaining("one request takes 100, so end it at 2027-02-28T13:37:00Z");
+    }
+
+    @Test
+    void aRunThatIsEvictedForStorageIsRepeated() {
+        start("schedule: '1 12 * * *', restartPolicy: Never");
+        cluster.pass(MINUTE);
+        cluster.evictForStorage(running());
+        cluster.until("it runs again", () -> runs().size() == 2);
+    }
+
+    /** Waits for the run of that number, lets it succeed, and waits until that is recorded. */
+    private void complete(int number) {
+        cluster.until("run " + number + " has started", () -> runs().size() == number);
+        Pod pod = runs().getLast();
+        cluster.kubelet.exit(pod, 0);
+        cluster.until("it is recorded", () -> cluster.all(WorkloadRecord.class).getFirst().getSpec().lastRun().job()
+                .equals(pod.getMetadata().getOwnerReferences().getFirst().getName()));
+    }
+
+    private static String scheduledTime(Pod pod) {
+        return pod.getSpec().getContainers().getFirst().getEnv().stream()
+                .filter(variable -> variable.getName().equals("HIGHLANDER_SCHEDULED_TIME"))
+                .findFirst().orElseThrow().getValue();
     }
 
     private void start(String spec) {

@@ -83,6 +83,11 @@ final class FakeKubelet {
         end(pod, 0, "Succeeded", ",{'type':'DisruptionTarget','status':'True','reason':'TerminationByKubelet'}");
     }
 
+    /** The program exits with 0, whatever the restart policy, and the pod's status gives no reason. */
+    void stopQuietly(Pod pod) {
+        end(pod, 0, "Succeeded", "");
+    }
+
     private void start(Pod pod) {
         if (pod.getSpec().getNodeName() == null) {
             client.raw(path(pod) + "/binding", "POST",

@@ -14,6 +14,8 @@ import dev.highlander.ownership.LeaseName;
 import dev.highlander.ownership.time.SystemTime;
 import dev.highlander.resources.Workload;
 import dev.highlander.testkit.TestCluster;
+import dev.highlander.workloads.internal.apply.ApiWriter;
+import dev.highlander.workloads.internal.apply.StaleEpochException;
 import dev.highlander.workloads.render.Marks;
 import dev.highlander.workloads.render.RenderIdentity;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -120,12 +122,12 @@ class FencedControllerTest {
         lead(7, List.of(ONE));
         await().until(() -> "7".equals(epochOf("p-pod")));
         KubernetesClient client = cluster.client("c-7", "system:masters");
-        Applier late = new Applier(client, new Believer(7), settings(7));
+        ApiWriter late = new ApiWriter(client, new Believer(7), settings(7));
         Pod seen = Objects.requireNonNull(pod("p-pod"));
         raise(8);
-        Object refused = catchRefusal(() -> late.mark(seen));
+        Object refused = catchRefusal(() -> late.markStopping(seen));
         assertThat(refused).as("already before the successor has touched the pod").isInstanceOfSatisfying(
-                StaleEpochException.class, stale -> assertThat(stale.everywhere()).isTrue());
+                StaleEpochException.class, stale -> assertThat(stale.tenantWide()).isTrue());
         lead(8, List.of(ONE));
         await().until(() -> "8".equals(epochOf("p-pod")));
         assertThat(catchRefusal(() -> late.delete(seen))).isInstanceOfSatisfying(KubernetesClientException.class,

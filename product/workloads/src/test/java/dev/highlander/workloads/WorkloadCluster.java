@@ -15,9 +15,12 @@ import dev.highlander.controlplane.controllers.loop.ControlLoop;
 import dev.highlander.controlplane.controllers.replica.ReplicaController;
 import dev.highlander.controlplane.controllers.stateful.StatefulSetController;
 import dev.highlander.controlplane.controllers.volume.ProtectionController;
+import dev.highlander.ownership.Epoch;
+import dev.highlander.ownership.HolderId;
 import dev.highlander.ownership.time.SystemTime;
 import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.ownership.time.TimeSource.Cancellable;
+import dev.highlander.reconcile.Events;
 import dev.highlander.reconcile.informer.Informers;
 import dev.highlander.resources.Workload;
 import dev.highlander.resources.WorkloadKind;
@@ -26,8 +29,10 @@ import dev.highlander.resources.custom.CustomResources;
 import dev.highlander.resources.custom.WorkloadStatus;
 import dev.highlander.testkit.TestCluster;
 import dev.highlander.workloads.render.RenderIdentity;
+import io.fabric8.kubernetes.api.model.EventBuilder;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.NodeBuilder;
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apiextensions.v1.CustomResourceDefinition;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.time.Duration;
@@ -49,6 +54,7 @@ final class WorkloadCluster implements AutoCloseable {
 
     private final AtomicReference<Instant> now = new AtomicReference<>(START);
     final InstantSource clock = () -> requireNonNull(now.get());
+    private volatile Duration skew = Duration.ZERO;
     private final SystemTime realTime = new SystemTime("test-time");
     final TimeSource time = new TimeSource() {
         @Override
@@ -110,15 +116,59 @@ final class WorkloadCluster implements AutoCloseable {
         WorkloadController controller = WorkloadController.start(client,
                 WorkloadSettings.of(new RenderIdentity("c-" + (epoch + controllers.size()), "test", "default"),
                         "default", true),
-                file, clock, time, new WorkloadListener() {});
+                file, () -> clock.instant().plus(skew), time, new WorkloadListener() {});
         controllers.add(controller);
         await().pollInterval(Duration.ofMillis(5)).atMost(Duration.ofMinutes(1)).until(controller::synced);
         return controller;
     }
 
-    /** Lets the oldest controller lead; starts one if there is none. */
+    /** Lets the oldest controller lead, above the fence as an election does; starts one if there is none. */
     void lead() {
-        (controllers.isEmpty() ? standby() : leader()).lead(new Believer(++epoch));
+        WorkloadController next = controllers.isEmpty() ? standby() : leader();
+        epoch = Math.max(epoch, fence().current().value()) + 1;
+        fence().raiseNow(HolderId.of("c", Long.toString(epoch)), new Epoch(epoch));
+        next.lead(new Believer(epoch));
+    }
+
+    /** Holds an election if a restore has raised the fence above the leader's epoch. Returns whether it has. */
+    boolean reelectIfFenced() {
+        boolean fenced = fence().current().value() > epoch;
+        if (fenced) {
+            leader().standDown();
+            lead();
+        }
+        return fenced;
+    }
+
+    private KubernetesFence fence() {
+        return new KubernetesFence(client, "default", "default");
+    }
+
+    /** Sets the controllers' clocks ahead of the API server's, or behind it. */
+    void skew(Duration offset) {
+        skew = offset;
+    }
+
+    /** Records a Warning about a pod, as its kubelet would. */
+    void warn(Pod pod, String reason, String message) {
+        client.resource(new EventBuilder().withNewMetadata().withGenerateName("warning-")
+                .withNamespace(pod.getMetadata().getNamespace()).endMetadata()
+                .withInvolvedObject(Events.reference(pod)).withType("Warning").withReason(reason).withMessage(message)
+                .withFirstTimestamp(clock.instant().toString()).withLastTimestamp(clock.instant().toString()).build())
+                .create();
+    }
+
+    /** As for an emptyDir past its size limit: the program exits with 0, and only an event tells why. */
+    void evictForStorage(Pod pod) {
+        warn(pod, "Evicted", "Usage of EmptyDir volume exceeds the limit");
+        kubelet.stopQuietly(pod);
+    }
+
+    /** Deletes a custom resource, and waits until it and its pods are gone. */
+    void delete(WorkloadKind kind, String name) {
+        var resource = client.resources(CustomResources.type(kind)).inNamespace("default").withName(name);
+        resource.delete();
+        until(name + " is gone", () -> resource.get() == null && leader().reports(name).isEmpty());
     }
 
     WorkloadController leader() {

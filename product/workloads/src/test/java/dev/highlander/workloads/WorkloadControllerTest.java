@@ -19,6 +19,10 @@ import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.custom.Phase;
 import dev.highlander.resources.custom.WorkloadProcess;
+import dev.highlander.resources.custom.WorkloadStatus;
+import dev.highlander.workloads.internal.apply.ApiWriter;
+import dev.highlander.workloads.internal.apply.StaleEpochException;
+import dev.highlander.workloads.internal.apply.StatusPatch;
 import dev.highlander.workloads.render.Marks;
 import dev.highlander.workloads.render.RenderIdentity;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -235,12 +239,13 @@ class WorkloadControllerTest {
 
         // What the old owner decided on before stays under way, and arrives now.
         KubernetesClient client = clients.client(new TrustedUser("late", List.of()));
-        Applier late = new Applier(client, new Believer(7),
+        ApiWriter late = new ApiWriter(client, new Believer(7),
                 WorkloadSettings.of(new RenderIdentity("c-7", "test", "default"), "default", true));
-        List<Runnable> effects = List.of(() -> late.delete(pod), () -> late.mark(pod), () -> late.letGo(pod),
-                () -> late.adopt(pod, "f", java.util.Optional.empty()), () -> late.touch(pod),
+        List<Runnable> effects = List.of(() -> late.delete(pod), () -> late.markStopping(pod),
+                () -> late.removeLegacyFinalizer(pod),
+                () -> late.adopt(pod, "f", java.util.Optional.empty()), () -> late.fence(pod),
                 () -> late.claim(resource, false),
-                () -> late.report(resource, dev.highlander.resources.custom.WorkloadStatus.UNKNOWN));
+                () -> late.patchStatus(resource, StatusPatch.of(WorkloadStatus.UNKNOWN)));
         for (Runnable effect : effects) {
             assertThatThrownBy(effect::run).isInstanceOfSatisfying(KubernetesClientException.class,
                     refusal -> assertThat(refusal.getCode()).isEqualTo(409));
@@ -250,7 +255,7 @@ class WorkloadControllerTest {
         int asked = cluster.written().size();
         assertThatThrownBy(() -> late.delete(seen)).isInstanceOf(StaleEpochException.class)
                 .hasMessage("Pod default/p-pod carries epoch 8, this controller's is 7");
-        assertThatThrownBy(() -> late.mark(seen)).isInstanceOf(StaleEpochException.class);
+        assertThatThrownBy(() -> late.markStopping(seen)).isInstanceOf(StaleEpochException.class);
         assertThat(cluster.written()).hasSize(asked);
         assertThat(pod().at("/metadata/deletionTimestamp").isMissingNode()).isTrue();
         client.close();

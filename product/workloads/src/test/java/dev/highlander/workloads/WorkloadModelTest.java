@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Drives the real reconciler with random edits, exits, evictions, deletions and hand-overs. No program ever runs twice at once; after each burst every
+ * Drives the real reconciler with random edits, exits, evictions, deletions, hand-overs, clock jumps and restores. No program ever runs twice at once; after each burst every
  * program runs again, and a workload is healthy only if it runs. A seed fixes the operations, not the interleaving of threads.
  *
  * <p>More seeds: {@code scripts/it WorkloadModelTest -Dhighlander.seeds=100}.
@@ -39,6 +39,10 @@ class WorkloadModelTest {
             Model model = new Model(cluster, new Random(seed), history);
             for (int burst = 0; burst < BURSTS; burst++) {
                 model.converge();
+                if (burst % 2 == 1) {
+                    model.restoreOrJumpClock();
+                    model.converge();
+                }
                 model.disturb();
             }
             model.converge();
@@ -105,9 +109,29 @@ class WorkloadModelTest {
             cluster.idle();
         }
 
+        void restoreOrJumpClock() {
+            if (random.nextInt(3) == 0) {
+                history.add("the leader's clock is a day ahead for a while");
+                cluster.skew(Duration.ofDays(1));
+                cluster.idle();
+                cluster.skew(Duration.ZERO);
+                // Only a schedule that goes on brings these back.
+                entries.stream().filter(entry -> entry.kind == WorkloadKind.CRON_JOB)
+                        .forEach(entry -> cluster.kubelet.running(entry.program)
+                                .forEach(pod -> cluster.kubelet.exit(pod, 0)));
+                return;
+            }
+            Entry entry = entries.get(2 * random.nextInt(4) + 1);
+            long epochOffset = random.nextBoolean() ? 0 : 100;
+            history.add(entry.program + " is restored with epochs +" + epochOffset);
+            Backup backup = Backup.of(cluster, entry.kind, entry.name);
+            cluster.delete(entry.kind, entry.name);
+            backup.restore(epochOffset);
+        }
+
         private String operate(Entry entry) {
             List<Pod> pods = cluster.kubelet.running(entry.program);
-            return switch (random.nextInt(7)) {
+            return switch (random.nextInt(8)) {
                 case 0 -> {
                     pods.forEach(pod -> cluster.kubelet.exit(pod, 1));
                     yield "crashes";
@@ -115,6 +139,10 @@ class WorkloadModelTest {
                 case 1 -> {
                     pods.forEach(cluster.kubelet::evict);
                     yield "is evicted";
+                }
+                case 7 -> {
+                    pods.forEach(cluster::evictForStorage);
+                    yield "is evicted for storage";
                 }
                 case 2, 3 -> {
                     pods.forEach(pod -> cluster.client.resource(pod).delete());
@@ -178,7 +206,7 @@ class WorkloadModelTest {
         void converge() {
             cluster.kubelet.slowToStop(false);
             cluster.until("every program runs as written, and status agrees", () -> {
-                if (entries.stream().allMatch(this::isSettled)) {
+                if (!cluster.reelectIfFenced() && entries.stream().allMatch(this::isSettled)) {
                     return true;
                 }
                 cluster.pass(Duration.ofSeconds(10));

@@ -192,6 +192,12 @@ class EverydayCommandsTest {
         await().atMost(Duration.ofSeconds(60)).untilAsserted(() -> assertThat(run("describe", "report").out)
                 .containsPattern("report-\\w+ +Succeeded +manual").containsPattern("Next run: +\\d{4}-01-01 00:00:00")
                 .contains("Completed: exited with code 0", "(gap)"));
+
+        assertThat(run("run", "report", "--from", "2020-06-01T00:00:00Z", "--to", "2021-06-01T00:00:00+02:00").out)
+                .isEqualTo("cronjob default/report: queued 1 of 1 scheduled times\n");
+        assertThat(run("run", "report", "--for", "2020-06-01T00:00:00Z").err).contains("has no scheduled time at");
+        assertThat(run("run", "report", "--for", "yesterday").err).contains("--for is `yesterday`; expected a time");
+        assertThat(run("run", "report", "--from", "2020-06-01T00:00:00Z").err).contains("both --from TIME and --to");
     }
 
     @Test

@@ -35,23 +35,25 @@ class GuardTest {
                 + " env: {VERSION: %s}, script: {commands: ['echo $VERSION $HIGHLANDER_EPOCH >>" + folder
                 + "/starts', 'sleep 1000']}}]}";
         try (RunningWorld world = RunningWorld.start(folder, service.formatted("old"))) {
-            String first = holder(world, 1);
+            long epoch = firstEpoch(world, "s");
+            String first = holder(world, epoch);
             assertThat(Main.commandLine().execute("switchover", "s", "--port",
                     Integer.toString(world.console().getPort()))).isZero();
-            assertThat(holder(world, 2)).isNotEqualTo(first);
+            assertThat(holder(world, epoch + 1)).isNotEqualTo(first);
             assertThat(world.workload("s").at("/details/lastFailoverCause").asText()).isEqualTo("switchover");
             eventually().untilAsserted(() -> {
                 JsonNode timeline = world.workload("default/s/detail").path("timeline");
                 assertThat(timeline.path("verdict").asText()).isEqualTo("no-overlap");
                 assertThat(timeline.findValuesAsText("type")).containsExactly("held", "gap", "held");
-                assertThat(timeline.findValuesAsText("epoch")).containsExactly("2", "null", "1");
+                assertThat(timeline.findValuesAsText("epoch")).containsExactly(Long.toString(epoch + 1), "null",
+                        Long.toString(epoch));
                 assertThat(timeline.at("/entries/2/pod").asText()).isEqualTo(first);
                 assertThat(timeline.at("/entries/2/reason").asText()).isEqualTo("switchover");
             });
 
             Files.writeString(folder.resolve("config.yaml"), service.formatted("new"));
             eventually().until(() -> starts().getLast().startsWith("new"));
-            assertThat(starts()).startsWith("old 1", "old 2");
+            assertThat(starts()).startsWith("old " + epoch, "old " + (epoch + 1));
 
             Files.writeString(folder.resolve("config.yaml"), "workloads: {}");
             eventually().until(() -> world.kubectl().secrets().inNamespace("default").list().getItems().isEmpty());
@@ -69,6 +71,7 @@ class GuardTest {
                         .formatted(folder))) {
             eventually().until(() -> world.workload("p").path("healthy").asBoolean()
                     && world.workload("p").at("/details/standbys").asInt() == 1);
+            long epoch = firstEpoch(world, "p");
             boolean first = world.workload("p").at("/details/holder").asText().equals(holder);
             if (!first) {
                 assertThat(Main.commandLine().execute("switchover", "p", "--port",
@@ -80,7 +83,7 @@ class GuardTest {
             eventually().until(() -> world.workload("p").path("phase").asText().equals("Completed")
                     && world.kubectl().pods().inNamespace("default").list().getItems().stream()
                             .allMatch(pod -> pod.getStatus().getPhase().equals("Succeeded")));
-            assertThat(starts()).isEqualTo(first ? List.of("1") : List.of("1", "2"));
+            assertThat(starts()).map(Long::valueOf).isEqualTo(first ? List.of(epoch) : List.of(epoch, epoch + 1));
         }
     }
 
@@ -124,10 +127,16 @@ class GuardTest {
         return started.getLast();
     }
 
+    /** The epoch of the first holder, which follows from the time of day. */
+    private static long firstEpoch(RunningWorld world, String workload) {
+        return eventually().until(() -> world.workload(workload), status -> !holder(status).isEmpty())
+                .at("/details/epoch").asLong();
+    }
+
     /** Waits until the service is healthy with a standby at that epoch, and its only endpoint is the holder. */
-    private static String holder(RunningWorld world, int epoch) {
+    private static String holder(RunningWorld world, long epoch) {
         return eventually().until(() -> world.workload("s"),
-                status -> status.path("healthy").asBoolean() && status.at("/details/epoch").asInt() == epoch
+                status -> status.path("healthy").asBoolean() && status.at("/details/epoch").asLong() == epoch
                         && status.at("/details/standbys").asInt() == 1
                         && endpoints(world).equals(List.of(holder(status))))
                 .at("/details/holder").asText();

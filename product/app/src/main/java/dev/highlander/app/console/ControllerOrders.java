@@ -8,6 +8,7 @@ import dev.highlander.workloads.OrderRefusedException;
 import dev.highlander.workloads.WorkloadController;
 import dev.highlander.workloads.WorkloadLogs;
 import io.fabric8.kubernetes.client.KubernetesClientException;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -30,6 +31,11 @@ public final class ControllerOrders implements WorkloadControl {
             case RESTART -> workloads.orders().restart(key);
             case RUN -> workloads.orders().run(key);
         });
+    }
+
+    @Override
+    public String backfill(Name workload, Instant from, Instant to, boolean force) {
+        return refusing(() -> workloads.orders().backfill(key(workload), from, to, force));
     }
 
     @Override

@@ -5,20 +5,16 @@ import dev.highlander.ownership.Elector;
 import dev.highlander.ownership.ElectorConfig;
 import dev.highlander.ownership.ElectorStatus;
 import dev.highlander.ownership.Epoch;
-import dev.highlander.ownership.EpochRegression;
 import dev.highlander.ownership.HolderId;
 import dev.highlander.ownership.LeaseName;
 import dev.highlander.ownership.LeaseStore;
-import dev.highlander.ownership.Loss;
 import dev.highlander.ownership.Ownership;
-import dev.highlander.ownership.OwnershipListener;
 import dev.highlander.ownership.Surroundings;
 import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.reconcile.MissingPermission;
 import dev.highlander.resources.NodeLossPolicy;
 import dev.highlander.resources.config.HighlanderConfig;
 import dev.highlander.resources.config.StorageType;
-import dev.highlander.workloads.Authority;
 import dev.highlander.workloads.KubernetesFence;
 import dev.highlander.workloads.WorkloadController;
 import dev.highlander.workloads.WorkloadSettings;
@@ -29,7 +25,6 @@ import dev.highlander.workloads.render.RenderIdentity;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -47,12 +42,13 @@ public final class SingletonController implements AutoCloseable {
     private final Elector elector;
     private final LeadershipHistory history;
     private final OwnershipStore store;
-    private final Optional<ClusterDuty> clusters;
+    private final Optional<ActiveClusterWatch> clusters;
     private final LeaderlessWatch leaderless;
     private final ClusterReach reach;
 
     private SingletonController(WorkloadController workloads, Elector elector, LeadershipHistory history,
-            OwnershipStore store, Optional<ClusterDuty> clusters, LeaderlessWatch leaderless, ClusterReach reach) {
+            OwnershipStore store, Optional<ActiveClusterWatch> clusters, LeaderlessWatch leaderless,
+            ClusterReach reach) {
         this.reach = reach;
         this.leaderless = leaderless;
         this.workloads = workloads;
@@ -73,12 +69,12 @@ public final class SingletonController implements AutoCloseable {
      * @param alone whether no other tenant's controller looks after the cluster, so that custom resources of every namespace are its own
      * @param client stays the caller's
      * @param store where its ownership is kept; stays the caller's
-     * @param spoken told of changes of leadership, a line each; must not block
+     * @param announce told of changes of leadership, a line each; must not block
      * @param changed told of every change that the console shows; must not block
      */
     public static SingletonController start(HighlanderConfig config, boolean alone, KubernetesClient client,
             OwnershipStore store, TimeSource time, InstantSource clock, HighlanderMetrics metrics,
-            Consumer<String> spoken, Runnable changed) {
+            Consumer<String> announce, Runnable changed) {
         WorkloadSettings settings = WorkloadSettings.of(
                 new RenderIdentity(config.id(), config.cluster().name(), config.tenant(),
                         GuardStoreUrl.of(config, store)),
@@ -88,9 +84,9 @@ public final class SingletonController implements AutoCloseable {
         AtomicReference<Optional<SingletonController>> started = new AtomicReference<>(Optional.empty());
         WorkloadController workloads = WorkloadController.start(client, settings, config.workloads(), clock, time,
                 new WorkloadMetrics(metrics, changed,
-                        () -> started.get().flatMap(self -> self.clusters).ifPresent(ClusterDuty::wake),
+                        () -> started.get().flatMap(self -> self.clusters).ifPresent(ActiveClusterWatch::wake),
                         (seen, why) -> {
-                            spoken.accept("is not the owner any more, says the cluster: " + why);
+                            announce.accept("is not the owner any more, says the cluster: " + why);
                             CompletableFuture<Void> _ = candidate.thenAccept(elector -> giveUp(elector, seen));
                         }));
         workloads.pruneFileWorkloads(config.removesUnlisted());
@@ -113,26 +109,27 @@ public final class SingletonController implements AutoCloseable {
                 history.seen(lease, config.leader().lockTtl());
             }
         });
-        Optional<ClusterDuty> clusters = store.type().spansClusters()
-                ? Optional.of(ClusterDuty.start(
-                        new ClusterDuty.Parts(workloads, leases, store.fence(), time, metrics,
+        Optional<ActiveClusterWatch> clusters = store.type().spansClusters()
+                ? Optional.of(ActiveClusterWatch.start(
+                        new ActiveClusterWatch.Parts(workloads, leases, store.fence(), time, metrics,
                                 () -> started.get().filter(self -> self.leaderless.leaderless()).isPresent(),
-                                () -> started.get().ifPresent(self -> self.elector.handOver()), spoken),
+                                () -> started.get().ifPresent(self -> self.elector.handOver()), announce),
                         config,
                         ClusterId.of(client, config.cluster().name()), neighbours(config, client)))
                 : Optional.empty();
         ClusterReach reach = new ClusterReach(() -> store.fence().highest(lease(config.tenant())), config.leader(),
                 time,
                 () -> {
-                    started.get().ifPresent(self -> self.yieldToStandby(spoken));
+                    started.get().ifPresent(self -> self.yieldToStandby(announce));
                     changed.run();
                 });
         // Taking the lease without being able to act would only keep it from a controller that can.
-        LeaseStore candidacy = new FollowerLeases(clusters.<LeaseStore>map(ClusterDuty::affinity).orElse(leases),
+        LeaseStore candidacy = new FollowerLeases(clusters.<LeaseStore>map(ActiveClusterWatch::affinity).orElse(leases),
                 config.leader().renewInterval(), () -> reach.trouble().isPresent());
         Elector elector = Elector.start(election, Surroundings.of(candidacy, time)
                 .withFence(store.fence()),
-                new Office(workloads, clusters, history, farewell(config, client, store), spoken, changed));
+                new LeaderCallbacks(workloads, clusters, history, stepDownNotice(config, client, store), announce,
+                        changed));
         candidate.complete(elector);
         store.place().onElsewhere(elector::handOver);
         store.place().meter(metrics);
@@ -145,15 +142,15 @@ public final class SingletonController implements AutoCloseable {
         return controller;
     }
 
-    /** What is kept in one process's memory has no successor to speak to. */
-    private static Optional<Farewell> farewell(HighlanderConfig config, KubernetesClient client,
+    /** An in-memory store has no other controller. */
+    private static Optional<StepDownNotice> stepDownNotice(HighlanderConfig config, KubernetesClient client,
             OwnershipStore store) {
         KubernetesFence fence = new KubernetesFence(client, config.namespace(), config.tenant());
         return switch (store.type()) {
             case MEMORY -> Optional.empty();
-            case DATABASE, RAFT -> Optional.of(new Farewell(fence, Duration.ZERO));
+            case DATABASE, RAFT -> Optional.of(new StepDownNotice(fence, Duration.ZERO));
             case REDIS, LEASE ->
-                Optional.of(new Farewell(fence, config.leader().lockTtl().multipliedBy(9).dividedBy(10)));
+                Optional.of(new StepDownNotice(fence, config.leader().lockTtl().multipliedBy(9).dividedBy(10)));
         };
     }
 
@@ -174,12 +171,12 @@ public final class SingletonController implements AutoCloseable {
     }
 
     /** What is kept in one process's memory has no standby. */
-    private void yieldToStandby(Consumer<String> spoken) {
+    private void yieldToStandby(Consumer<String> announce) {
         if (store.type() == StorageType.MEMORY) {
             return;
         }
         if (elector.isOwner()) {
-            spoken.accept("steps down: " + reach.trouble().orElse("cannot reach the cluster"));
+            announce.accept("steps down: " + reach.trouble().orElse("cannot reach the cluster"));
         }
         // Also without the lease: in a Raft group only the member that leads it can own.
         var _ = handOver(Optional.empty()).whenComplete((_, failure) -> {
@@ -223,17 +220,17 @@ public final class SingletonController implements AutoCloseable {
 
     /** The cluster in which the tenant's workloads may run, as far as is known; this one's if there are no others. */
     Optional<String> activeCluster() {
-        return clusters.map(ClusterDuty::active).filter(name -> !name.isEmpty());
+        return clusters.map(ActiveClusterWatch::active).filter(name -> !name.isEmpty());
     }
 
     /** The cluster whose workloads this owner waits for. */
     Optional<String> waitsForCluster() {
-        return clusters.map(ClusterDuty::waitsFor).filter(name -> !name.isEmpty());
+        return clusters.map(ActiveClusterWatch::waitsFor).filter(name -> !name.isEmpty());
     }
 
     /** Whether the workloads run in another cluster, so that this controller does not stand for election. */
     boolean passive() {
-        return clusters.filter(ClusterDuty::passive).isPresent();
+        return clusters.filter(ActiveClusterWatch::passive).isPresent();
     }
 
     /** Why this controller cannot reach its cluster, if it has not for longer than a lease. */
@@ -243,7 +240,7 @@ public final class SingletonController implements AutoCloseable {
 
     /** Why the store does not tell which cluster is active, if it does not. Without that a leader starts nothing. */
     Optional<String> activeClusterTrouble() {
-        return clusters.map(ClusterDuty::trouble).filter(text -> !text.isEmpty());
+        return clusters.map(ActiveClusterWatch::trouble).filter(text -> !text.isEmpty());
     }
 
     /** What keeps the tenant's workloads from being looked after, beyond what the elector reports. */
@@ -276,7 +273,7 @@ public final class SingletonController implements AutoCloseable {
      */
     CompletionStage<Void> handOver(Optional<String> successor) {
         CompletionStage<?> invited = successor.filter(_ -> elector.isOwner())
-                .<CompletionStage<?>>flatMap(name -> clusters.map(duty -> duty.affinity().invite(name)))
+                .<CompletionStage<?>>flatMap(name -> clusters.map(watch -> watch.affinity().invite(name)))
                 .orElseGet(() -> CompletableFuture.completedFuture(null));
         return invited.thenCompose(_ -> store.place().giveWay(successor))
                 .thenCompose(_ -> successor.map(elector::handOver).orElseGet(elector::handOver));
@@ -291,61 +288,10 @@ public final class SingletonController implements AutoCloseable {
             store.place().giveWay(Optional.empty()).toCompletableFuture().join();
         }
         elector.close();
-        clusters.ifPresent(ClusterDuty::close);
+        clusters.ifPresent(ActiveClusterWatch::close);
         if (led) {
             leaderless.markUnlessSucceeded(store.type() == StorageType.MEMORY);
         }
         workloads.close();
-    }
-
-    /** Acts while in office. */
-    private record Office(WorkloadController workloads, Optional<ClusterDuty> clusters, LeadershipHistory history,
-            Optional<Farewell> farewell, Consumer<String> spoken, Runnable changed)
-            implements
-                OwnershipListener {
-        @Override
-        public void gained(Ownership ownership) {
-            clusters.ifPresentOrElse(duty -> duty.gained(ownership), () -> workloads.lead(Authority.of(ownership)));
-            history.gained(ownership.epoch().value())
-                    .ifPresent(before -> farewell.ifPresent(heard -> heard.hear(before, history)));
-            spoken.accept("leads with epoch " + ownership.epoch());
-            changed.run();
-        }
-
-        @Override
-        public void lost(Ownership ownership, Loss loss) {
-            CompletableFuture<Void> said = farewell.filter(_ -> loss.planned())
-                    .map(last -> last.say(ownership.epoch().value()))
-                    .orElseGet(() -> CompletableFuture.completedFuture(null));
-            clusters.ifPresentOrElse(ClusterDuty::lost, workloads::standDown);
-            said.join();
-            history.lost(ownership.epoch().value(), loss);
-            spoken.accept("leads no longer: epoch " + ownership.epoch() + " " + words(loss));
-            changed.run();
-        }
-
-        @Override
-        public void degraded(Ownership ownership, String reason) {
-            spoken.accept("leads for another " + ownership.remaining().toMillis()
-                    + " ms at most unless the store answers: " + reason);
-            changed.run();
-        }
-
-        @Override
-        public void recovered(Ownership ownership) {
-            spoken.accept("the store answers again; leads on with epoch " + ownership.epoch());
-            changed.run();
-        }
-
-        @Override
-        public void regressed(EpochRegression regression) {
-            history.refused();
-            spoken.accept(regression.message());
-            changed.run();
-        }
-
-        private static String words(Loss loss) {
-            return loss.name().toLowerCase(Locale.ROOT).replace('_', ' ');
-        }
     }
 }

@@ -1,11 +1,17 @@
 package dev.highlander.app.operate;
 
+import dev.highlander.app.UserError;
+import dev.highlander.workloads.report.Timestamps;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Tells workloads something, by name. */
@@ -19,12 +25,19 @@ public abstract class OrderCommand extends ConsoleCommand {
     /** The word of the console for what is asked. */
     abstract String order();
 
+    /** The parameters of the request, beside those that choose the workload. */
+    Map<String, String> parameters() {
+        return Map.of();
+    }
+
     @Override
     final int ask(ConsoleClient console) throws IOException, InterruptedException {
         names.forEach(WorkloadChoice::checked);
+        Map<String, String> query = new LinkedHashMap<>(choice.query());
+        query.putAll(parameters());
         for (String name : names) {
             try {
-                out().println(console.order("api/workloads/" + name + "/" + order(), order(), choice.query())
+                out().println(console.order("api/workloads/" + name + "/" + order(), order(), query)
                         .path("message").asText());
             } catch (ConsoleClient.RefusedException e) {
                 if (e.code() == 404) {
@@ -75,14 +88,56 @@ public abstract class OrderCommand extends ConsoleCommand {
     }
 
     /** {@code highlander run}. */
-    @Command(name = "run", mixinStandardHelpOptions = true, description = {"Starts a run of cron jobs now.",
-        "Refused while another run is active, unless the workload's concurrencyPolicy is Allow."}, footer = {"",
-            "Examples:", "  highlander run nightly-report", "  highlander logs -f nightly-report", "",
-            "Exit code 0 once its Job is created, 1 if that was refused, 2 for a usage error or an unreachable controller."})
+    @Command(name = "run", mixinStandardHelpOptions = true, description = {
+        "Starts a run of cron jobs now, or backfills past scheduled times.",
+        "A run now is refused while another is active, unless the workload's concurrencyPolicy is Allow.",
+        "A backfill runs its times one by one, oldest first. It skips those that have succeeded, run or wait, so it can be repeated."}, footer = {
+            "",
+            "Examples:", "  highlander run nightly-report",
+            "  highlander run nightly-report --for 2027-03-01T02:00:00Z",
+            "  highlander run nightly-report --from 2027-03-01T00:00:00+01:00 --to 2027-03-08T00:00:00+01:00",
+            "  highlander logs -f nightly-report", "",
+            "Exit code 0 once its Jobs are created, 1 if that was refused, 2 for a usage error or an unreachable controller."})
     public static final class Run extends OrderCommand {
+        @Option(names = "--for", paramLabel = "TIME", description = "Backfill this scheduled time, in RFC 3339.")
+        @Nullable
+        String time;
+        @Option(names = "--from", paramLabel = "TIME", description = "Backfill the scheduled times from this one on; needs --to.")
+        @Nullable
+        String from;
+        @Option(names = "--to", paramLabel = "TIME", description = "Backfill the scheduled times up to and including this one.")
+        @Nullable
+        String to;
+        @Option(names = "--force", description = "Backfill also the times that have succeeded.")
+        boolean force;
+
         @Override
         String order() {
-            return "run";
+            return parameters().isEmpty() ? "run" : "backfill";
+        }
+
+        @Override
+        Map<String, String> parameters() {
+            if (time != null && from == null && to == null) {
+                return range(utc("--for", time), utc("--for", time));
+            }
+            if (time == null && from != null && to != null) {
+                return range(utc("--from", from), utc("--to", to));
+            }
+            if (time != null || from != null || to != null || force) {
+                throw new UserError("a backfill needs either --for TIME, or both --from TIME and --to TIME");
+            }
+            return Map.of();
+        }
+
+        private Map<String, String> range(String first, String last) {
+            return Map.of("from", first, "to", last, "force", Boolean.toString(force));
+        }
+
+        private static String utc(String option, String text) {
+            return Timestamps.parse(text).orElseThrow(() -> new UserError(option + " is `" + text
+                    + "`; expected a time with its offset, such as 2027-03-01T02:00:00Z or 2027-03-01T03:00:00+01:00"))
+                    .toString();
         }
     }
 }

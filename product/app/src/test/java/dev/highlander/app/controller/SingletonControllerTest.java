@@ -18,6 +18,10 @@ import dev.highlander.resources.config.InvalidConfigException;
 import dev.highlander.resources.config.StorageType;
 import dev.highlander.testkit.TestCluster;
 import dev.highlander.workloads.KubernetesFence;
+import dev.highlander.workloads.render.MarkedObject;
+import dev.highlander.workloads.render.Marks;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodBuilder;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -30,6 +34,7 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -79,6 +84,26 @@ class SingletonControllerTest {
                     .containsExactly("superseded", "acquired");
             assertThat(spoken).contains(new EpochRegression(LEASE, new Epoch(2), new Epoch(8)).message())
                     .filteredOn(line -> line.startsWith("is not the owner any more")).hasSize(1);
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aPodThatIsRestoredWithAHigherEpochIsAdoptedAfterAnElection() throws Exception {
+        try (SingletonController controller = start(config("1"))) {
+            await().atMost(Duration.ofSeconds(60)).until(() -> pods() == 1);
+            var pod = cluster.client().pods().inNamespace("default").withName("p-pod");
+            Pod backup = new PodBuilder(pod.get()).editMetadata().withUid(null).withResourceVersion(null)
+                    .addToAnnotations(Marks.EPOCH, "50").endMetadata().build();
+            controller.workloads().configure(List.of());
+            await().atMost(Duration.ofSeconds(60)).until(() -> pods() == 0);
+
+            backup.getMetadata().getLabels().put("velero.io/restore-name", "restore");
+            String uid = cluster.client().resource(backup).create().getMetadata().getUid();
+            controller.workloads().configure(config("1").workloads());
+
+            await().atMost(Duration.ofSeconds(60)).until(() -> new MarkedObject(pod.get()).epoch() == 51);
+            assertThat(pod.get().getMetadata().getUid()).isEqualTo(uid);
         }
     }
 

@@ -46,6 +46,17 @@ public interface WorkloadControl {
     }
 
     /**
+     * Queues a run for each scheduled time of a cron job from {@code from} to {@code to}, both included.
+     *
+     * @param force whether times that have succeeded run again
+     * @return what comes of it, in a sentence
+     * @throws RefusedException as {@link #carryOut}
+     */
+    default String backfill(Name workload, Instant from, Instant to, boolean force) {
+        throw new RefusedException(workload + " cannot be backfilled by this controller");
+    }
+
+    /**
      * Opens the log of a workload's pod, as it is at that moment.
      *
      * @throws RefusedException if there is none

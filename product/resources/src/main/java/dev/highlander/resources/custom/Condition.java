@@ -8,7 +8,7 @@ import java.util.Objects;
 /**
  * One thing that can be said of a workload, in the form that {@code kubectl wait --for=condition=…} understands.
  *
- * @param type what is said: {@code Accepted}, {@code Active} or {@code Healthy}
+ * @param type what is said: one of the constants of this class
  * @param status whether it is so
  * @param reason why, in one word for programs
  * @param message why, for people; may be empty
@@ -30,6 +30,12 @@ public record Condition(
     public static final String ACTIVE = "Active";
     /** It runs as wanted and is ready. */
     public static final String HEALTHY = "Healthy";
+    /** Its spec is rolled out. With the next two, this is the convention of kstatus, which Helm and Flux follow. */
+    public static final String READY = "Ready";
+    /** It is not ready, and the controller is working on that. */
+    public static final String RECONCILING = "Reconciling";
+    /** It is not ready, and is unlikely to become so without a change. */
+    public static final String STALLED = "Stalled";
 
     // What an API server hands back may lack what its schema did not demand.
     public Condition {

@@ -17,8 +17,7 @@ import org.snakeyaml.engine.v2.schema.CoreSchema;
 /** The definition of a custom resource under construction: what all of ours have in common. */
 final class DefinitionWriter {
     private static final String HEADER = """
-            # Generated from the Java records in resources/; do not edit. To regenerate it:
-            #   mvn -pl product/resources -am test -Dtest=DefinitionsTest -Dsurefire.failIfNoSpecifiedTests=false -Dhighlander.definitions=write
+            # Generated from the Java records in resources/; do not edit. To regenerate it, run scripts/generate.
             """;
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
 

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNullElse;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.highlander.resources.schema.Field;
+import java.util.List;
 
 /** The content of a {@link WorkloadRecord}. Times are RFC 3339 in UTC, or empty. */
 @JsonInclude(JsonInclude.Include.NON_EMPTY)
@@ -13,7 +14,12 @@ public record RunHistory(
         @Field(doc = "Whether a process has completed.") Completion completion,
         @Field(doc = "A cron job's position in its schedule.") Schedule schedule,
         @Field(doc = "The last run of a cron job that ended.") LastRun lastRun,
-        @Field(doc = "The last exit of the main container whose log was saved.") Exit lastExit) {
+        @Field(doc = "The last exit of the main container whose log was saved.") Exit lastExit,
+        @Field(doc = "The last 100 ranges of a cron job's scheduled times whose runs all succeeded, each as FIRST/LAST.") List<String> succeeded) {
+    /** Without succeeded times. */
+    public RunHistory(Completion completion, Schedule schedule, LastRun lastRun, Exit lastExit) {
+        this(completion, schedule, lastRun, lastExit, List.of());
+    }
 
     /** Nothing is recorded. */
     public static final RunHistory EMPTY = new RunHistory(Completion.EMPTY, Schedule.EMPTY, LastRun.EMPTY, Exit.EMPTY);
@@ -24,26 +30,32 @@ public record RunHistory(
         schedule = requireNonNullElse(schedule, Schedule.EMPTY);
         lastRun = requireNonNullElse(lastRun, LastRun.EMPTY);
         lastExit = requireNonNullElse(lastExit, Exit.EMPTY);
+        succeeded = List.copyOf(requireNonNullElse(succeeded, List.of()));
     }
 
     /** A copy with another {@code completion}. */
     public RunHistory with(Completion other) {
-        return new RunHistory(other, schedule, lastRun, lastExit);
+        return new RunHistory(other, schedule, lastRun, lastExit, succeeded);
     }
 
     /** A copy with another {@code schedule}. */
     public RunHistory with(Schedule other) {
-        return new RunHistory(completion, other, lastRun, lastExit);
+        return new RunHistory(completion, other, lastRun, lastExit, succeeded);
     }
 
     /** A copy with another {@code lastRun}. */
     public RunHistory with(LastRun other) {
-        return new RunHistory(completion, schedule, other, lastExit);
+        return new RunHistory(completion, schedule, other, lastExit, succeeded);
     }
 
     /** A copy with another {@code lastExit}. */
     public RunHistory with(Exit other) {
-        return new RunHistory(completion, schedule, lastRun, other);
+        return new RunHistory(completion, schedule, lastRun, other, succeeded);
+    }
+
+    /** A copy with other {@code succeeded} ranges. */
+    public RunHistory withSucceeded(List<String> ranges) {
+        return new RunHistory(completion, schedule, lastRun, lastExit, ranges);
     }
 
     /** The completion of a process. */

@@ -20,6 +20,8 @@ final class WorkloadDefinitions {
         ObjectNode schema = DefinitionWriter.schema(description(kind),
                 DefinitionWriter.metadata(kind.longestName(), kind.nameFormat().pattern().orElseThrow()), spec,
                 JsonSchema.of(WorkloadStatus.class));
+        // kstatus takes a resource without an observed generation for ready.
+        schema.withObject("/properties/status/default").put("observedGeneration", 0);
         DefinitionWriter definition = new DefinitionWriter(CustomResources.GROUP, kind.resourceKind(), kind.plural(),
                 kind.shortName(), new String[]{"all", "highlander"}, schema);
         if (kind == WorkloadKind.SERVICE || kind == WorkloadKind.PERSISTENT) {

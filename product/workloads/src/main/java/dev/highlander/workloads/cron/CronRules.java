@@ -3,11 +3,14 @@ package dev.highlander.workloads.cron;
 import static java.util.Objects.requireNonNullElse;
 import static java.util.Objects.requireNonNullElseGet;
 
+import dev.highlander.cron.WallClockSchedule;
 import dev.highlander.reconcile.Events;
 import dev.highlander.resources.ConcurrencyPolicy;
 import dev.highlander.resources.custom.RunHistory;
 import dev.highlander.resources.custom.RunHistory.LastRun;
 import dev.highlander.resources.custom.RunHistory.Schedule;
+import dev.highlander.workloads.internal.cron.SucceededTimes;
+import dev.highlander.workloads.internal.plan.Removal;
 import dev.highlander.workloads.render.MarkedObject;
 import dev.highlander.workloads.render.Marks;
 import dev.highlander.workloads.report.PodFacts;
@@ -43,6 +46,11 @@ public final class CronRules {
     /** How long a run may take to start before a changed template replaces it. */
     private static final Duration STUCK = Duration.ofSeconds(10);
 
+    /** How far the clocks of leaders and the API server may differ before one counts as wrong. */
+    public static final Duration MAX_CLOCK_SKEW = Duration.ofMinutes(1);
+    /** How many runs are active at once under {@code Allow} while missed times are caught up. */
+    private static final int MAX_PARALLEL_CATCH_UP = 10;
+
     private CronRules() {}
 
     /** The next action; empty if there is nothing to do now. */
@@ -50,7 +58,8 @@ public final class CronRules {
         return followSchedule(state).or(() -> advanceCursor(state))
                 .or(() -> state.runs().stream().filter(run -> !run.deleting())
                         .flatMap(run -> repair(state, run).stream()).findFirst())
-                .or(() -> recordResult(state)).or(() -> admit(state)).or(() -> start(state)).or(() -> publish(state))
+                .or(() -> removeRestoredPod(state)).or(() -> recordResult(state)).or(() -> admit(state))
+                .or(() -> start(state)).or(() -> publish(state))
                 .or(() -> prune(state, true,
                         requireNonNullElse(state.cron().getSpec().getSuccessfulJobsHistoryLimit(), 3)))
                 .or(() -> prune(state, false,
@@ -91,6 +100,10 @@ public final class CronRules {
 
     /** Ends or repeats a run that Kubernetes would leave open or count wrongly. */
     private static Optional<CronAction> repair(CronState state, Run run) {
+        if (run.isFromResumedCronJob()) {
+            return Optional.of(new CronAction.Delete(run.job(),
+                    "Kubernetes scheduled it because the CronJob was resumed; resume the workload instead"));
+        }
         if (state.runs().stream().anyMatch(other -> other.annotation(Run.RETRY_OF).equals(run.uid()))) {
             return Optional.of(new CronAction.Delete(run.job(), "another Job repeats it"));
         }
@@ -110,6 +123,16 @@ public final class CronRules {
                 : new CronAction.Delete(pod.pod(), "its main container failed and a sidecar runs on"));
     }
 
+    /** A restored Job does not recognise its restored pod, and starts another. */
+    private static Optional<CronAction> removeRestoredPod(CronState state) {
+        return state.pods().stream()
+                .filter(pod -> Removal.isRestoredByVelero(pod) && pod.getMetadata().getOwnerReferences().isEmpty()
+                        && !pod.isMarkedForDeletion()
+                        && state.unfinished().stream()
+                                .anyMatch(run -> pod.getMetadata().getName().startsWith(run.name() + "-")))
+                .findFirst().map(pod -> new CronAction.Delete(pod, "its restored Job starts a pod of its own"));
+    }
+
     private static boolean isStuckOnOldTemplate(CronState state, Run run) {
         List<PodFacts> pods = state.podsOf(run);
         String template = run.annotation(Marks.TEMPLATE);
@@ -123,28 +146,44 @@ public final class CronRules {
     private static Optional<CronAction> recordResult(CronState state) {
         LastRun recorded = state.history().lastRun();
         Optional<Run> newest = state.runs().reversed().stream().filter(run -> run.finished() && !run.deleting())
-                .max(Comparator.comparing(Run::finishedAt))
-                .filter(run -> !run.finishedAt().isBefore(Timestamps.orEpoch(recorded.time())))
+                .max(Comparator.comparing(run -> state.plausible(run.finishedAt().toString())))
+                .filter(run -> !run.finishedAt().isBefore(state.plausible(recorded.time())))
                 .filter(run -> !run.name().equals(recorded.job())
+                        || !run.finishedAt().toString().equals(recorded.time())
                         || (state.wasInterrupted(run) && recorded.error().isEmpty()));
         return newest.map(run -> {
             String error = CronHealth.failure(state, run);
-            RunHistory history = state.history().with(new LastRun(run.name(), run.finishedAt().toString(), error));
-            boolean madeUpFor = error.isEmpty() && run.scheduledTime().isEmpty()
+            RunHistory history = state.history().with(new LastRun(run.name(), run.finishedAt().toString(), error))
+                    .withSucceeded(succeeded(state));
+            boolean madeUpFor = error.isEmpty() && run.scheduledTime()
+                    .map(time -> run.isBackfill() && time.toString().equals(history.schedule().missed())).orElse(true)
                     && run.startedAt().isAfter(Timestamps.orEpoch(history.schedule().missed()));
             return new CronAction.Save(
                     madeUpFor ? history.with(moved(history.schedule(), state.cursor(), "")) : history);
         });
     }
 
+    /** Saved only together with a result: an outdated CRD drops the field, and a write of its own would be repeated for ever. */
+    private static List<String> succeeded(CronState state) {
+        return SucceededTimes.add(state.history().succeeded(),
+                state.runs().stream().filter(run -> run.succeeded() && !state.wasInterrupted(run))
+                        .flatMap(run -> run.scheduledTime().stream()).toList(),
+                new WallClockSchedule(state.cron().getSpec().getSchedule(), state.zone()));
+    }
+
+    /** Backfills run one at a time, oldest first, and only while no other run waits. */
     private static Optional<CronAction> admit(CronState state) {
         if (state.policy() != ConcurrencyPolicy.Allow && state.busy()) {
             return Optional.empty();
         }
-        return state.runs().stream().filter(run -> run.held() && !run.deleting())
+        List<Run> held = state.runs().stream().filter(run -> run.held() && !run.deleting())
                 .filter(run -> state.runs().stream()
                         .noneMatch(other -> other.uid().equals(run.annotation(Run.RETRY_OF))))
-                .findFirst().map(run -> new CronAction.Admit(run.job()));
+                .toList();
+        return held.stream().filter(run -> !run.isBackfill()).findFirst()
+                .or(() -> held.stream().min(Comparator.comparing(run -> run.scheduledTime().orElse(Instant.EPOCH)))
+                        .filter(_ -> state.due().isEmpty() && state.active().stream().noneMatch(Run::isBackfill)))
+                .map(run -> new CronAction.Admit(run.job()));
     }
 
     private static Optional<CronAction> start(CronState state) {
@@ -161,12 +200,14 @@ public final class CronRules {
                             "missed the scheduled time " + last + (missed.size() > 1 ? " and earlier ones" : "") + ": "
                                     + whyMissed(state, last, due.getLast()).orElseThrow()));
         }
-        if (state.policy() == ConcurrencyPolicy.Allow || (!state.busy() && state.unfinished().isEmpty())) {
+        if (state.policy() == ConcurrencyPolicy.Allow
+                ? !state.catchesUpAll() || due.size() == 1 || state.active().size() < MAX_PARALLEL_CATCH_UP
+                : !state.busy() && state.active().isEmpty()) {
             return Optional.of(new CronAction.Create(Run.scheduled(state.cron(), due.getFirst()),
                     "scheduled for " + due.getFirst()));
         }
         return state.unfinished().stream()
-                .filter(run -> state.policy() == ConcurrencyPolicy.Replace && !run.deleting()
+                .filter(run -> state.policy() == ConcurrencyPolicy.Replace && !run.deleting() && !run.isBackfill()
                         && run.startedAt().isBefore(due.getLast()))
                 .findFirst()
                 .map(run -> new CronAction.Delete(run.job(), "the run of " + due.getLast() + " replaces it"));
@@ -178,11 +219,11 @@ public final class CronRules {
         if (deadline != null && state.now().isAfter(time.plusSeconds(deadline))) {
             return Optional.of("it could not start within startingDeadlineSeconds (" + deadline + ")");
         }
-        if (time.equals(latest)) {
+        if (time.equals(latest) || state.catchesUpAll()) {
             return Optional.empty();
         }
         Instant blockedSince = state.policy() == ConcurrencyPolicy.Replace ? latest : time;
-        return state.unfinished().stream()
+        return state.active().stream()
                 .filter(run -> state.policy() != ConcurrencyPolicy.Allow && run.startedAt().isBefore(blockedSince))
                 .findFirst().map(run -> "Job " + run.name() + " had not ended by the next time")
                 .or(() -> Optional.of("it could not start before the next time")
@@ -191,9 +232,9 @@ public final class CronRules {
 
     private static Optional<CronAction> publish(CronState state) {
         CronJobStatus old = status(state.cron());
-        List<Run> active = state.unfinished().stream().filter(run -> !run.deleting()).toList();
-        String scheduled = later(old.getLastScheduleTime(), lastScheduled(state));
-        String succeeded = later(old.getLastSuccessfulTime(), Timestamps.parse(state.history().lastRun().time())
+        List<Run> active = state.active().stream().filter(run -> !run.deleting()).toList();
+        String scheduled = later(state, old.getLastScheduleTime(), lastScheduled(state));
+        String succeeded = later(state, old.getLastSuccessfulTime(), Timestamps.parse(state.history().lastRun().time())
                 .filter(_ -> state.history().lastRun().error().isEmpty()));
         boolean same = old.getActive().stream().map(ObjectReference::getUid).collect(Collectors.toSet())
                 .equals(active.stream().map(Run::uid).collect(Collectors.toSet()))
@@ -211,12 +252,16 @@ public final class CronRules {
                 .findFirst().map(run -> new CronAction.Delete(run.job(), "it is past the history limit"));
     }
 
+    /** The latest time for which the leader has created a Job. A premature Job counts only when its time has come. */
     private static Optional<Instant> lastScheduled(CronState state) {
-        return state.runs().stream().flatMap(run -> run.scheduledTime().stream()).max(Comparator.naturalOrder());
+        return state.runs().stream().filter(run -> !run.isBackfill() && !run.isFromResumedCronJob())
+                .flatMap(run -> run.scheduledTime().filter(time -> !run.isPremature() || !time.isAfter(state.now()))
+                        .stream())
+                .max(Comparator.naturalOrder());
     }
 
-    private static @Nullable String later(@Nullable String known, Optional<Instant> time) {
-        return time.map(exact -> exact.truncatedTo(ChronoUnit.SECONDS)).filter(Timestamps.orEpoch(known)::isBefore)
+    private static @Nullable String later(CronState state, @Nullable String known, Optional<Instant> time) {
+        return time.map(exact -> exact.truncatedTo(ChronoUnit.SECONDS)).filter(state.plausible(known)::isBefore)
                 .map(Instant::toString).orElse(known);
     }
 

@@ -1,6 +1,7 @@
 package dev.highlander.workloads.cron;
 
 import dev.highlander.cron.WallClockSchedule;
+import dev.highlander.resources.CatchUpPolicy;
 import dev.highlander.resources.ConcurrencyPolicy;
 import dev.highlander.resources.custom.RunHistory;
 import dev.highlander.workloads.render.MarkedObject;
@@ -15,6 +16,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Everything on which the runs of a cron job depend. The schedule is read from the CronJob, not from the workload, so that runs go on while the
@@ -26,6 +29,9 @@ import java.util.Set;
  */
 public record CronState(CronJob cron, List<Run> runs, List<Pod> pods, RunHistory history, Set<String> interrupted,
         Instant now, ZoneId defaultZone) {
+
+    /** How many due times are looked at together when all are caught up. */
+    private static final int CATCH_UP_BATCH = 100;
 
     /** Orders the runs by their start. */
     public CronState {
@@ -48,7 +54,8 @@ public record CronState(CronJob cron, List<Run> runs, List<Pod> pods, RunHistory
     public Optional<Instant> nextTime() {
         List<Instant> due = due();
         return schedule(history.schedule())
-                .flatMap(schedule -> schedule.next(due.isEmpty() ? cursor() : due.getLast()));
+                .flatMap(schedule -> schedule
+                        .next(due.isEmpty() ? cursor() : due.size() == CATCH_UP_BATCH ? now : due.getLast()));
     }
 
     /** The runs that have neither succeeded nor failed. */
@@ -58,7 +65,26 @@ public record CronState(CronJob cron, List<Run> runs, List<Pod> pods, RunHistory
 
     /** Scheduled times that have come and are neither started nor missed, oldest first. */
     List<Instant> due() {
-        return schedule(history.schedule()).map(schedule -> schedule.recent(cursor(), now)).orElse(List.of());
+        return schedule(history.schedule()).map(schedule -> catchesUpAll()
+                ? Stream.iterate(schedule.next(cursor()), time -> time.filter(due -> !due.isAfter(now)).isPresent(),
+                        time -> time.flatMap(schedule::next))
+                        .limit(CATCH_UP_BATCH).flatMap(Optional::stream).toList()
+                : schedule.recent(cursor(), now)).orElse(List.of());
+    }
+
+    boolean catchesUpAll() {
+        return new MarkedObject(cron).annotation(Marks.CATCH_UP).equals(CatchUpPolicy.All.name());
+    }
+
+    /** The unfinished runs without the queued backfills, which hold no other run up. */
+    List<Run> active() {
+        return unfinished().stream().filter(run -> !(run.isBackfill() && run.held())).toList();
+    }
+
+    /** A recorded time, unless a clock that was ahead has written it. */
+    Instant plausible(@Nullable String time) {
+        return Timestamps.parse(time).filter(parsed -> parsed.isBefore(now.plus(CronRules.MAX_CLOCK_SKEW)))
+                .orElse(Instant.EPOCH);
     }
 
     Instant cursor() {
@@ -70,6 +96,11 @@ public record CronState(CronJob cron, List<Run> runs, List<Pod> pods, RunHistory
                 ? Optional.empty()
                 : Optional.of(new WallClockSchedule(recorded.expression(),
                         recorded.timeZone().isEmpty() ? defaultZone : ZoneId.of(recorded.timeZone())));
+    }
+
+    /** The time zone of the CronJob's schedule. */
+    public ZoneId zone() {
+        return Optional.ofNullable(cron.getSpec().getTimeZone()).map(ZoneId::of).orElse(defaultZone);
     }
 
     ConcurrencyPolicy policy() {

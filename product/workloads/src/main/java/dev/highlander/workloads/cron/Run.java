@@ -6,6 +6,8 @@ import static java.util.Objects.requireNonNullElseGet;
 import dev.highlander.workloads.render.MarkedObject;
 import dev.highlander.workloads.render.Marks;
 import dev.highlander.workloads.report.Timestamps;
+import io.fabric8.kubernetes.api.model.EnvVar;
+import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.batch.v1.JobBuilder;
@@ -23,6 +25,8 @@ public record Run(Job job) {
     public static final String RETRY_OF = "highlander.plexobject.io/retry-of";
     /** Annotation: when the main container had completed and the Job was suspended to stop its sidecars. */
     public static final String COMPLETED = "highlander.plexobject.io/completed";
+    private static final String BACKFILL = "highlander.plexobject.io/backfill";
+    private static final String SCHEDULED_TIME_VARIABLE = "HIGHLANDER_SCHEDULED_TIME";
     private static final String ATTEMPT = "highlander.plexobject.io/attempt";
     private static final String SCHEDULED = "batch.kubernetes.io/cronjob-scheduled-timestamp";
     private static final int DEFAULT_BACKOFF_LIMIT = 6;
@@ -42,23 +46,41 @@ public record Run(Job job) {
         return job;
     }
 
+    /** A Job that makes up for a past time; {@code attempt}, from 0 to 35, tells several for one time apart. */
+    public static Job backfill(CronJob cron, Instant time, int attempt) {
+        return create(cron,
+                "b" + Long.toString(time.getEpochSecond(), Character.MAX_RADIX)
+                        + Integer.toString(attempt, Character.MAX_RADIX),
+                Map.of(SCHEDULED, time.toString(), BACKFILL, "true"));
+    }
+
     /** The Job that repeats this one with the present template. Its name follows from this one's uid, so there is only one. */
     Job retry(CronJob cron, int attempt) {
         Map<String, String> annotations = new TreeMap<>(Map.of(RETRY_OF, uid(), ATTEMPT, Integer.toString(attempt)));
         scheduledTime().ifPresent(time -> annotations.put(SCHEDULED, time.toString()));
+        if (isBackfill()) {
+            annotations.put(BACKFILL, "true");
+        }
         return create(cron, "r" + Integer.toHexString(uid().hashCode()), annotations);
     }
 
     /** The CronJob owns the Job without being its controller, or Kubernetes would warn of a Job that it did not create, and prune it. */
     private static Job create(CronJob cron, String suffix, Map<String, String> annotations) {
         var template = cron.getSpec().getJobTemplate();
-        return new JobBuilder().withMetadata(template.getMetadata()).editOrNewMetadata()
+        Job job = new JobBuilder().withMetadata(template.getMetadata()).editOrNewMetadata()
                 .withName(cron.getMetadata().getName() + "-" + suffix)
                 .withNamespace(cron.getMetadata().getNamespace()).addToAnnotations(annotations)
                 .addNewOwnerReference().withApiVersion("batch/v1").withKind("CronJob")
                 .withName(cron.getMetadata().getName())
                 .withUid(cron.getMetadata().getUid()).withBlockOwnerDeletion(true).endOwnerReference().endMetadata()
                 .withSpec(template.getSpec()).build();
+        PodSpec pod = job.getSpec().getTemplate().getSpec();
+        // First, so that other variables can refer to it, and one of the same name wins.
+        Optional.ofNullable(annotations.get(SCHEDULED)).map(time -> new EnvVar(SCHEDULED_TIME_VARIABLE, time, null))
+                .ifPresent(variable -> Stream.concat(pod.getInitContainers().stream(), pod.getContainers().stream())
+                        .forEach(container -> container
+                                .setEnv(Stream.concat(Stream.of(variable), container.getEnv().stream()).toList())));
+        return job;
     }
 
     /** The name of the Job. */
@@ -91,6 +113,24 @@ public record Run(Job job) {
 
     boolean deleting() {
         return new MarkedObject(job).ending();
+    }
+
+    boolean isBackfill() {
+        return !annotation(BACKFILL).isEmpty();
+    }
+
+    /** Whether Kubernetes has scheduled it, because somebody resumed the CronJob. The leader's Jobs have no controller. */
+    boolean isFromResumedCronJob() {
+        return held() && scheduledTime().isPresent()
+                && job.getMetadata().getOwnerReferences().stream()
+                        .anyMatch(owner -> Boolean.TRUE.equals(owner.getController()));
+    }
+
+    /** Whether it was created before its time by the API server's clock, so by a leader whose clock was ahead. */
+    boolean isPremature() {
+        return Timestamps.parse(job.getMetadata().getCreationTimestamp())
+                .flatMap(created -> scheduledTime().filter(created.plus(CronRules.MAX_CLOCK_SKEW)::isBefore))
+                .isPresent();
     }
 
     /** Whether it waits for admission. */
@@ -136,10 +176,12 @@ public record Run(Job job) {
         return Timestamps.parse(annotation(SCHEDULED));
     }
 
-    /** When it was admitted; before that, when it was created. */
+    /** When it was admitted; before that, when it was created. The Job's own start time corrects a leader's clock that was ahead. */
     Instant startedAt() {
-        return Timestamps.parse(annotation(Marks.ADMITTED))
+        Instant admitted = Timestamps.parse(annotation(Marks.ADMITTED))
                 .orElseGet(() -> Timestamps.orEpoch(job.getMetadata().getCreationTimestamp()));
+        return Optional.ofNullable(job.getStatus()).flatMap(status -> Timestamps.parse(status.getStartTime()))
+                .filter(started -> started.plus(CronRules.MAX_CLOCK_SKEW).isBefore(admitted)).orElse(admitted);
     }
 
     Instant finishedAt() {

@@ -163,7 +163,7 @@ final class Tenures {
                 record.epoch(), acquired, Optional.empty(), State.ONGOING, predecessor, "", ""));
     }
 
-    /** Records the end of the Lease's previous holder, which had that epoch (0 if unknown). */
+    /** RecordStore the end of the Lease's previous holder, which had that epoch (0 if unknown). */
     private void ended(LeaseRecord record, String slot, long epoch, Optional<Instant> from, Optional<Instant> to,
             Instant now) {
         String pod = record.get(Field.PREVIOUS_HOLDER);

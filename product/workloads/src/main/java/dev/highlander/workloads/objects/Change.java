@@ -3,7 +3,12 @@ package dev.highlander.workloads.objects;
 import dev.highlander.workloads.render.Rendered;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 
-/** One write to an object. Those of one decision do not depend on each other: any may fail, and is decided upon anew. */
+/**
+ * One write to an object. Those of one decision do not depend on each other: any may fail, and is decided upon anew.
+ *
+ * @deprecated The controller no longer uses it. Use {@link dev.highlander.workloads.WorkloadController}.
+ */
+@Deprecated(since = "0.3.0")
 public sealed interface Change {
     /** Make it. If the view was old and it is there, the API server refuses. */
     record Create(Rendered wanted) implements Change {}

@@ -2,7 +2,12 @@ package dev.highlander.workloads.objects;
 
 import java.util.List;
 
-/** What follows from looking at a workload's objects. */
+/**
+ * What follows from looking at a workload's objects.
+ *
+ * @deprecated The controller no longer uses it. Use {@link dev.highlander.workloads.WorkloadController}.
+ */
+@Deprecated(since = "0.3.0")
 public sealed interface Decision {
     /** Something is not as wanted. */
     record Act(List<Change> changes) implements Decision {

@@ -1,6 +1,7 @@
 package dev.highlander.workloads.objects;
 
 import dev.highlander.resources.WorkloadKey;
+import dev.highlander.workloads.internal.plan.ObjectPlanner;
 import dev.highlander.workloads.render.Rendered;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.util.List;
@@ -19,7 +20,9 @@ import java.util.Map;
  * @param epoch the epoch of who looks after it; {@link Long#MAX_VALUE} for a mere onlooker
  * @param settled by uid, the version that the API server answered to this owner's last write: whatever it says, it is what becomes of the
  *            wish here, and writing it again would change nothing
+ * @deprecated The controller no longer uses it. Use {@link dev.highlander.workloads.WorkloadController}.
  */
+@Deprecated(since = "0.3.0")
 public record ObjectSituation(WorkloadKey key, List<Rendered> wanted, List<HasMetadata> present, String elsewhere,
         String ownerUid, String tenant, String controllerId, long epoch, Map<String, String> settled) {
     /** Copies the collections. */
@@ -29,21 +32,12 @@ public record ObjectSituation(WorkloadKey key, List<Rendered> wanted, List<HasMe
         settled = Map.copyOf(settled);
     }
 
-    boolean onlooker() {
-        return epoch == Long.MAX_VALUE;
-    }
-
     /**
      * What tells versions of an object apart in what it says: its generation, or its version where there are no generations. A Deployment's
      * grows with its annotations as well; then it is compared once more.
      */
     public static String version(HasMetadata object) {
-        Long generation = object.getMetadata().getGeneration();
-        return generation == null ? "v" + object.getMetadata().getResourceVersion() : "g" + generation;
+        return ObjectPlanner.version(object);
     }
 
-    boolean isSettled(HasMetadata object) {
-        String uid = object.getMetadata().getUid();
-        return uid != null && version(object).equals(settled.get(uid));
-    }
 }

@@ -15,7 +15,9 @@ import java.util.Optional;
  * @param suspended whether it is stopped for now
  * @param unready for how long it has been wanted as it is, and not been ready
  * @param patience how long that may take
+ * @deprecated The controller no longer uses it. Use {@link dev.highlander.workloads.WorkloadController}.
  */
+@Deprecated(since = "0.3.0")
 public record Observation(Optional<HasMetadata> main, List<Pod> pods, boolean suspended, Duration unready,
         Duration patience) {
     /** Copies the list. */

@@ -1,6 +1,7 @@
 package dev.highlander.workloads.objects;
 
 import dev.highlander.workloads.guard.GuardedPod;
+import dev.highlander.workloads.internal.plan.ObjectComparison;
 import dev.highlander.workloads.render.MarkedObject;
 import dev.highlander.workloads.render.Marks;
 import dev.highlander.workloads.render.PodTemplates;
@@ -41,14 +42,15 @@ public final class TemplateUpgrade {
         MarkedObject marked = new MarkedObject(present);
         String template = new MarkedObject(current.getFirst().object()).annotation(Marks.TEMPLATE) + DEFERRED;
         boolean unchanged = marked.annotation(Marks.FINGERPRINT).isEmpty()
-                ? Likeness.ofPods(present, main.object())
+                ? ObjectComparison.samePods(present, main.object())
                 : marked.annotation(Marks.FINGERPRINT).equals(main.fingerprint())
                         || marked.annotation(Marks.TEMPLATE).equals(template);
         PodTemplates.annotate(main.object().getMetadata(), Marks.TEMPLATE, template);
         return unchanged ? objects : current;
     }
 
-    static boolean isDeferred(HasMetadata wanted) {
+    /** Whether {@link #choose} has left the safeguards out of an object. */
+    public static boolean isDeferred(HasMetadata wanted) {
         return new MarkedObject(wanted).annotation(Marks.TEMPLATE).endsWith(DEFERRED);
     }
 

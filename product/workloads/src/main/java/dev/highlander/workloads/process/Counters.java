@@ -14,7 +14,8 @@ public record Counters(int restarts, int failures) {
     /** Before the first pod. */
     public static final Counters ZERO = new Counters(0, 0);
 
-    static Counters of(Pod pod) {
+    /** The counters in the annotations of a pod. */
+    public static Counters of(Pod pod) {
         Map<String, String> annotations = pod.getMetadata().getAnnotations();
         return annotations == null
                 ? ZERO

@@ -19,7 +19,9 @@ import java.util.Optional;
  * @param next what a pod made now would carry
  * @param sinceFailure how long ago the pod was first seen to have failed; zero if it has not
  * @param sinceEnding how long ago the pod was first seen to have been told to end; zero if it has not
+ * @deprecated The controller no longer uses it. Use {@link dev.highlander.workloads.WorkloadController}.
  */
+@Deprecated(since = "0.3.0")
 public record Situation(Optional<Wanted> wanted, Optional<Pod> pod, String elsewhere, String tenant,
         String controllerId, long epoch,
         Counters next, Duration sinceFailure, Duration sinceEnding) {
@@ -30,9 +32,5 @@ public record Situation(Optional<Wanted> wanted, Optional<Pod> pod, String elsew
      * @param pod the fingerprint of the pod that carries it out; the pod itself is read only to compare it with one that has no fingerprint
      * @param ownerUid the uid of the custom resource that wants it; empty if none does
      */
-    public record Wanted(ProcessSpec spec, Rendered pod, String ownerUid) {
-        boolean suspended() {
-            return spec.template().suspend();
-        }
-    }
+    public record Wanted(ProcessSpec spec, Rendered pod, String ownerUid) {}
 }

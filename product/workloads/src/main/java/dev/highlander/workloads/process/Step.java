@@ -3,7 +3,12 @@ package dev.highlander.workloads.process;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
 
-/** The one next thing to do for a process. After a write the world changes and is looked at again. */
+/**
+ * The one next thing to do for a process. After a write the world changes and is looked at again.
+ *
+ * @deprecated The controller no longer uses it. Use {@link dev.highlander.workloads.WorkloadController}.
+ */
+@Deprecated(since = "0.3.0")
 public sealed interface Step {
     /** Nothing, until something changes. */
     record Rest() implements Step {}

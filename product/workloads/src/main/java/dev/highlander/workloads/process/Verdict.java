@@ -9,5 +9,7 @@ import dev.highlander.resources.custom.Phase;
  * @param phase where the process stands
  * @param reason why, in one word for programs
  * @param message why, for people; may be empty
+ * @deprecated The controller no longer uses it. Use {@link dev.highlander.workloads.WorkloadController}.
  */
+@Deprecated(since = "0.3.0")
 public record Verdict(Step step, Phase phase, String reason, String message) {}

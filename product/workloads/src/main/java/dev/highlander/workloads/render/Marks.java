@@ -47,6 +47,14 @@ public final class Marks {
     public static final String GUARD = "highlander.plexobject.io/guard";
     /** Annotation of CronJobs: {@code true} if the workload is suspended. The CronJob itself always is, because the leader starts its Jobs. */
     public static final String SUSPENDED = "highlander.plexobject.io/suspended";
+    /** Annotation of CronJobs: {@code All} if every missed time is run. */
+    public static final String CATCH_UP = "highlander.plexobject.io/catch-up";
+    /** Annotation: {@code true} on what a deletion with {@code --cascade=orphan} has left. It is not removed as undesired. */
+    public static final String ORPHANED = "highlander.plexobject.io/orphaned";
+    /** Annotation of custom resources: the uid that the leader has claimed. A restored copy has another. */
+    public static final String CLAIMED_UID = "highlander.plexobject.io/claimed-uid";
+    /** Annotation: a digest of the ConfigMaps whose change restarts the workload, as its pods have them. */
+    public static final String CONFIG_DIGEST = "highlander.plexobject.io/config-digest";
     /** Annotation of Jobs: {@link #PENDING}, then the time at which the leader let the Job start. */
     public static final String ADMITTED = "highlander.plexobject.io/admitted";
     /** Value of {@link #ADMITTED}. */

@@ -1,5 +1,6 @@
 package dev.highlander.workloads.render;
 
+import dev.highlander.resources.CatchUpPolicy;
 import dev.highlander.resources.CronJobSpec;
 import dev.highlander.resources.PersistentSpec;
 import dev.highlander.resources.PersistentVolume;
@@ -7,6 +8,7 @@ import dev.highlander.resources.PodTemplate;
 import dev.highlander.resources.RestartPolicy;
 import dev.highlander.resources.ServiceSpec;
 import dev.highlander.resources.WorkloadKey;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
 import io.fabric8.kubernetes.api.model.Quantity;
@@ -28,7 +30,10 @@ final class PodOwners {
 
     static CronJob cronJob(WorkloadKey key, CronJobSpec spec, RenderIdentity identity) {
         PodShape shape = new PodShape(key, spec.template(), identity, Optional.empty(), List.of());
-        return new CronJobBuilder().withMetadata(shape.metadata(key.name())).withNewSpec()
+        ObjectMeta metadata = shape.metadata(key.name());
+        spec.catchUpPolicy().filter(CatchUpPolicy.All::equals)
+                .ifPresent(policy -> PodTemplates.annotate(metadata, Marks.CATCH_UP, policy.name()));
+        return new CronJobBuilder().withMetadata(metadata).withNewSpec()
                 .withSchedule(spec.schedule()).withTimeZone(spec.timeZone().orElse(null))
                 .withConcurrencyPolicy(spec.concurrencyPolicy().name()).withSuspend(spec.template().suspend())
                 .withStartingDeadlineSeconds(spec.limits().startingDeadlineSeconds().orElse(null))

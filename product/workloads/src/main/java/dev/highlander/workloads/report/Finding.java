@@ -7,6 +7,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * How a workload stands, found out by the rules of its kind.
@@ -21,6 +22,11 @@ import java.util.Optional;
  */
 public record Finding(Phase phase, String reason, String message, boolean active, boolean ready, boolean healthy,
         String error, Optional<String> since) {
+    /** Problems of past runs. They must not fail the rollout of the spec that fixes them. */
+    private static final Set<String> PAST_RUNS = Set.of("LastRunFailed", "MissedSchedule");
+    /** Faults that no retry fixes. */
+    private static final Set<String> LASTING = Set.of("StorageClassDiffers", "VolumeResizeFailed",
+            "ConfigMapUnreadable");
 
     /** A workload that cannot be run as it is written, or not here. */
     public static Finding refused(String reason, String message) {
@@ -46,6 +52,11 @@ public record Finding(Phase phase, String reason, String message, boolean active
                 && previous.healthy() == healthy;
         boolean refused = phase == Phase.Refused;
         String why = message.isEmpty() && !healthy ? error : message;
+        boolean rolledOut = healthy || PAST_RUNS.contains(reason);
+        boolean stalled = !rolledOut
+                && (refused || phase == Phase.Failed || phase == Phase.Stalled || LASTING.contains(reason)
+                        || (phase == Phase.Scheduled && reason.equals("FailedCreate")));
+        String rollout = rolledOut ? phase.name() : reason;
         List<Condition> conditions = List.of(
                 condition(Condition.ACCEPTED, !refused, refused ? reason : "Accepted", refused ? message : "",
                         generation, previous, time),
@@ -53,8 +64,12 @@ public record Finding(Phase phase, String reason, String message, boolean active
                         !active ? reason : phase == Phase.Scheduled ? phase.name() : Phase.Running.name(),
                         active ? "" : why, generation, previous, time),
                 condition(Condition.HEALTHY, healthy,
-                        healthy ? phase.name() : active && !ready ? "NotReady" : reason, healthy ? "" : why,
-                        generation, previous, time));
+                        healthy ? phase.name() : active && !ready ? "NotReady" : reason, healthy ? "" : why, generation,
+                        previous, time),
+                condition(Condition.READY, rolledOut, rollout, rolledOut ? "" : why, generation, previous, time),
+                condition(Condition.RECONCILING, !rolledOut && !stalled, rollout, rolledOut || stalled ? "" : why,
+                        generation, previous, time),
+                condition(Condition.STALLED, stalled, rollout, stalled ? why : "", generation, previous, time));
         return new WorkloadStatus(active, healthy, phase, generation, conditions, error,
                 same ? previous.lastTransitionTime() : time, figures.podName(), figures.restarts(), figures.failures(),
                 figures.replicas(), figures.readyReplicas(), figures.selector(), figures.activeJobs(),

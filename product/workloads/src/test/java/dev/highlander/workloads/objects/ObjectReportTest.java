@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
+@SuppressWarnings("deprecation") // the adapters reach the planner that the controller uses
 class ObjectReportTest {
     private static final Instant NOW = Instant.parse("2026-01-01T12:00:00Z");
 

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
+@SuppressWarnings("deprecation") // the adapters reach the planner that the controller uses
 class ProcessRulesTest {
     private static final String ME = "controller-1";
     private static final long EPOCH = 5;

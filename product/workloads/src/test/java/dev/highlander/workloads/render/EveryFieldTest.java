@@ -76,6 +76,8 @@ class EveryFieldTest {
         EXAMPLES.put("backoffLimit", "2");
         EXAMPLES.put("successfulJobsHistoryLimit", "5");
         EXAMPLES.put("failedJobsHistoryLimit", "4");
+        EXAMPLES.put("restartOnChange", "true");
+        EXAMPLES.put("catchUpPolicy", "All");
         EXAMPLES.put("maxRestarts", "7");
         EXAMPLES.put("nodeLossPolicy", "replace");
     }
@@ -88,7 +90,8 @@ class EveryFieldTest {
             ", command: [run]");
 
     /** These the controller itself follows; they restart nothing. A process that is suspended has no pod at all. */
-    private static final Set<String> FOLLOWED = Set.of("maxRestarts", "nodeLossPolicy", "process suspend");
+    private static final Set<String> FOLLOWED = Set.of("maxRestarts", "nodeLossPolicy", "restartOnChange",
+            "process suspend");
     /** Pods of services and sets are always started again. */
     private static final Set<String> WITHOUT_EFFECT = Set.of("service restartPolicy", "persistent restartPolicy");
 

@@ -1,0 +1,191 @@
+package dev.highlander.workloads.internal;
+
+import dev.highlander.ownership.OwnershipLostException;
+import dev.highlander.reconcile.Controller;
+import dev.highlander.reconcile.Events;
+import dev.highlander.reconcile.Outcome;
+import dev.highlander.resources.WorkloadKey;
+import dev.highlander.workloads.Authority;
+import dev.highlander.workloads.internal.apply.ApiErrors;
+import dev.highlander.workloads.internal.apply.StaleEpochException;
+import dev.highlander.workloads.internal.guard.GuardSupervisor;
+import dev.highlander.workloads.internal.plan.Plan;
+import dev.highlander.workloads.internal.plan.Planner;
+import dev.highlander.workloads.internal.snapshot.UnchangedTimer;
+import dev.highlander.workloads.render.Marks;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One term as the leader: the work queue with its workers, and what becomes of a failed reconciliation. */
+public final class LeaderTerm implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(LeaderTerm.class);
+    private static final Duration SYNC_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration CONFLICT_DELAY = Duration.ofMillis(50);
+    /** Conflicts that last this long are no race: a missing CRD, for example, looks the same. */
+    private static final Duration CONFLICT_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration OWNERSHIP_LOST_DELAY = Duration.ofMillis(500);
+
+    private final ControllerContext context;
+    private final long epoch;
+    private final Events events;
+    private final GuardSupervisor guards;
+    private final WorkloadReconciler reconciler;
+    private final Controller<WorkloadKey> queue;
+    private final Thread starter;
+    private final Map<WorkloadKey, String> failures = new ConcurrentSkipListMap<>();
+    private final Map<WorkloadKey, UnchangedTimer> conflicts = new ConcurrentHashMap<>();
+    private final AtomicBoolean superseded = new AtomicBoolean();
+
+    /** Does nothing before {@link #start}. */
+    public LeaderTerm(ControllerContext context, Authority authority, Consumer<WorkloadKey> changed) {
+        this.context = context;
+        this.epoch = authority.epoch();
+        this.events = new Events(context.client, Marks.MANAGER, null, context.clock, context.time);
+        LeaderContext leader = LeaderContext.of(context, authority, events);
+        this.guards = new GuardSupervisor(leader, changed);
+        this.reconciler = new WorkloadReconciler(leader, guards);
+        this.queue = Controller.named("workloads").<WorkloadKey>reconciler(key -> {
+            Outcome outcome = authority.turn(key, () -> reconcile(key));
+            failures.remove(key);
+            return outcome;
+        }).workers(context.settings.workers()).time(context.time).build();
+        this.starter = Thread.ofVirtual().name("workloads-start").unstarted(this::startWorkers);
+    }
+
+    public void start() {
+        context.leases.subscribe(guards);
+        starter.start();
+    }
+
+    public Controller<WorkloadKey> queue() {
+        return queue;
+    }
+
+    /** The error of one workload whose last reconciliation failed. */
+    public Optional<String> failure() {
+        return failures.entrySet().stream().findFirst().map(entry -> entry.getKey() + ": " + entry.getValue());
+    }
+
+    @Override
+    public void close() {
+        starter.interrupt();
+        context.leases.unsubscribe(guards);
+        queue.close();
+        events.close();
+    }
+
+    private void startWorkers() {
+        try {
+            while (!context.informers.awaitSync(SYNC_TIMEOUT)) {
+                log.warn(
+                        "the informer cache has not synced; are the CRDs installed, and may the controller list? epoch={}",
+                        epoch);
+            }
+            context.renderings.detectVersion(context.client);
+            context.predecessors.beginTerm().forEach(queue::enqueue);
+            log.info("epoch={} leads tenant={}", epoch, context.settings.identity().tenant());
+            queue.start();
+            enqueueAll();
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt(); // the term ended before it began
+        } catch (IllegalStateException e) {
+            log.debug("the term ended before it began epoch={} error=\"{}\"", epoch, e.getMessage());
+        }
+    }
+
+    /** Workloads that need more than the new epoch come first: what failed while nobody led must not wait behind thousands that run well. */
+    private void enqueueAll() {
+        long began = context.time.nanos();
+        Set<WorkloadKey> all = new HashSet<>();
+        List<WorkloadKey> deferred = new ArrayList<>();
+        List<WorkloadKey> urgent = new ArrayList<>();
+        context.allKeys().filter(all::add).forEach(key -> {
+            boolean needsWork = needsWork(key);
+            if (needsWork) {
+                urgent.add(key);
+            }
+            if (needsWork || queue.metrics().ready() == 0) {
+                queue.enqueue(key);
+            } else {
+                deferred.add(key);
+            }
+        });
+        deferred.forEach(queue::enqueue);
+        Duration took = context.time.since(began);
+        log.info("planned every workload epoch={} workloads={} needWork={} millis={}", epoch, all.size(), urgent.size(),
+                took.toMillis());
+        context.listener.verified(all.size(), urgent.size(), took);
+    }
+
+    private boolean needsWork(WorkloadKey key) {
+        try {
+            Plan plan = Planner.plan(context.snapshots.read(key, OptionalLong.of(epoch)),
+                    ControllerContext.strategy(key));
+            return plan.changesObjects() || plan.gone();
+        } catch (RuntimeException e) {
+            log.debug("cannot plan; the reconciliation will report it workload=\"{}\" error=\"{}\"", key, e.toString());
+            return true;
+        }
+    }
+
+    private Outcome reconcile(WorkloadKey key) {
+        try {
+            Optional<Duration> again = superseded.get() ? Optional.empty() : reconciler.reconcile(key);
+            conflicts.remove(key);
+            context.metrics.succeeded(key);
+            return again.map(Outcome::again).orElse(Outcome.done());
+        } catch (OwnershipLostException e) {
+            // The term is over, or the lease store does not respond and the lease may yet be renewed.
+            log.debug("write withheld workload=\"{}\" error=\"{}\"", key, e.getMessage());
+            return Outcome.again(OWNERSHIP_LOST_DELAY);
+        } catch (StaleEpochException e) {
+            return stale(key, e);
+        } catch (RuntimeException e) {
+            return failed(key, e);
+        } finally {
+            context.listener.changed();
+        }
+    }
+
+    private Outcome failed(WorkloadKey key, RuntimeException e) {
+        RuntimeException cause = e instanceof WorkloadReconciler.StepException step ? step.error : e;
+        if (cause instanceof KubernetesClientException rejection && ApiErrors.isConflict(rejection)
+                && conflicts.computeIfAbsent(key, _ -> new UnchangedTimer(context.time)).observe(key)
+                        .compareTo(CONFLICT_TIMEOUT) < 0) {
+            log.debug("conflict workload=\"{}\" error=\"{}\"", key, cause.getMessage());
+            return Outcome.again(CONFLICT_DELAY);
+        }
+        context.metrics.failed(key, cause);
+        failures.put(key, ApiErrors.message(cause));
+        reconciler.reportError(key, e);
+        throw e;
+    }
+
+    /** The tenant's fence ends the term, whatever the elector still believes. One object's epoch, which anybody might have written, does not. */
+    private Outcome stale(WorkloadKey key, StaleEpochException e) {
+        if (!e.tenantWide()) {
+            log.info("left to a newer leader workload=\"{}\" epoch={} error=\"{}\"", key, epoch, e.getMessage());
+            reconciler.reportError(key, e);
+            return Outcome.again(Plan.RESYNC);
+        }
+        if (superseded.compareAndSet(false, true)) {
+            log.warn("superseded by a newer leader epoch={} error=\"{}\"", epoch, e.getMessage());
+            context.statuses.leading(false);
+            context.listener.superseded(epoch, e.fenced(), String.valueOf(e.getMessage()));
+        }
+        return Outcome.done();
+    }
+}

@@ -1,0 +1,115 @@
+package dev.highlander.workloads.internal;
+
+import dev.highlander.ownership.Epoch;
+import dev.highlander.ownership.HolderId;
+import dev.highlander.resources.WorkloadKey;
+import dev.highlander.resources.WorkloadKind;
+import dev.highlander.resources.custom.Condition;
+import dev.highlander.resources.custom.Phase;
+import dev.highlander.resources.custom.WorkloadResource;
+import dev.highlander.workloads.KubernetesFence;
+import dev.highlander.workloads.internal.apply.StaleEpochException;
+import dev.highlander.workloads.internal.plan.Plan;
+import dev.highlander.workloads.internal.snapshot.Scope;
+import dev.highlander.workloads.internal.snapshot.Snapshot;
+import dev.highlander.workloads.internal.snapshot.UnchangedTimer;
+import dev.highlander.workloads.render.MarkedObject;
+import dev.highlander.workloads.render.Marks;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+
+/**
+ * Takes over what was restored from a backup. One for each term; thread-safe for different workloads.
+ *
+ * <ol>
+ * <li>A leader raises the tenant's fence before it writes. So an epoch above ours, while the fence is still at ours, comes from another cluster.
+ * <li>A custom resource with such an epoch gets ours. On other objects the policies forbid that, so the fence is raised to theirs, and the election
+ * continues above it as after a loss of the lease store's data.
+ * <li>A restored process or cron job waits for its record, which Velero restores later, so that it does not repeat its work.
+ * </ol>
+ */
+final class Restores {
+    /** How long a workload waits for its record after the last sign of the restore. It may never have had one. */
+    private static final Duration RECORD_TIMEOUT = Duration.ofSeconds(15);
+    private static final Duration POLL = Duration.ofSeconds(1);
+    /** No election gets this far, and a fence near the limit of its 18 digits could not be raised again. */
+    private static final long HIGHEST_PLAUSIBLE_EPOCH = 1_000_000_000_000_000L;
+
+    private final LeaderContext leader;
+    private final ControllerContext context;
+    private final KubernetesFence fence;
+    /** Whether each restored workload had its record when it was last seen. */
+    private final Map<WorkloadKey, Boolean> hadRecord;
+    private final AtomicLong progress = new AtomicLong();
+    private final UnchangedTimer quiet;
+
+    Restores(LeaderContext leader) {
+        this.leader = leader;
+        this.context = leader.controller();
+        this.fence = new KubernetesFence(context.client, context.settings.namespace(),
+                context.settings.identity().tenant());
+        this.hadRecord = leader.memory().newMap();
+        this.quiet = new UnchangedTimer(context.time);
+    }
+
+    /** Whether the custom resource is a copy of one that a leader had claimed. Version 0.2.0 wrote no uid; its copies are told by the missing status. */
+    static boolean isRestored(Snapshot snapshot) {
+        return snapshot.owner().map(MarkedObject::new).filter(resource -> resource.epoch() > 0)
+                .map(resource -> resource.annotation(Marks.CLAIMED_UID))
+                .filter(uid -> uid.isEmpty()
+                        ? snapshot.previous().condition(Condition.HEALTHY)
+                                .map(healthy -> healthy.reason().equals(Plan.RESTORING)).orElse(true)
+                        : !uid.equals(snapshot.ownerUid()))
+                .isPresent();
+    }
+
+    /** Deals with epochs from another cluster. Throws a {@link StaleEpochException} if that ends this term. */
+    Snapshot resolveEpochs(Snapshot snapshot) {
+        Scope scope = snapshot.scope();
+        // An object that we have written was edited since, not restored.
+        boolean objects = Stream
+                .of(snapshot.observed().objects(), snapshot.observed().jobs(),
+                        context.records.record(scope.key()).stream().toList())
+                .<HasMetadata>flatMap(List::stream)
+                .anyMatch(object -> scope.hasNewerEpoch(object) && scope.ownsByLabel(object)
+                        && !snapshot.tracked().writtenVersions().containsKey(object.getMetadata().getUid()));
+        Optional<WorkloadResource> resource = snapshot.resource().filter(scope::hasNewerEpoch);
+        if ((!objects && resource.isEmpty()) || fence.current().value() != leader.api().epoch()) {
+            return snapshot;
+        }
+        long highest = objects ? context.cache.highestEpoch() : 0;
+        if (highest > leader.api().epoch() && highest <= HIGHEST_PLAUSIBLE_EPOCH) {
+            fence.raiseNow(HolderId.of(scope.controllerId(), "restore"), new Epoch(highest));
+            throw new StaleEpochException("restored objects carry a higher epoch, so tenant '" + scope.tenant()
+                    + "' is fenced at epoch " + highest, true);
+        }
+        Optional<WorkloadResource> reset = resource.map(leader.api()::resetEpoch);
+        reset.ifPresent(context.cache::written);
+        return reset.map(snapshot::with).orElse(snapshot);
+    }
+
+    /** The plan of a restored workload while it waits for its record. */
+    Optional<Plan> awaitRecord(Snapshot snapshot) {
+        if (!isRestored(snapshot)) {
+            return Optional.empty();
+        }
+        WorkloadKey key = snapshot.key();
+        boolean recorded = context.records.record(key).isPresent();
+        if (!Objects.equals(hadRecord.put(key, recorded), recorded)) {
+            progress.incrementAndGet();
+        }
+        boolean inProgress = quiet.observe(progress.get()).compareTo(RECORD_TIMEOUT) < 0;
+        boolean needsRecord = key.kind() == WorkloadKind.CRON_JOB
+                || (key.kind() == WorkloadKind.PROCESS && snapshot.main().isEmpty());
+        return Optional
+                .of(Plan.of(Phase.Pending, Plan.RESTORING, "waits for its WorkloadRecord, in case the backup has one")
+                        .requeue(POLL))
+                .filter(_ -> needsRecord && !recorded && inProgress);
+    }
+}

@@ -1,0 +1,34 @@
+package dev.highlander.workloads.internal.apply;
+
+import dev.highlander.workloads.internal.cache.ObjectName;
+import dev.highlander.workloads.internal.snapshot.Scope;
+import dev.highlander.workloads.render.Marks;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import java.util.List;
+import java.util.Optional;
+
+/** Reads from the API server, for decisions that must not rest on the informer cache. */
+public record ApiReader(KubernetesClient client) {
+    public <T extends HasMetadata> List<T> list(Class<T> type, Scope scope) {
+        return client.resources(type).inNamespace(scope.key().namespace()).withLabel(Marks.APP, scope.key().name())
+                .list().getItems().stream()
+                .filter(scope::owns).toList();
+    }
+
+    public <T extends HasMetadata> Optional<T> get(Class<T> type, String namespace, String name) {
+        return Optional.ofNullable(client.resources(type).inNamespace(namespace).withName(name).get());
+    }
+
+    public Optional<HasMetadata> get(ObjectName name) {
+        return get(name.type(), name.namespace(), name.name()).map(HasMetadata.class::cast);
+    }
+
+    /** Whether a node is gone, or its Ready condition is unknown. */
+    public boolean isNodeLost(String name) {
+        Node node = client.nodes().withName(name).get();
+        return node == null || node.getStatus() == null || node.getStatus().getConditions().stream()
+                .anyMatch(condition -> "Ready".equals(condition.getType()) && "Unknown".equals(condition.getStatus()));
+    }
+}

@@ -1,0 +1,246 @@
+package dev.highlander.workloads.internal.apply;
+
+import static java.util.Objects.requireNonNullElse;
+
+import dev.highlander.resources.CronJobSpec;
+import dev.highlander.resources.WorkloadKey;
+import dev.highlander.resources.WorkloadKind;
+import dev.highlander.resources.custom.CustomResources;
+import dev.highlander.resources.custom.RunHistory;
+import dev.highlander.resources.custom.RunHistory.Completion;
+import dev.highlander.resources.custom.RunHistory.Schedule;
+import dev.highlander.resources.custom.WorkloadRecord;
+import dev.highlander.workloads.KubernetesFence;
+import dev.highlander.workloads.guard.GuardSettings;
+import dev.highlander.workloads.internal.cache.InformerCache;
+import dev.highlander.workloads.internal.cache.ObjectName;
+import dev.highlander.workloads.internal.cache.PendingWrites;
+import dev.highlander.workloads.internal.cache.WorkloadMemory;
+import dev.highlander.workloads.internal.desired.Rendering;
+import dev.highlander.workloads.internal.guard.GuardState;
+import dev.highlander.workloads.internal.snapshot.Scope;
+import dev.highlander.workloads.render.Marks;
+import dev.highlander.workloads.report.PodFacts;
+import dev.highlander.workloads.report.Timestamps;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps each workload's {@link RunHistory} in a {@link WorkloadRecord} beside it, written by compare-and-swap under the leader's epoch. A workload with
+ * nothing to remember has no record. Thread-safe.
+ */
+public final class RecordStore {
+    private static final Logger log = LoggerFactory.getLogger(RecordStore.class);
+    private static final String COMPLETED = "completed ";
+    private static final String OPEN = "open ";
+
+    private final InformerCache cache;
+    private final String tenant;
+    private final String tenantSuffix;
+    /** Not the controller's memory, because a record outlives an evacuation. */
+    private final WorkloadMemory pendingMemory = new WorkloadMemory();
+    private final PendingWrites pending;
+    private final Runnable changed;
+    /** What another cluster has recorded, in the form of {@link #export}. */
+    private final Map<String, String> imported = new ConcurrentHashMap<>();
+
+    public RecordStore(InformerCache cache, String tenant, Runnable changed) {
+        this.changed = changed;
+        this.cache = cache;
+        this.tenant = tenant;
+        this.tenantSuffix = "." + KubernetesFence.suffix(tenant);
+        this.pending = new PendingWrites(cache, pendingMemory);
+    }
+
+    /** Installs the CRD of records in a cluster that was set up with the CRDs of the four workload kinds only. */
+    public static void installDefinition(KubernetesClient client) {
+        String name = HasMetadata.getFullResourceName(WorkloadRecord.class);
+        try {
+            if (client.raw(
+                    "/apis/" + HasMetadata.getApiVersion(WorkloadRecord.class) + "/workloadrecords?limit=1") == null) {
+                CustomResources.definitions(CustomResources.GROUP).stream()
+                        .filter(definition -> definition.getMetadata().getName().equals(name))
+                        .forEach(definition -> client.resource(definition).create());
+            }
+        } catch (KubernetesClientException e) {
+            if (e.getCode() != 409 && !Thread.currentThread().isInterrupted()) {
+                log.warn("CRD {} cannot be read or installed; apply the CRDs and roles of this version error=\"{}\"",
+                        name, ApiErrors.message(e));
+            }
+        }
+    }
+
+    public RunHistory history(WorkloadKey key) {
+        return record(key).map(WorkloadRecord::getSpec).orElse(RunHistory.EMPTY);
+    }
+
+    /** The stored history, updated by what the workload's objects, its guard's Lease and other clusters show. */
+    public RunHistory observe(Scope scope, Optional<Rendering> rendering, List<HasMetadata> objects, GuardState guard,
+            Optional<Instant> declaredAt, Instant now) {
+        WorkloadKey key = scope.key();
+        RunHistory stored = history(key);
+        if (key.kind() == WorkloadKind.PROCESS) {
+            return stored.with(
+                    completion(scope, stored.completion(), rendering.map(Rendering::fingerprint), objects, guard, now));
+        }
+        return objects.stream().filter(object -> object instanceof CronJob && scope.owns(object)).findFirst()
+                .map(cron -> cronHistory(key, (CronJob) cron))
+                .or(() -> declaredAt
+                        .filter(_ -> stored.schedule().cursor().isEmpty() && !imported.containsKey(key.toString()))
+                        .flatMap(since -> rendering
+                                .map(it -> stored.with(firstSchedule((CronJobSpec) it.spec(), since)))))
+                .orElse(stored);
+    }
+
+    /** Recorded before the CronJob exists, so that the times between the workload's creation and the CronJob's are due. */
+    private static Schedule firstSchedule(CronJobSpec spec, Instant since) {
+        return new Schedule(spec.template().suspend() ? "" : spec.schedule(), spec.timeZone().orElse(""),
+                since.truncatedTo(ChronoUnit.SECONDS).toString(), "");
+    }
+
+    private Completion completion(Scope scope, Completion stored, Optional<String> desired, List<HasMetadata> pods,
+            GuardState guard, Instant now) {
+        // Specs differ between clusters, so a completion elsewhere counts for the spec that is desired here on arrival.
+        Optional<String> elsewhere = newerImport(scope.key(), stored.time())
+                .filter(_ -> pods.isEmpty() && desired.isPresent());
+        if (elsewhere.isPresent()) {
+            cache.exits().forget(scope.key());
+            return new Completion(elsewhere.get().startsWith(COMPLETED) ? desired.orElseThrow() : "",
+                    timeOf(elsewhere.get()).toString());
+        }
+        Optional<String> seen = pods.stream().filter(scope::owns).map(pod -> new PodFacts((Pod) pod))
+                .filter(PodFacts::completed).findFirst()
+                .map(pod -> pod.annotation(Marks.FINGERPRINT)).or(() -> cache.completedFingerprint(scope.key()))
+                .or(() -> guard.completion().map(GuardState.Completion::fingerprint));
+        // The event of an eviction may arrive after the pod's exit has been recorded as a completion.
+        boolean evicted = pods.stream().filter(scope::owns).map(pod -> new PodFacts((Pod) pod))
+                .anyMatch(pod -> pod.exitedWithZero()
+                        && pod.annotation(Marks.GUARD).isEmpty()
+                        && cache.warnings().isEvicted(pod.pod().getMetadata().getUid()));
+        String completed = Stream.concat(seen.stream(), Stream.of(evicted ? "" : stored.fingerprint()))
+                .filter(known -> desired.map(known::equals).orElse(true))
+                .findFirst().orElse("");
+        return completed.equals(stored.fingerprint()) ? stored : new Completion(completed, now.toString());
+    }
+
+    /** The history of a cron job, with the cursor of another cluster if that is ahead. */
+    public RunHistory cronHistory(WorkloadKey key, CronJob cron) {
+        RunHistory history = history(key);
+        return newerImport(key, history.schedule().cursor()).map(text -> text.split(" ", 2))
+                .map(parts -> history.with(new Schedule(
+                        // The times since the cursor are due only if the other cluster followed the same schedule.
+                        parts[0].equals(digest(cron.getSpec().getSchedule())) ? cron.getSpec().getSchedule() : "",
+                        requireNonNullElse(cron.getSpec().getTimeZone(), ""), parts[1], "")))
+                .orElse(history);
+    }
+
+    /** Stores a history, unless it is the stored one. */
+    public void save(ApiWriter api, WorkloadKey key, RunHistory history) {
+        if (!history.equals(history(key))) {
+            WorkloadRecord next = blank(key.namespace(), name(key),
+                    Map.of(Marks.APP, key.name(), Marks.KIND, key.kind().type()));
+            next.setSpec(history);
+            pending.written(key, record(key).map(old -> api.replace(old, next)).orElseGet(() -> api.create(next)));
+            changed.run();
+        }
+    }
+
+    /** Forgets a workload that was removed, so that one of the same name starts afresh. */
+    public void delete(ApiWriter api, WorkloadKey key) {
+        discardImport(key);
+        Optional<WorkloadRecord> record = record(key);
+        if (record.isPresent()) {
+            api.delete(record.get());
+            pending.deleted(key, record.get());
+            changed.run();
+        } else if (cache.record(key.namespace(), name(key)).isEmpty()) {
+            pendingMemory.forget(key);
+        }
+        cache.exits().forget(key);
+    }
+
+    /** The owner of the pods of the config file's processes in a namespace: {@code kubectl drain} refuses a pod without a controller. */
+    public HasMetadata fileOwner(ApiWriter api, ApiReader reader, String namespace) {
+        WorkloadRecord owner = blank(namespace, Marks.FILE_OWNER + tenantSuffix, Map.of());
+        return cache.record(namespace, owner.getMetadata().getName()).map(HasMetadata.class::cast).orElseGet(() -> {
+            synchronized (this) {
+                return reader.get(ObjectName.of(owner)).orElseGet(() -> api.create(owner));
+            }
+        });
+    }
+
+    /** The record that owns the rights of a workload's guard, as it is to be created. */
+    public WorkloadRecord guardOwner(WorkloadKey key) {
+        return blank(key.namespace(), GuardSettings.name(key.kind().type(), key.name()) + tenantSuffix,
+                Map.of(Marks.APP, key.name(), Marks.KIND, key.kind().type()));
+    }
+
+    /** By workload, a word and a time: whether a process has completed, or a digest of a cron job's schedule and its cursor. */
+    public Map<String, String> export() {
+        Map<String, String> all = new TreeMap<>(imported);
+        Stream.concat(cache.recorded(), pending.keys().stream()).forEach(key -> {
+            RunHistory history = history(key);
+            String text = key.kind() == WorkloadKind.CRON_JOB
+                    ? digest(history.schedule().expression()) + " " + history.schedule().cursor()
+                    : (history.completion().fingerprint().isEmpty() ? OPEN : COMPLETED) + history.completion().time();
+            if (timeOf(text).isAfter(timeOf(all.getOrDefault(key.toString(), "")))) {
+                all.put(key.toString(), text);
+            }
+        });
+        return all;
+    }
+
+    /** Drops what another cluster has recorded for a workload. */
+    public void discardImport(WorkloadKey key) {
+        imported.remove(key.toString());
+    }
+
+    public void importFrom(Map<String, String> exported) {
+        imported.clear();
+        imported.putAll(exported);
+    }
+
+    private Optional<String> newerImport(WorkloadKey key, String recordedTime) {
+        return Optional.ofNullable(imported.get(key.toString()))
+                .filter(text -> text.contains(" ") && timeOf(text).isAfter(Timestamps.orEpoch(recordedTime)));
+    }
+
+    private static Instant timeOf(String exported) {
+        return Timestamps.orEpoch(exported.substring(exported.indexOf(' ') + 1));
+    }
+
+    private static String digest(String expression) {
+        return Integer.toHexString(expression.hashCode());
+    }
+
+    public Optional<WorkloadRecord> record(WorkloadKey key) {
+        return pending
+                .overlay(key, WorkloadRecord.class, () -> cache.record(key.namespace(), name(key)).stream().toList())
+                .stream().findFirst();
+    }
+
+    private String name(WorkloadKey key) {
+        return key.kind().type() + "." + key.name() + tenantSuffix;
+    }
+
+    private WorkloadRecord blank(String namespace, String name, Map<String, String> labels) {
+        WorkloadRecord record = new WorkloadRecord();
+        record.setMetadata(new ObjectMetaBuilder().withNamespace(namespace).withName(name).addToLabels(labels)
+                .addToLabels(Marks.MANAGED_BY, Marks.MANAGER).addToLabels(Marks.TENANT, tenant).build());
+        return record;
+    }
+}

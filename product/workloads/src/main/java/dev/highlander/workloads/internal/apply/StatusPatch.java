@@ -1,0 +1,32 @@
+package dev.highlander.workloads.internal.apply;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.highlander.resources.custom.GuardStatus;
+import dev.highlander.resources.custom.WorkloadStatus;
+
+/** Writes a status as a merge patch, with null for each empty field so that the patch removes it. */
+public final class StatusPatch {
+    private static final JsonMapper ALL = JsonMapper.builder()
+            .withConfigOverride(WorkloadStatus.class,
+                    o -> o.setInclude(JsonInclude.Value.construct(JsonInclude.Include.ALWAYS, null)))
+            .build();
+
+    private StatusPatch() {}
+
+    public static ObjectNode of(WorkloadStatus status) {
+        ObjectNode written = ALL.valueToTree(status);
+        for (String field : new String[]{"lastError", "lastTransitionTime", "podName", "selector"}) {
+            if (written.path(field).asText().isEmpty()) {
+                written.putNull(field);
+            }
+        }
+        if (status.guard().equals(GuardStatus.NONE)) {
+            written.putNull("guard");
+        } else if (status.guard().outdatedPods().isEmpty()) {
+            written.withObjectProperty("guard").putNull("outdatedPods").putNull("remedy");
+        }
+        return written;
+    }
+}

@@ -1,0 +1,282 @@
+package dev.highlander.workloads.internal.cache;
+
+import dev.highlander.reconcile.informer.Informer;
+import dev.highlander.reconcile.informer.Informers;
+import dev.highlander.resources.WorkloadKey;
+import dev.highlander.resources.WorkloadKind;
+import dev.highlander.resources.custom.CustomResources;
+import dev.highlander.resources.custom.WorkloadRecord;
+import dev.highlander.resources.custom.WorkloadResource;
+import dev.highlander.workloads.KubernetesFence;
+import dev.highlander.workloads.WorkloadSettings;
+import dev.highlander.workloads.history.HolderHistory;
+import dev.highlander.workloads.render.MarkedObject;
+import dev.highlander.workloads.render.Marks;
+import dev.highlander.workloads.render.Renderer;
+import dev.highlander.workloads.report.PodFacts;
+import io.fabric8.kubernetes.api.model.Event;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.ObjectReference;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.apps.Deployment;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.informers.ResourceEventHandler;
+import java.util.Collection;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The custom resources, the objects created for workloads, and warning events, with one informer for each type. Thread-safe.
+ */
+public final class InformerCache {
+    private static final String BY_APP = "app";
+
+    private final WorkloadSettings settings;
+
+    private final Informer<Pod> pods;
+    private final Map<Class<? extends HasMetadata>, Informer<? extends HasMetadata>> objects = new LinkedHashMap<>();
+    private final Map<WorkloadKind, Informer<? extends WorkloadResource>> resources = new EnumMap<>(
+            WorkloadKind.class);
+    private final PendingWrites resourceWrites;
+    private final Informer<Job> jobs;
+    private final Informer<WorkloadRecord> records;
+    private final WarningEvents warnings;
+    private final PodExits exits;
+
+    /**
+     * Starts the informers, which fill in the background.
+     *
+     * @param changed called with the key of every workload that a change concerns
+     */
+    public InformerCache(Informers informers, WorkloadMemory memory, KubernetesClient client, WorkloadSettings settings,
+            HolderHistory history,
+            Consumer<WorkloadKey> changed) {
+        this.settings = settings;
+        resourceWrites = new PendingWrites(this, memory);
+        exits = new PodExits(settings.identity().tenant());
+        pods = follow(informers.watch(client, Pod.class).handler(exits).handler(history), changed);
+        jobs = follow(informers.watch(client, Job.class)
+                .handler(new OnDelete<Job>(job -> exits.forgetJob(job.getMetadata().getUid()))), changed);
+        records = follow(informers.watch(client, WorkloadRecord.class)
+                .handler(new OnDelete<WorkloadRecord>(record -> ownWorkload(record).forEach(exits::forget))), changed);
+        for (Class<? extends HasMetadata> type : List.of(Deployment.class, StatefulSet.class, CronJob.class,
+                Service.class)) {
+            objects.put(type, follow(informers.watch(client, type), changed));
+        }
+        for (WorkloadKind kind : WorkloadKind.values()) {
+            resources.put(kind,
+                    informers.watch(client, CustomResources.type(kind)).feed(WorkloadResource::key, changed).start());
+        }
+
+        warnings = new WarningEvents(informers.watch(client, Event.class),
+                about -> cached(about).flatMap(object -> ownWorkload(object).stream()).toList(), changed);
+    }
+
+    /** Empty for another tenant's object, even of the same name. */
+    private List<WorkloadKey> ownWorkload(HasMetadata object) {
+        MarkedObject marked = new MarkedObject(object);
+        return marked.isOf(settings.identity().tenant()) ? marked.workload().stream().toList() : List.of();
+    }
+
+    private <T extends HasMetadata> Informer<T> follow(Informers.Source<T> source, Consumer<WorkloadKey> changed) {
+        return source.withLabel(Marks.MANAGED_BY, Marks.MANAGER)
+                .index(BY_APP, object -> List.of(new MarkedObject(object).label(Marks.APP)))
+                .feedAll(this::ownWorkload, changed)
+                .start();
+    }
+
+    /** The pod with the first pod name of a process, whichever tenant's it is. */
+    public Optional<Pod> pod(WorkloadKey process) {
+        return Optional.ofNullable(pods.get(process.namespace() + "/" + Renderer.podName(process.name())))
+                .map(warnings::withEviction);
+    }
+
+    public List<Pod> podsOf(WorkloadKey workload) {
+        return ofApp(pods, workload).filter(pod -> ownWorkload(pod).contains(workload)).map(warnings::withEviction)
+                .toList();
+    }
+
+    public List<Job> jobsOf(WorkloadKey workload) {
+        return ofApp(jobs, workload).filter(job -> ownWorkload(job).contains(workload)).toList();
+    }
+
+    public Optional<WorkloadRecord> record(String namespace, String name) {
+        return Optional.ofNullable(records.get(namespace + "/" + name));
+    }
+
+    /** The workloads of this tenant that have a record. */
+    public Stream<WorkloadKey> recorded() {
+        return records.list().stream().flatMap(record -> ownWorkload(record).stream());
+    }
+
+    public PodExits exits() {
+        return exits;
+    }
+
+    public WarningEvents warnings() {
+        return warnings;
+    }
+
+    /** The fingerprint of a process's latest pod, if that completed; the pod may be gone. */
+    public Optional<String> completedFingerprint(WorkloadKey process) {
+        return exits.completed(process).filter(pod -> !warnings.isEvicted(pod.uid()))
+                .map(PodExits.Completed::fingerprint);
+    }
+
+    /** The uids of the Jobs whose pod exited with 0 because it was told to stop, which Kubernetes counts as success. */
+    public Set<String> interrupted(List<Job> all, List<Pod> theirPods) {
+        return all.stream().map(job -> job.getMetadata().getUid()).filter(uid -> {
+            List<Pod> succeeded = theirPods.stream()
+                    .filter(pod -> pod.hasOwnerReferenceFor(uid) && new PodFacts(pod).exitedWithZero()).toList();
+            return exits.wasInterrupted(uid) || (!succeeded.isEmpty()
+                    && succeeded.stream().allMatch(pod -> warnings.isEvicted(pod.getMetadata().getUid())));
+        }).collect(Collectors.toSet());
+    }
+
+    /** The highest epoch on the tenant's objects and records. */
+    public long highestEpoch() {
+        return Stream.of(List.of(pods, jobs, records), objects.values()).flatMap(Collection::stream)
+                .flatMap(informer -> informer.list().stream())
+                .filter(this::hasOwnTenantLabel).mapToLong(object -> new MarkedObject(object).epoch()).max().orElse(0);
+    }
+
+    /** A Deployment, StatefulSet, CronJob or Service, if it has the {@code managed-by} label. */
+    public Optional<HasMetadata> object(ObjectName name) {
+        return Optional
+                .ofNullable(Objects.requireNonNull(objects.get(name.type())).get(name.namespace() + "/" + name.name()));
+    }
+
+    /** Whether the cache has reached the resource version of a response. */
+    public boolean hasSeen(HasMetadata response) {
+        Informer<? extends HasMetadata> informer = switch (response) {
+            case Pod _ -> pods;
+            case WorkloadRecord _ -> records;
+            case WorkloadResource resource -> informer(resource.workloadKind());
+            default -> objects.get(response.getClass());
+        };
+        String revision = informer == null ? null : informer.revision();
+        try {
+            return revision == null
+                    || Long.parseLong(revision) >= Long.parseLong(response.getMetadata().getResourceVersion());
+        } catch (NumberFormatException e) {
+            return true; // opaque versions: trust the cache
+        }
+    }
+
+    /** A workload's Deployment, StatefulSet, CronJob and Service. */
+    public Stream<HasMetadata> objectsOf(WorkloadKey workload) {
+        return objects.values().stream().flatMap(informer -> ofApp(informer, workload))
+                .filter(object -> isOf(object, workload)).map(HasMetadata.class::cast);
+    }
+
+    /** A workload's Pod, Deployment, StatefulSet or CronJob. */
+    public Stream<HasMetadata> mainObjectsOf(WorkloadKey workload) {
+        return workload.kind() == WorkloadKind.PROCESS
+                ? pod(workload).map(HasMetadata.class::cast).stream()
+                : objectsOf(workload).filter(object -> !(object instanceof Service));
+    }
+
+    public boolean hasOwnTenantLabel(HasMetadata object) {
+        return new MarkedObject(object).label(Marks.TENANT).equals(settings.identity().tenant());
+    }
+
+    /** The tenant label of an object, if it is cached. */
+    public Optional<String> tenantOf(ObjectReference about) {
+        return cached(about).map(object -> new MarkedObject(object).label(Marks.TENANT))
+                .filter(tenant -> !tenant.isEmpty()).findFirst();
+    }
+
+    private Stream<? extends HasMetadata> cached(ObjectReference about) {
+        String key = about.getNamespace() + "/" + about.getName();
+        return Stream.of(List.of(pods, jobs), objects.values(), resources.values()).flatMap(Collection::stream)
+                .flatMap(informer -> Stream.ofNullable(informer.get(key)))
+                .filter(object -> object.getKind().equals(about.getKind()));
+    }
+
+    /** Whether an object is one in which the tenant's controllers keep their own records. */
+    public boolean isOwnRecord(ObjectReference about) {
+        return settings.namespace().equals(about.getNamespace())
+                && String.valueOf(about.getName()).endsWith("-" + KubernetesFence.suffix(settings.identity().tenant()))
+                && about.getName().startsWith("highlander-");
+    }
+
+    /** Every pod of this tenant. */
+    public Stream<Pod> pods() {
+        return pods.list().stream().filter(pod -> new MarkedObject(pod).isOf(settings.identity().tenant()));
+    }
+
+    /** The workloads that have an object with this tenant's label; with duplicates. */
+    public Stream<WorkloadKey> present() {
+        return Stream.concat(pods.list().stream(),
+                objects.values().stream().flatMap(informer -> informer.list().stream())).map(MarkedObject::new)
+                .filter(marked -> hasOwnTenantLabel(marked.object())).flatMap(object -> object.workload().stream());
+    }
+
+    /** The custom resource of a key, whichever tenant's it is, including our latest write to it. */
+    public Optional<WorkloadResource> resource(WorkloadKey key) {
+        return resourceWrites.overlay(key, WorkloadResource.class,
+                () -> Stream.<WorkloadResource>ofNullable(informer(key.kind()).get(key.namespace() + "/" + key.name()))
+                        .toList())
+                .stream().findFirst();
+    }
+
+    public void written(WorkloadResource response) {
+        resourceWrites.written(response.key(), response);
+    }
+
+    public Stream<WorkloadResource> resources() {
+        return Stream.of(WorkloadKind.values()).flatMap(kind -> informer(kind).list().stream());
+    }
+
+    /** Whether a custom resource is this tenant's: by its label, or without one by its namespace. */
+    public boolean isOurs(WorkloadResource resource) {
+        String tenant = new MarkedObject(resource).label(Marks.TENANT);
+        return tenant.isEmpty()
+                ? settings.everyNamespace() || settings.namespace().equals(resource.getMetadata().getNamespace())
+                : tenant.equals(settings.identity().tenant());
+    }
+
+    public boolean hasOtherTenantLabel(WorkloadResource resource) {
+        String tenant = new MarkedObject(resource).label(Marks.TENANT);
+        return !tenant.isEmpty() && !tenant.equals(settings.identity().tenant());
+    }
+
+    private static <T extends HasMetadata> Stream<T> ofApp(Informer<T> informer, WorkloadKey workload) {
+        return informer.byIndex(BY_APP, workload.name()).stream()
+                .filter(object -> object.getMetadata().getNamespace().equals(workload.namespace()));
+    }
+
+    private static boolean isOf(HasMetadata object, WorkloadKey workload) {
+        return new MarkedObject(object).workload().equals(Optional.of(workload));
+    }
+
+    // Filled in the constructor for every kind.
+    private Informer<? extends WorkloadResource> informer(WorkloadKind kind) {
+        return Objects.requireNonNull(resources.get(kind));
+    }
+
+    private record OnDelete<T>(Consumer<T> action) implements ResourceEventHandler<T> {
+        @Override
+        public void onAdd(T object) {}
+
+        @Override
+        public void onUpdate(T before, T after) {}
+
+        @Override
+        public void onDelete(T object, boolean finalStateUnknown) {
+            action.accept(object);
+        }
+    }
+}

@@ -1,0 +1,67 @@
+package dev.highlander.workloads.internal.desired;
+
+import dev.highlander.resources.Workload;
+import dev.highlander.resources.WorkloadSpec;
+import dev.highlander.workloads.guard.GuardSettings;
+import dev.highlander.workloads.internal.cache.ObjectName;
+import dev.highlander.workloads.render.PodTemplates;
+import dev.highlander.workloads.render.RenderIdentity;
+import dev.highlander.workloads.render.Rendered;
+import dev.highlander.workloads.render.Renderer;
+import dev.highlander.workloads.render.Safeguards;
+import dev.highlander.workloads.render.WorkloadGuard;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Pod;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * A workload with its digests. Every method returns fresh objects, the main one first.
+ *
+ * @param program see {@link PodTemplates#program}
+ * @param names the type and name of each object
+ * @param guard how its pods are guarded, if they are
+ */
+public record Rendering(Workload workload, RenderIdentity identity, List<ObjectName> names, List<String> fingerprints,
+        String program, Safeguards safeguards,
+        Optional<GuardSettings> guard) {
+    static Rendering of(Workload workload, RenderIdentity identity, String guardImage, boolean modernCluster) {
+        List<Rendered> objects = Renderer.desired(workload, identity);
+        HasMetadata main = objects.getFirst().object();
+        String program = PodTemplates.program(main);
+        return new Rendering(workload, identity,
+                objects.stream().map(rendered -> ObjectName.of(rendered.object())).toList(),
+                objects.stream().map(Rendered::fingerprint).toList(), program,
+                new Safeguards(program, main instanceof Pod ? "" : PodTemplates.fingerprint(main), modernCluster),
+                WorkloadGuard.settings(workload, objects.getFirst().fingerprint(), guardImage, identity));
+    }
+
+    public WorkloadSpec spec() {
+        return workload.spec().orElseThrow();
+    }
+
+    /** The fingerprint of the main object. */
+    public String fingerprint() {
+        return fingerprints.getFirst();
+    }
+
+    /** The objects to write. */
+    public List<Rendered> objects() {
+        List<Rendered> objects = plain();
+        safeguards.applyTo(objects.getFirst().object(), spec());
+        guard.ifPresent(settings -> WorkloadGuard.applyTo(objects.getFirst().object(), workload, settings));
+        return objects;
+    }
+
+    /** The objects without {@link Safeguards} and guard, to compare with what an earlier version wrote. */
+    public List<Rendered> plain() {
+        return Renderer.desired(workload, identity, fingerprints);
+    }
+
+    public Rendering suspended() {
+        return of(Workload.of(workload.key(), workload.origin(), spec().with(spec().template().with(true, Map.of()))),
+                identity,
+                guard.map(GuardSettings::image).orElse(""), safeguards.modernCluster());
+    }
+}

@@ -1,0 +1,10 @@
+/**
+ * The singleton controller's reconciliation pipeline; {@code docs/reconciliation.md} explains it. No API: anything here may change in any release.
+ *
+ * <p>The stages are {@code desired} and {@code cache}, {@code snapshot}, {@code plan}, {@code apply} and {@code status}. {@code process}, {@code cron},
+ * {@code service} and {@code persistent} hold one strategy each, and {@code guard} supervises the Leases of every kind.
+ */
+@NullMarked
+package dev.highlander.workloads.internal;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,100 @@
+package dev.highlander.workloads.internal.snapshot;
+
+import static java.util.Objects.requireNonNullElse;
+
+import dev.highlander.ownership.time.TimeSource;
+import dev.highlander.resources.WorkloadKey;
+import dev.highlander.workloads.internal.cache.WorkloadMemory;
+import dev.highlander.workloads.internal.desired.DesiredState;
+import dev.highlander.workloads.internal.guard.GuardState;
+import dev.highlander.workloads.internal.plan.ObjectPlanner;
+import dev.highlander.workloads.internal.process.PodPlanner;
+import dev.highlander.workloads.objects.Progress;
+import dev.highlander.workloads.process.Counters;
+import dev.highlander.workloads.report.PodFacts;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Pod;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Remembers what no object shows: timers, the restart counters between two pods, and the results of our writes. None of it is needed for safety; a
+ * new controller restarts the timers and counts on from pods and statuses. Thread-safe.
+ */
+public final class Tracker {
+    private final TimeSource time;
+    private final Map<WorkloadKey, Map<String, TrackedPod>> pods;
+    private final Map<WorkloadKey, UnchangedTimer> notReady;
+    private final Map<WorkloadKey, Boolean> wasDesired;
+    private final Map<WorkloadKey, Map<String, String>> writtenVersions;
+
+    private record TrackedPod(String uid, Counters next, UnchangedTimer finished, UnchangedTimer terminating) {}
+
+    public Tracker(TimeSource time, WorkloadMemory memory) {
+        this.time = time;
+        this.pods = memory.newMap();
+        this.notReady = memory.newMap();
+        this.wasDesired = memory.newMap();
+        this.writtenVersions = memory.newMap();
+    }
+
+    /** Notes the response to a create or update. */
+    public void written(WorkloadKey key, HasMetadata response) {
+        if (response instanceof Pod pod) {
+            track(key, pod);
+        }
+        writtenVersions.computeIfAbsent(key, _ -> new ConcurrentHashMap<>()).put(response.getMetadata().getUid(),
+                ObjectPlanner.version(response));
+    }
+
+    /** Notes the counters for the replacement of a pod that is being stopped. */
+    public void stopping(WorkloadKey key, Pod pod, Counters next) {
+        TrackedPod tracked = track(key, pod);
+        podsOf(key).put(pod.getMetadata().getName(),
+                new TrackedPod(tracked.uid, next, tracked.finished, tracked.terminating));
+    }
+
+    /** Advances the timers of a workload with its objects and the fingerprint of its spec. */
+    Snapshot.Tracked observe(Scope scope, DesiredState desired, List<HasMetadata> objects, String fingerprint,
+            GuardState guard) {
+        WorkloadKey key = scope.key();
+        if (!(desired instanceof DesiredState.Absent)) {
+            wasDesired.put(key, true);
+        }
+        Map<String, String> versions = writtenVersions.get(key);
+        if (versions != null && scope.isLeader()) {
+            versions.keySet().retainAll(objects.stream().map(object -> object.getMetadata().getUid()).toList());
+        }
+        Map<String, Snapshot.PodTimers> timers = new HashMap<>();
+        pods.getOrDefault(key, Map.of()).forEach(
+                (name, pod) -> timers.put(name, new Snapshot.PodTimers(pod.next, Duration.ZERO, Duration.ZERO)));
+        boolean ready = true;
+        for (HasMetadata object : objects) {
+            if (object instanceof Pod pod) {
+                TrackedPod tracked = track(key, pod);
+                timers.put(pod.getMetadata().getName(), new Snapshot.PodTimers(tracked.next,
+                        tracked.finished.observe(tracked.uid, new PodFacts(pod).finished()),
+                        tracked.terminating.observe(tracked.uid, pod.isMarkedForDeletion())));
+            }
+            ready &= Progress.of(object).map(Progress::complete).orElse(true);
+        }
+        return new Snapshot.Tracked(timers,
+                notReady.computeIfAbsent(key, _ -> new UnchangedTimer(time)).observe(fingerprint, !ready),
+                Map.copyOf(writtenVersions.getOrDefault(key, Map.of())), guard, wasDesired.containsKey(key));
+    }
+
+    private TrackedPod track(WorkloadKey key, Pod pod) {
+        String uid = requireNonNullElse(pod.getMetadata().getUid(), "");
+        return podsOf(key).compute(pod.getMetadata().getName(), (_, known) -> known != null && known.uid.equals(uid)
+                ? known
+                : new TrackedPod(uid, PodPlanner.afterInterruption(pod), new UnchangedTimer(time),
+                        new UnchangedTimer(time)));
+    }
+
+    private Map<String, TrackedPod> podsOf(WorkloadKey key) {
+        return pods.computeIfAbsent(key, _ -> new ConcurrentHashMap<>());
+    }
+}

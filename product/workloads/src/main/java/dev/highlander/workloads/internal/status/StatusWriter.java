@@ -1,0 +1,86 @@
+package dev.highlander.workloads.internal.status;
+
+import static java.util.Objects.requireNonNullElse;
+
+import dev.highlander.resources.custom.Condition;
+import dev.highlander.resources.custom.Phase;
+import dev.highlander.resources.custom.WorkloadResource;
+import dev.highlander.resources.custom.WorkloadStatus;
+import dev.highlander.workloads.internal.ControllerContext;
+import dev.highlander.workloads.internal.LeaderContext;
+import dev.highlander.workloads.internal.apply.StatusPatch;
+import dev.highlander.workloads.internal.plan.Plan;
+import dev.highlander.workloads.internal.snapshot.Snapshot;
+import dev.highlander.workloads.report.Figures;
+import dev.highlander.workloads.report.Finding;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** Publishes statuses. It writes a custom resource only if its status has changed, and warns once of each new problem. */
+public record StatusWriter(LeaderContext leader) {
+    private static final Map<Phase, String> ALARMS = Map.of(Phase.Failed, "restart-limit", Phase.Stalled,
+            "readiness-timeout", Phase.Refused, "refused");
+    private static final Set<String> TRANSIENT = Set.of("Adopting", "Creating", "Restarting", "NotReady",
+            "WaitingForLease", Plan.RESTORING);
+
+    public void write(Snapshot snapshot, WorkloadStatus derived) {
+        ControllerContext context = leader.controller();
+        WorkloadStatus before = snapshot.previous();
+        WorkloadStatus status = context.statuses.put(snapshot.key(),
+                context.guards.of(snapshot.key()).addTo(derived, snapshot));
+        if (status.active()) {
+            context.metrics.active(snapshot.key());
+        }
+        String alarm = ALARMS.get(status.phase());
+        if (alarm == null) {
+            problem(status).filter(now -> problem(before).filter(then -> then.reason().equals(now.reason())).isEmpty())
+                    .ifPresent(condition -> leader.events().warning(snapshot, condition.reason(), status.lastError()));
+        } else if (status.phase() != before.phase()) {
+            context.listener.broke(snapshot.key(), alarm);
+            status.condition(status.phase() == Phase.Refused ? Condition.ACCEPTED : Condition.HEALTHY)
+                    .ifPresent(condition -> leader.events().warning(snapshot, condition.reason(), condition.message()));
+        }
+        snapshot.resource().filter(_ -> snapshot.shadowedBy().isEmpty()).ifPresent(resource -> store(resource, status));
+    }
+
+    /** Writes the status of a workload of which nothing runs here. */
+    public void writeInactive(Snapshot snapshot, Phase phase, String reason, String message) {
+        write(snapshot, new Finding(phase, reason, message, false, false, false, "", Optional.empty())
+                .status(Figures.ofProcess("", snapshot.previous().restarts(), 0), snapshot.generation(),
+                        snapshot.previous(), snapshot.now()));
+    }
+
+    /** Tells a custom resource that an entry of the config file is in force instead. Returns the resource as it is now. */
+    public WorkloadResource writeShadowed(WorkloadResource resource, String position, Instant now) {
+        WorkloadStatus before = StatusCache.stored(resource).orElse(WorkloadStatus.UNKNOWN);
+        WorkloadStatus status = Finding.refused(Plan.NAME_CLASH,
+                "the config file (" + position
+                        + ") has a workload of this kind, namespace and name, and that one is followed; rename one of the two")
+                .status(Figures.ofProcess("", before.restarts(), before.failuresInRow()),
+                        requireNonNullElse(resource.getMetadata().getGeneration(), 0L), before, now);
+        if (!status.equals(before)) {
+            leader.events().events().warning(resource, Plan.NAME_CLASH, status.lastError());
+        }
+        return store(resource, status);
+    }
+
+    private WorkloadResource store(WorkloadResource resource, WorkloadStatus status) {
+        if (status.equals(resource.getStatus())) {
+            return resource;
+        }
+        WorkloadResource response = leader.api().patchStatus(resource, StatusPatch.of(status));
+        leader.controller().cache.written(response);
+        return response;
+    }
+
+    /** The Healthy condition of a workload that has a problem, as opposed to one that is starting or stopping. */
+    private static Optional<Condition> problem(WorkloadStatus status) {
+        return status.condition(Condition.HEALTHY)
+                .filter(condition -> !status.healthy() && !status.lastError().isEmpty()
+                        && status.phase() != Phase.Stopping
+                        && status.phase() != Phase.Replacing && !TRANSIENT.contains(condition.reason())
+                        && (status.phase() != Phase.Pending || status.failuresInRow() == 0));
+    }
+}
