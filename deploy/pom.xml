@@ -51,6 +51,13 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <!-- Runs the health checks for Argo CD, which are Lua. -->
+    <dependency>
+      <groupId>org.luaj</groupId>
+      <artifactId>luaj-jse</artifactId>
+      <version>3.0.1</version>
+      <scope>test</scope>
+    </dependency>
     <!-- The Prometheus Operator's kinds, to check what is written for it. -->
     <dependency>
       <groupId>io.fabric8</groupId>
