@@ -1,5 +1,4 @@
-# Generated from the Java records in resources/; do not edit. To regenerate it:
-#   mvn -pl product/resources -am test -Dtest=DefinitionsTest -Dsurefire.failIfNoSpecifiedTests=false -Dhighlander.definitions=write
+# Generated from the Java records in resources/; do not edit. To regenerate it, run scripts/generate.
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
@@ -3543,6 +3542,10 @@ spec:
                       default: 0
                   description: Makes the workload hold a lease itself, so that it fails over from a lost node and never runs
                     twice.
+                restartOnChange:
+                  type: boolean
+                  description: Whether its pods are replaced when a ConfigMap that they use changes; false by default. Cron
+                    runs always see the current content.
                 schedule:
                   type: string
                   pattern: ^(@(yearly|annually|monthly|weekly|daily|midnight|hourly)|@every ([0-9.]+(ns|us|µs|ms|s|m|h))+|[^\s]+([
@@ -3587,6 +3590,12 @@ spec:
                   format: int32
                   minimum: 0
                   description: How many failed Jobs are kept; 1 by default.
+                catchUpPolicy:
+                  type: string
+                  enum:
+                    - Latest
+                    - All
+                  description: 'Which times run after an outage or a long run: the Latest, by default, or All of them in order.'
               description: The desired state.
             status:
               type: object
@@ -3751,6 +3760,8 @@ spec:
                       description: How to give those pods the current gate.
                   description: 'For a guarded workload: the state of its lease.'
               description: The observed state.
+              default:
+                observedGeneration: 0
       subresources:
         status: {}
       additionalPrinterColumns:

@@ -1,5 +1,4 @@
-# Generated from the Java records in resources/; do not edit. To regenerate it:
-#   mvn -pl product/resources -am test -Dtest=DefinitionsTest -Dsurefire.failIfNoSpecifiedTests=false -Dhighlander.definitions=write
+# Generated from the Java records in resources/; do not edit. To regenerate it, run scripts/generate.
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
@@ -104,5 +103,11 @@ spec:
                       maxLength: 65536
                       description: Its last log lines, with timestamps.
                   description: The last exit of the main container whose log was saved.
+                succeeded:
+                  type: array
+                  items:
+                    type: string
+                    maxLength: 65536
+                  description: The last 100 ranges of a cron job's scheduled times whose runs all succeeded, each as FIRST/LAST.
       subresources:
         status: {}

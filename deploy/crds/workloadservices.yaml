@@ -1,5 +1,4 @@
-# Generated from the Java records in resources/; do not edit. To regenerate it:
-#   mvn -pl product/resources -am test -Dtest=DefinitionsTest -Dsurefire.failIfNoSpecifiedTests=false -Dhighlander.definitions=write
+# Generated from the Java records in resources/; do not edit. To regenerate it, run scripts/generate.
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
@@ -3544,6 +3543,10 @@ spec:
                       default: 0
                   description: Makes the workload hold a lease itself, so that it fails over from a lost node and never runs
                     twice.
+                restartOnChange:
+                  type: boolean
+                  description: Whether its pods are replaced when a ConfigMap that they use changes; false by default. Cron
+                    runs always see the current content.
                 replicas:
                   type: integer
                   format: int32
@@ -3737,6 +3740,8 @@ spec:
                       description: How to give those pods the current gate.
                   description: 'For a guarded workload: the state of its lease.'
               description: The observed state.
+              default:
+                observedGeneration: 0
       subresources:
         status: {}
         scale:

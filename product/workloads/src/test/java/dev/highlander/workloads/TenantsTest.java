@@ -12,6 +12,7 @@ import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.custom.CustomResources;
 import dev.highlander.resources.custom.Phase;
 import dev.highlander.resources.custom.WorkloadProcess;
+import dev.highlander.resources.custom.WorkloadStatus;
 import dev.highlander.testkit.TestCluster;
 import dev.highlander.workloads.render.Marks;
 import dev.highlander.workloads.render.RenderIdentity;
@@ -142,7 +143,7 @@ class TenantsTest {
                 .containsExactly("Pod ann/p-pod", "Pod both/p-pod"));
         assertThat(person.pods().inNamespace("ann").withName("p-pod").get().getMetadata().getLabels())
                 .containsEntry(Marks.TENANT, "bob");
-        assertThat(resource("both", "nobodys").getStatus()).isNull();
+        assertThat(resource("both", "nobodys").getStatus()).as("the CRD's default").isEqualTo(WorkloadStatus.UNKNOWN);
     }
 
     @Test

@@ -95,7 +95,7 @@ class ConfiguredControllersTest {
         create("lost", "{highlander.plexobject.io/tenant: gone}");
         Supplier<List<WorkloadResource>> all = () -> List
                 .copyOf(client.resources(WorkloadProcess.class).inAnyNamespace().list().getItems());
-        await().atMost(TIMEOUT).until(() -> all.get().getFirst().getStatus() != null);
+        await().atMost(TIMEOUT).until(() -> all.get().getFirst().getStatus().observedGeneration() > 0);
 
         ManualTime manual = new ManualTime();
         for (String tenant : List.of("red", "blue")) {
