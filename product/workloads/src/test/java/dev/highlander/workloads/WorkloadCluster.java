@@ -147,6 +147,8 @@ final class WorkloadCluster implements AutoCloseable {
     /** Sets the controllers' clocks ahead of the API server's, or behind it. */
     void skew(Duration offset) {
         skew = offset;
+        // Timers follow the monotonic clock, which this does not move.
+        leader().recheck(_ -> true);
     }
 
     /** Records a Warning about a pod, as its kubelet would. */
