@@ -30,7 +30,7 @@
     <module>libraries/cron</module>
     <module>product/guard</module>
     <module>libraries/reconcile</module>
-    <module>product/resources</module>
+    <module>libraries/resources</module>
     <module>product/pki</module>
     <module>cluster/store</module>
     <module>cluster/store-postgres</module>

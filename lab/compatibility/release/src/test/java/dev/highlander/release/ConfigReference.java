@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 
 /** The reference of settings: names and defaults from {@link Setting}, meanings from its Javadoc. */
 final class ConfigReference {
-    private static final String SOURCE = "product/resources/src/main/java/dev/highlander/resources/config/Setting.java";
+    private static final String SOURCE = "libraries/resources/src/main/java/dev/highlander/resources/config/Setting.java";
     private static final Pattern CONSTANT = Pattern.compile("(?s)\n    /\\*\\*((?:(?!\\*/).)*)\\*/\\s*([A-Z_]+)\\(");
 
     private ConfigReference() {}

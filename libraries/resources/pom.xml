@@ -12,7 +12,7 @@
   </parent>
 
   <artifactId>highlander-resources</artifactId>
-  <name>Highlander :: product/resources</name>
+  <name>Highlander :: libraries/resources</name>
   <description>Our nouns: workload types, their CRDs, the config file, validation.</description>
 
   <properties>
