@@ -105,8 +105,10 @@ class TenantsTest {
 
     @Test
     void aNameThatAnotherTenantHasTakenIsReportedAndNotFoughtOver() {
-        lead("ann", 1, "both", all("both"));
+        WorkloadController ann = lead("ann", 1, "both", all("both"));
         await().untilAsserted(() -> assertThat(objects()).hasSize(3));
+        // The Deployment's status is the last write.
+        await().until(() -> ann.reports("s").getFirst().status().healthy());
         Map<String, String> before = versions();
         WorkloadController bob = lead("bob", 9, "both", all("both"));
         await().untilAsserted(() -> assertThat(bob.reports()).hasSize(2).allSatisfy(report -> {
