@@ -36,7 +36,8 @@ class GuardTest {
                 + ", guard: {}, replicas: 1, healthCheckPath: /, ports: [{name: web, containerPort: 8000}], command: [sh, -c, '"
                 + SERVER + "']");
         apply(namespace, "CronJob", "guarded-cron",
-                RESTRICTED + ", guard: {}, schedule: '0 0 1 1 *', script: {commands: ['test $HIGHLANDER_EPOCH -ge 1']}");
+                RESTRICTED
+                        + ", guard: {}, schedule: '0 0 1 1 *', script: {commands: ['test $HIGHLANDER_EPOCH -ge 1']}");
         controllers.awaitHealthy("guarded-process", "guarded-set", "guarded-service", "guarded-cron");
         controllers.highlander("run guarded-cron");
 

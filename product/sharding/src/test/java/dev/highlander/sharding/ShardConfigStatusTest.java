@@ -84,10 +84,11 @@ class ShardConfigStatusTest {
 
     @Test
     void theShortFieldsAreMergedOverTheTemplate() {
-        ShardConfig config = config("template", RESTRICTED, """
-                zones: [a], resources: {requests: {cpu: '0.5'}}, workers: {template: {metadata: {labels: {team: x}}, spec: {
-                  nodeSelector: {pool: y}, containers: [{name: proxy, image: proxy},
-                    {name: worker, env: [{name: A, value: b}, {name: POD_NAME, value: wrong}], resources: {requests: {cpu: '1', memory: 1Gi}}}]}}}""");
+        ShardConfig config = config("template", RESTRICTED,
+                """
+                        zones: [a], resources: {requests: {cpu: '0.5'}}, workers: {template: {metadata: {labels: {team: x}}, spec: {
+                          nodeSelector: {pool: y}, containers: [{name: proxy, image: proxy},
+                            {name: worker, env: [{name: A, value: b}, {name: POD_NAME, value: wrong}], resources: {requests: {cpu: '1', memory: 1Gi}}}]}}}""");
 
         Pod pod = createPod(config);
         assertThat(pod.getMetadata().getLabels()).containsEntry("team", "x").containsEntry(ShardNames.CONFIG, "work");
@@ -120,15 +121,18 @@ class ShardConfigStatusTest {
         assertThat(set(config).getSpec().getTemplate()).isEqualTo(old);
 
         client.namespaces().withName("old")
-                .edit(namespace -> new NamespaceBuilder(namespace).editMetadata().addToLabels(RESTRICTED).endMetadata().build());
+                .edit(namespace -> new NamespaceBuilder(namespace).editMetadata().addToLabels(RESTRICTED).endMetadata()
+                        .build());
         eventually().until(() -> worker(config).getSecurityContext() != null);
     }
 
     @Test
     void aPodThatAdmissionRejectsIsNamed() {
-        ShardConfig config = config("host", RESTRICTED, "workers: {template: {spec: {hostNetwork: true, containers: [{name: w}]}}}");
+        ShardConfig config = config("host", RESTRICTED,
+                "workers: {template: {spec: {hostNetwork: true, containers: [{name: w}]}}}");
 
-        assertThat(awaitCondition(config, "Stalled", "WorkersRejected").message()).contains("PodSecurity", "hostNetwork");
+        assertThat(awaitCondition(config, "Stalled", "WorkersRejected").message()).contains("PodSecurity",
+                "hostNetwork");
     }
 
     @Test
@@ -207,7 +211,8 @@ class ShardConfigStatusTest {
 
     private ShardWorker startWorker(ShardConfig config) {
         return ShardWorker.start(client,
-                new ShardWorker.Place(new Identity(config.getMetadata().getNamespace(), "work", "work-0", "", ""), config,
+                new ShardWorker.Place(new Identity(config.getMetadata().getNamespace(), "work", "work-0", "", ""),
+                        config,
                         config.read(new Problems()).orElseThrow(), Duration.ofSeconds(1)),
                 _ -> {}, time, InstantSource.system());
     }
@@ -220,7 +225,8 @@ class ShardConfigStatusTest {
     private Pod createPod(ShardConfig config) {
         PodTemplateSpec template = set(config).getSpec().getTemplate();
         return client.resource(new PodBuilder().withMetadata(template.getMetadata()).withSpec(template.getSpec())
-                .editMetadata().withName("work-0").withNamespace(config.getMetadata().getNamespace()).endMetadata().build())
+                .editMetadata().withName("work-0").withNamespace(config.getMetadata().getNamespace()).endMetadata()
+                .build())
                 .create();
     }
 
@@ -247,7 +253,8 @@ class ShardConfigStatusTest {
     }
 
     private void namespace(String name, Map<String, String> labels) {
-        client.resource(new NamespaceBuilder().withNewMetadata().withName(name).withLabels(labels).endMetadata().build())
+        client.resource(
+                new NamespaceBuilder().withNewMetadata().withName(name).withLabels(labels).endMetadata().build())
                 .create();
     }
 

@@ -13,7 +13,8 @@ public final class InstanceConditions {
         Condition ready = condition("Ready", phase == ShardPhase.Running, phase, old, now);
         return phase == ShardPhase.Running
                 ? List.of(ready)
-                : List.of(ready, condition(phase == ShardPhase.Failed ? "Stalled" : "Reconciling", true, phase, old, now));
+                : List.of(ready,
+                        condition(phase == ShardPhase.Failed ? "Stalled" : "Reconciling", true, phase, old, now));
     }
 
     private static Condition condition(String type, boolean holds, ShardPhase phase, List<Condition> old, String now) {

@@ -39,7 +39,8 @@ final class Conditions {
     static List<Condition> of(State state, List<Condition> old, String now, long generation) {
         boolean accepted = !NOT_ACCEPTED.contains(state.reason());
         return List.of(
-                condition(old, Condition.ACCEPTED, accepted, accepted ? new State(state.type(), "Valid", "") : state, now,
+                condition(old, Condition.ACCEPTED, accepted, accepted ? new State(state.type(), "Valid", "") : state,
+                        now,
                         generation),
                 condition(old, Type.Ready.name(), state.type() == Type.Ready, state, now, generation),
                 condition(old, Type.Reconciling.name(), state.type() == Type.Reconciling, state, now, generation),

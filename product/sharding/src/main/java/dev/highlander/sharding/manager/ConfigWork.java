@@ -95,8 +95,9 @@ final class ConfigWork {
             config = tools.client().resource(config).update();
         }
         ShardConfigStatus old = config.statusOrUnknown();
-        ShardConfig next = config.with(new ShardConfigStatus(Math.max(old.term(), lastTerm) + 1, old.observedGeneration(), old.shards(),
-                old.desiredShards(), old.load(), old.moving(), old.lastScaleTime(), old.conditions()));
+        ShardConfig next = config
+                .with(new ShardConfigStatus(Math.max(old.term(), lastTerm) + 1, old.observedGeneration(), old.shards(),
+                        old.desiredShards(), old.load(), old.moving(), old.lastScaleTime(), old.conditions()));
         return new ConfigWork(tools, tools.client().resource(next).updateStatus(), spec);
     }
 
@@ -245,7 +246,9 @@ final class ConfigWork {
         if (clash.isPresent()) {
             return Optional.of(State.stalled(Conditions.NAME_CLASH, clash.get().getKind() + " " + name
                     + " exists and does not belong to this ShardConfig; rename either"
-                    + (clash.get() instanceof StatefulSet ? "" : ", or name an account in spec.workers.serviceAccountName")));
+                    + (clash.get() instanceof StatefulSet
+                            ? ""
+                            : ", or name an account in spec.workers.serviceAccountName")));
         }
         int last = shards.stream().filter(shard -> !shard.isEmpty())
                 .mapToInt(shard -> WorkerSet.ordinal(name, shard.name())).max().orElse(-1);

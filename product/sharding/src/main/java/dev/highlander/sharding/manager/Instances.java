@@ -119,7 +119,8 @@ final class Instances {
         ShardInstanceStatus next = new ShardInstanceStatus(ShardPhase.Failed, old.epoch(), null, null, old.heartbeat(),
                 0,
                 old.lastHeartbeat(), 0, old.capacity(), 0, 0, List.of(), old.processed(), old.failed(),
-                old.deadLetters(), InstanceConditions.of(ShardPhase.Failed, old.conditions(), clock.instant().toString()));
+                old.deadLetters(),
+                InstanceConditions.of(ShardPhase.Failed, old.conditions(), clock.instant().toString()));
         try {
             picture.put(store.updateStatus(at.with(next)));
         } catch (KubernetesClientException e) {

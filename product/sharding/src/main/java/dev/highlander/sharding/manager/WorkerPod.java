@@ -83,7 +83,8 @@ final class WorkerPod {
             SecurityContext own = Objects.requireNonNullElseGet(container.getSecurityContext(), SecurityContext::new);
             own.setAllowPrivilegeEscalation(Objects.requireNonNullElse(own.getAllowPrivilegeEscalation(), false));
             own.setCapabilities(
-                    Objects.requireNonNullElse(own.getCapabilities(), new CapabilitiesBuilder().withDrop("ALL").build()));
+                    Objects.requireNonNullElse(own.getCapabilities(),
+                            new CapabilitiesBuilder().withDrop("ALL").build()));
             if (own.getRunAsNonRoot() == null && common.getRunAsNonRoot() == null) {
                 own.setRunAsNonRoot(true);
             }
@@ -115,9 +116,11 @@ final class WorkerPod {
         worker.getEnv().removeIf(own -> variables.stream().anyMatch(ours -> ours.getName().equals(own.getName())));
         worker.getEnv().addAll(0, variables);
 
-        ResourceRequirements resources = Objects.requireNonNullElseGet(worker.getResources(), ResourceRequirements::new);
+        ResourceRequirements resources = Objects.requireNonNullElseGet(worker.getResources(),
+                ResourceRequirements::new);
         spec.resources().ifPresent(size -> {
-            size.requests().forEach((resource, amount) -> resources.getRequests().put(resource, Quantity.parse(amount)));
+            size.requests()
+                    .forEach((resource, amount) -> resources.getRequests().put(resource, Quantity.parse(amount)));
             size.limits().forEach((resource, amount) -> resources.getLimits().put(resource, Quantity.parse(amount)));
         });
         worker.setResources(resources);
