@@ -2,7 +2,6 @@ package dev.highlander.controlplane.apiserver.schema;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.highlander.controlplane.apiserver.schema.internal.Correlation;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.IntNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import dev.highlander.controlplane.apiserver.schema.FieldProblem.Kind;
-import dev.highlander.controlplane.apiserver.schema.internal.Correlation;
 import dev.highlander.controlplane.apiserver.schema.internal.GoSyntax;
 import java.math.BigDecimal;
 import java.util.ArrayList;

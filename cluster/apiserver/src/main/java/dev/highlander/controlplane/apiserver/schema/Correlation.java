@@ -1,7 +1,6 @@
-package dev.highlander.controlplane.apiserver.schema.internal;
+package dev.highlander.controlplane.apiserver.schema;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.highlander.controlplane.apiserver.schema.Schema;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
