@@ -97,7 +97,7 @@ public abstract class OrderCommand extends ConsoleCommand {
             "  highlander run nightly-report --for 2027-03-01T02:00:00Z",
             "  highlander run nightly-report --from 2027-03-01T00:00:00+01:00 --to 2027-03-08T00:00:00+01:00",
             "  highlander logs -f nightly-report", "",
-            "Exit code 0 once its Jobs are created, 1 if that was refused, 2 for a usage error or an unreachable controller."})
+            "Exit code 0 once its Jobs exist, 1 if that was refused, 2 for a usage error or an unreachable controller."})
     public static final class Run extends OrderCommand {
         @Option(names = "--for", paramLabel = "TIME", description = "Backfill this scheduled time, in RFC 3339.")
         @Nullable
