@@ -30,12 +30,22 @@ public interface Authority {
         return work.get();
     }
 
+    /** Whether this is known to own all of the tenant's workloads, and not a shard of them. */
+    default boolean ownsTenant() {
+        return false;
+    }
+
     /** The right that an ownership gives. */
     static Authority of(Ownership ownership) {
         return new Authority() {
             @Override
             public long epoch() {
                 return ownership.epoch().value();
+            }
+
+            @Override
+            public boolean ownsTenant() {
+                return true;
             }
 
             @Override

@@ -80,7 +80,7 @@ final class Restores {
                 .anyMatch(object -> scope.hasNewerEpoch(object) && scope.ownsByLabel(object)
                         && !snapshot.tracked().writtenVersions().containsKey(object.getMetadata().getUid()));
         Optional<WorkloadResource> resource = snapshot.resource().filter(scope::hasNewerEpoch);
-        if ((!objects && resource.isEmpty()) || fence.current().value() != leader.api().epoch()) {
+        if ((!objects && resource.isEmpty()) || !isNewestLeader()) {
             return snapshot;
         }
         long highest = objects ? context.cache.highestEpoch() : 0;
@@ -92,6 +92,12 @@ final class Restores {
         Optional<WorkloadResource> reset = resource.map(leader.api()::resetEpoch);
         reset.ifPresent(context.cache::written);
         return reset.map(snapshot::with).orElse(snapshot);
+    }
+
+    /** The only controller of {@code up} keeps its fence in a file, so the one in the cluster is missing or lower. A shard's epoch says nothing here. */
+    private boolean isNewestLeader() {
+        long fenced = fence.current().value();
+        return fenced == leader.api().epoch() || (fenced < leader.api().epoch() && leader.api().ownsTenant());
     }
 
     /** The plan of a restored workload while it waits for its record. */

@@ -74,6 +74,11 @@ public final class ApiWriter {
         return authority.epoch();
     }
 
+    /** See {@link Authority#ownsTenant}. */
+    public boolean ownsTenant() {
+        return authority.ownsTenant();
+    }
+
     /** Creates a rendered object. Fails with code 409 if its name is taken. */
     public HasMetadata create(Rendered desired, Optional<? extends HasMetadata> owner) {
         return create(withOwner(desired.object(), desired.fingerprint(), owner));
