@@ -16,7 +16,7 @@ final class CrdReference {
     private static final List<String> COLUMNS = List.of("field", "type", "default", "meaning");
     /** Kubernetes documents these types. */
     private static final Map<String, String> OPAQUE = Map.of("spec.template", "PodTemplateSpec", "spec.affinity",
-            "Affinity");
+            "Affinity", "spec.workers.template", "PodTemplateSpec");
 
     private CrdReference() {}
 
