@@ -22,17 +22,18 @@ class RestoreTest {
             apiVersion: highlander.plexobject.io/v1
             kind: %s
             metadata: {name: %s, namespace: default, annotations: {%s}}
-            spec: {image: none, terminationGracePeriod: 1s, command: [sleep, '1000']}
+            spec: {image: none, terminationGracePeriod: 1s, command: [sleep, '1000']%s}
             """;
 
     @Test
     void resourcesAndPodsWithHigherEpochsRun(@TempDir Path folder) throws Exception {
         try (RunningWorld world = RunningWorld.start(folder, "workloads: {}")) {
             KubernetesClient client = world.kubectl();
-            client.resource(WORKLOAD.formatted("WorkloadService", "s", Marks.EPOCH + ": '5'")).create();
+            client.resource(WORKLOAD.formatted("WorkloadService", "s", Marks.EPOCH + ": '5'", ", replicas: 1"))
+                    .create();
             eventually().until(() -> world.workload("s").path("healthy").asBoolean());
 
-            String process = WORKLOAD.formatted("WorkloadProcess", "p", "");
+            String process = WORKLOAD.formatted("WorkloadProcess", "p", "", "");
             client.resource(process).create();
             PodResource pod = client.pods().inNamespace("default").withName("p-pod");
             Pod saved = eventually().until(pod::get, Objects::nonNull);
@@ -45,7 +46,7 @@ class RestoreTest {
                             .withAnnotations(saved.getMetadata().getAnnotations()).addToAnnotations(Marks.EPOCH, "50")
                             .build())
                     .build()).create();
-            client.resource(WORKLOAD.formatted("WorkloadProcess", "p", Marks.EPOCH + ": '50'")).create();
+            client.resource(WORKLOAD.formatted("WorkloadProcess", "p", Marks.EPOCH + ": '50'", "")).create();
             eventually().until(() -> !pod.require().getMetadata().getOwnerReferences().isEmpty());
             assertThat(pod.require().getMetadata().getUid()).isEqualTo(restored.getMetadata().getUid());
             assertThat(Long.parseLong(pod.require().getMetadata().getAnnotations().get(Marks.EPOCH))).isGreaterThan(50);
