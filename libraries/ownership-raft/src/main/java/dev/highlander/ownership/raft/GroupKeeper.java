@@ -343,7 +343,8 @@ final class GroupKeeper implements AutoCloseable {
 
     private void manage() throws IOException, InterruptedException {
         RaftStatus status = replica.status();
-        if (repairsReplication(status)) {
+        stepDownIfReplicationStopped(status);
+        if (!unreplicated.isEmpty()) {
             return;
         }
         List<String> ids = status.members().stream().map(RaftStatus.Peer::id).toList();
@@ -387,7 +388,7 @@ final class GroupKeeper implements AutoCloseable {
      * When a join times out, Ratis stops replicating to the other non-voters too, until the next term. A single sighting is not enough, because
      * it also restarts an appender after an error.
      */
-    private boolean repairsReplication(RaftStatus status) {
+    private void stepDownIfReplicationStopped(RaftStatus status) {
         List<String> before = unreplicated;
         unreplicated = RaftAdmin.unreplicated(status);
         if (unreplicated.stream().anyMatch(before::contains)) {
@@ -398,7 +399,6 @@ final class GroupKeeper implements AutoCloseable {
                 }
             });
         }
-        return !unreplicated.isEmpty();
     }
 
     /** It has the log, but can't carry it out, or has not said yet that it can. */
