@@ -55,6 +55,7 @@ public final class PodAgent implements Agent.Listener {
     private final StandbyScaler scaler;
     private final Semaphore changed = new Semaphore(0);
     private final Semaphore roleChanged = new Semaphore(0);
+    private final Semaphore offersChanged = new Semaphore(0);
     private final CountDownLatch finished = new CountDownLatch(1);
     private volatile boolean holder;
     private volatile boolean terminating;
@@ -214,7 +215,7 @@ public final class PodAgent implements Agent.Listener {
                     changed.release();
                 })));
         Thread.ofPlatform().daemon().name("witnesses").start(() -> repeat("choose witnesses, or offer to be one",
-                new Semaphore(0), duration.dividedBy(6), witnesses::maintain));
+                offersChanged, duration.dividedBy(6), witnesses::maintain));
         Thread.ofPlatform().daemon().name("own-pod")
                 .start(() -> repeat("read or label the pod", roleChanged, duration.dividedBy(3), this::keepPod));
         Thread.ofPlatform().daemon().name("startup").start(() -> AgentStartup.await(apiHost, apiPort, this::log));
@@ -230,6 +231,9 @@ public final class PodAgent implements Agent.Listener {
                 Duration pause = !last && drill.pausesAgent() ? Drill.POLL : agent.step();
                 if (role.hasProgressed()) {
                     roleChanged.release();
+                }
+                if (witnesses.needsMaintenance()) {
+                    offersChanged.release();
                 }
                 if (last && (agent.idle() || !holder)) {
                     return;

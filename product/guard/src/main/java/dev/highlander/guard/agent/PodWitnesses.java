@@ -71,6 +71,11 @@ final class PodWitnesses implements Holder.Memory, AgentWitnessing.Pods {
         }
     }
 
+    /** Whether {@link #maintain} should not wait for its next period. */
+    boolean needsMaintenance() {
+        return protocol.needsMaintenance();
+    }
+
     /** Pings this holder's witnesses, or offers this standby as one. */
     void maintain() throws IOException {
         protocol.maintain(promises.map(Promises::self));

@@ -82,7 +82,7 @@ public interface GuardLease {
     /** No other claim is granted for this duration from the moment of the call, unless this one is released. */
     record Extension(long epoch, Duration duration) {}
 
-    /** Whether somebody else has written since the last call, as far as is known without a request. A hint. */
+    /** Whether somebody else has written since the last call, as far as is known without a request, or there is something new to write. A hint. */
     boolean changed();
 
     /** Why a program has ended. */

@@ -184,7 +184,8 @@ public final class KubernetesGuardLease implements GuardLease {
 
     @Override
     public boolean changed() {
-        return object.announcedVersion().filter(version -> !version.equals(last.map(LeaseRecord::version).orElse("")))
+        return witnessing.pollFoundWitnesses() || object.announcedVersion()
+                .filter(version -> !version.equals(last.map(LeaseRecord::version).orElse("")))
                 .isPresent();
     }
 

@@ -48,6 +48,11 @@ public interface Witnessing {
         return false;
     }
 
+    /** Whether a holder without witnesses has found some since the last call. They protect it once a renewal lists them. */
+    default boolean pollFoundWitnesses() {
+        return false;
+    }
+
     /** See {@link GuardLease#extend}. */
     default GuardLease.Extension extend(String claim) throws IOException {
         throw new IOException("the lease has no witnesses");

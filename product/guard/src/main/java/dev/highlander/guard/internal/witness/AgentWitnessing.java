@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -20,7 +21,9 @@ public final class AgentWitnessing implements Witnessing {
     private final Takeover takeover;
     private final Holder holder;
     private final Selection selection;
+    private final AtomicBoolean foundWitnesses = new AtomicBoolean();
     private volatile Optional<WitnessedLease> latest = Optional.empty();
+    private volatile Optional<Offers> maintained = Optional.empty();
     private List<String> reportedWitnesses = List.of();
     private Takeover.Obstacle reportedObstacle = Takeover.Obstacle.NONE;
 
@@ -38,6 +41,13 @@ public final class AgentWitnessing implements Witnessing {
     public interface Pods {
         /** Whether Kubernetes has given up on a pod: it is gone, terminating or not ready. */
         boolean isOutOfService(String name, String uid) throws IOException;
+    }
+
+    /** The witnesses that one holder can choose from. */
+    private record Offers(String claim, List<Witness> candidates) {
+        static Offers of(WitnessedLease lease) {
+            return new Offers(lease.record().get(Field.CLAIM), lease.candidates());
+        }
     }
 
     /** Goes on with what an earlier agent of the pod has saved. */
@@ -114,23 +124,37 @@ public final class AgentWitnessing implements Witnessing {
     }
 
     @Override
+    public boolean pollFoundWitnesses() {
+        return foundWitnesses.getAndSet(false);
+    }
+
+    @Override
     public GuardLease.Extension extend(String claim) throws IOException {
         return holder.extend(claim);
     }
 
+    /** Whether the holder has no witnesses, and is new or has a new offer since the last {@link #maintain}. */
+    public boolean needsMaintenance() {
+        return witnessedLease().filter(lease -> lease.witnesses().isEmpty()).map(Offers::of)
+                .filter(offers -> !maintained.equals(Optional.of(offers))).isPresent();
+    }
+
     /**
-     * Does what may wait, and must not delay a renewal. Call it once for each renewal period.
+     * Does what may wait, and must not delay a renewal. Call it once for each renewal period, and when {@link #needsMaintenance} is true.
      *
      * @param self this agent as a witness; empty if it is none
      */
     public void maintain(Optional<Witness> self) throws IOException {
-        WitnessedLease lease = latest.filter(seen -> seen.wantsWitnesses() && !seen.record().isRestored()).orElse(null);
+        WitnessedLease lease = witnessedLease().orElse(null);
         if (lease == null) {
             return;
         }
+        maintained = Optional.of(Offers.of(lease));
         LeaseRecord record = lease.record();
         if (isOwn(record)) {
-            selection.probe(lease);
+            if (!selection.probe(lease).isEmpty() && lease.witnesses().isEmpty()) {
+                foundWitnesses.set(true);
+            }
             return;
         }
         // A holder that is cut off from the API server runs on, unless Kubernetes no longer sends it traffic.
@@ -146,6 +170,10 @@ public final class AgentWitnessing implements Witnessing {
                 Optional<LeaseRecord> _ = ports.lease.write(next.get());
             }
         }
+    }
+
+    private Optional<WitnessedLease> witnessedLease() {
+        return latest.filter(seen -> seen.wantsWitnesses() && !seen.record().isRestored());
     }
 
     private boolean isOwn(LeaseRecord record) {

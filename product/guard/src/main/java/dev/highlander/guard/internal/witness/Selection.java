@@ -39,8 +39,8 @@ final class Selection {
         this.time = time;
     }
 
-    /** Pings the candidates of a Lease that this agent holds. */
-    void probe(WitnessedLease held) throws IOException {
+    /** Pings the candidates of a Lease that this agent holds, and returns the chosen ones. */
+    List<Witness> probe(WitnessedLease held) throws IOException {
         Terms terms = held.terms().orElseThrow();
         List<Witness> candidates = Witness.union(held.witnesses(), held.candidates());
         Map<Witness, Boolean> responses = network.ask(candidates,
@@ -67,6 +67,7 @@ final class Selection {
                 .toList();
         gone.forEach(missedRounds::remove);
         choice = new Choice(terms.claim(), spread(usable), gone);
+        return choice.witnesses;
     }
 
     /** The witnesses for a claim; empty before the first round. */

@@ -11,7 +11,10 @@ import dev.highlander.guard.internal.witness.World.Mistake;
 import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.guard.lease.LeaseRecord.Field;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -38,6 +41,47 @@ class OutageTest {
         holder.hangs = requestsHang;
         outage(TOLERANCE.multipliedBy(8).dividedBy(10));
         assertThat(world.stops).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 600, 1200, 1800})
+    void aNewHolderIsProtectedWithinHalfASecondOfItsStart(int phaseMillis) {
+        SimulatedPod standby = world.pod(CURRENT);
+        world.controller(true);
+        standby.watches = true;
+        world.pass(Duration.ofMillis(phaseMillis));
+        world.lease.edit(Field.SWITCHOVER, standby.name);
+        passUntil(standby::runs);
+        world.pass(Duration.ofMillis(500));
+        world.stops.clear();
+
+        outage(A_WHILE);
+        assertThat(world.stops).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 600, 1200, 1800})
+    void aHolderIsProtectedWithinHalfASecondOfItsFirstOffer(int phaseMillis) {
+        holder.watches = true;
+        world.pass(Duration.ofMillis(phaseMillis));
+        world.add(new SimulatedController(world, "controller", 1, true));
+        passUntil(() -> !new WitnessedLease(world.record()).offers().isEmpty());
+        world.pass(Duration.ofMillis(500));
+
+        outage(A_WHILE);
+        assertThat(world.stops).isEmpty();
+    }
+
+    @Test
+    void anOfferThatCannotBeReachedCausesNoFurtherWrites() {
+        holder.watches = true;
+        holder.side = "behind a network policy";
+        world.controller(true);
+        List<LeaseRecord> written = new ArrayList<>();
+        holder.afterWrite = written::add;
+        world.pass(LEASE);
+        assertThat(world.witnesses()).isEmpty();
+        assertThat(written).as("one renewal in each sixth of the lease").hasSizeBetween(5, 6);
     }
 
     @Test
@@ -217,6 +261,14 @@ class OutageTest {
             holder.reboot();
         })).isBetween(LEASE, LEASE.multipliedBy(11).dividedBy(10));
         assertThat(world.record().epoch()).isGreaterThan(epoch);
+    }
+
+    private void passUntil(BooleanSupplier condition) {
+        long end = world.millis() + LEASE.toMillis();
+        while (!condition.getAsBoolean()) {
+            assertThat(world.millis()).isLessThan(end);
+            world.pass(Duration.ofMillis(100));
+        }
     }
 
     private void outage(Duration length) {

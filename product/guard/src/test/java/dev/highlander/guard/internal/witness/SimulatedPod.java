@@ -36,6 +36,8 @@ final class SimulatedPod extends Host implements Gate, LeaseObject, Holder.Memor
     /** Requests to the API server time out, instead of failing at once. */
     boolean hangs;
     boolean outOfService;
+    /** Its watch of the Lease works, so it does not have to wait for its next request to see a change. */
+    boolean watches;
     /** Runs between a write and its response. */
     Consumer<LeaseRecord> afterWrite = _ -> {};
     private final Kind kind;
@@ -100,8 +102,10 @@ final class SimulatedPod extends Host implements Gate, LeaseObject, Holder.Memor
 
     @Override
     void step() throws IOException {
+        // One tick later, so that witnesses have seen a new holder's key. The real network sends a ping again instead.
+        boolean woken = witnessing.filter(AgentWitnessing::needsMaintenance).isPresent();
         Duration _ = agent.orElseThrow().step();
-        if (witnessing.isPresent() && world.millis() >= maintainAt) {
+        if (witnessing.isPresent() && (world.millis() >= maintainAt || woken)) {
             maintainAt = world.millis() + LEASE.toMillis() / 6;
             witnessing.get().maintain(promises.map(Promises::self));
         }
@@ -137,6 +141,11 @@ final class SimulatedPod extends Host implements Gate, LeaseObject, Holder.Memor
         });
         written.ifPresent(record -> confirmed = new WitnessedLease(record).witnesses());
         return written.map(this::understood);
+    }
+
+    @Override
+    public Optional<String> announcedVersion() {
+        return world.lease.record.map(LeaseRecord::version).filter(_ -> watches && reachesApi());
     }
 
     @Override

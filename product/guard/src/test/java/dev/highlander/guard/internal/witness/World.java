@@ -149,7 +149,8 @@ final class World {
         hosts.forEach(Host::heal);
     }
 
-    private <T extends Host> T add(T host) {
+    /** Starts a host, and does not let it settle. */
+    <T extends Host> T add(T host) {
         hosts.add(host);
         host.restart();
         return host;
