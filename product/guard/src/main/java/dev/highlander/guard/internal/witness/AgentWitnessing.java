@@ -23,6 +23,8 @@ public final class AgentWitnessing implements Witnessing {
     private final Selection selection;
     private final AtomicBoolean foundWitnesses = new AtomicBoolean();
     private volatile Optional<WitnessedLease> latest = Optional.empty();
+    /** The offers in {@link #latest} if its holder wants witnesses and has none. */
+    private volatile Optional<Offers> openOffers = Optional.empty();
     private volatile Optional<Offers> maintained = Optional.empty();
     private List<String> reportedWitnesses = List.of();
     private Takeover.Obstacle reportedObstacle = Takeover.Obstacle.NONE;
@@ -62,6 +64,7 @@ public final class AgentWitnessing implements Witnessing {
     @Override
     public LeaseRecord observe(LeaseRecord record) {
         latest = Optional.of(new WitnessedLease(record));
+        openOffers = witnessedLease().filter(lease -> lease.witnesses().isEmpty()).map(Offers::of);
         return takeover.observe(record);
     }
 
@@ -135,8 +138,8 @@ public final class AgentWitnessing implements Witnessing {
 
     /** Whether the holder has no witnesses, and is new or has a new offer since the last {@link #maintain}. */
     public boolean needsMaintenance() {
-        return witnessedLease().filter(lease -> lease.witnesses().isEmpty()).map(Offers::of)
-                .filter(offers -> !maintained.equals(Optional.of(offers))).isPresent();
+        Optional<Offers> offers = openOffers;
+        return offers.isPresent() && !offers.equals(maintained);
     }
 
     /**
