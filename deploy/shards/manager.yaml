@@ -261,8 +261,8 @@ spec:
           type: RuntimeDefault
       containers:
         - name: manager
-          image: "k8-highlander:0.3.0-SNAPSHOT"
-          args: ["shards", "manager", "--worker-image", "k8-highlander:0.3.0-SNAPSHOT"]
+          image: "k8-highlander:0.4.0-SNAPSHOT"
+          args: ["shards", "manager", "--worker-image", "k8-highlander:0.4.0-SNAPSHOT"]
           env:
             - name: HIGHLANDER_LOG_LEVEL
               value: "info"

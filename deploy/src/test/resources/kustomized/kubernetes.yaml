@@ -445,7 +445,7 @@ spec:
           value: info
         - name: HIGHLANDER_LOG_FORMAT
           value: json
-        image: k8-highlander:0.3.0-SNAPSHOT
+        image: k8-highlander:0.4.0-SNAPSHOT
         imagePullPolicy: IfNotPresent
         livenessProbe:
           exec:

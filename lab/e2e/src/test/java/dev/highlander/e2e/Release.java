@@ -6,7 +6,7 @@ package dev.highlander.e2e;
  */
 record Release(Cluster cluster, String name, Controllers controllers) {
     static final String CHART = "deploy/helm/k8-highlander";
-    static final String TAG = "0.3.0-SNAPSHOT";
+    static final String TAG = "0.4.0-SNAPSHOT";
     static final String IMAGE = "k8-highlander:" + TAG;
     private static final String SHARED = "shared";
 
