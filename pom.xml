@@ -19,6 +19,7 @@
   </licenses>
 
   <modules>
+    <module>build/test-support</module>
     <module>libraries/ownership-core</module>
     <module>libraries/tls</module>
     <module>libraries/ownership-redis</module>
@@ -109,17 +110,17 @@
 
     <!-- Whether tests are not even compiled: for the launcher, which only wants to run. -->
     <build.quick>false</build.quick>
+    <test.compile.skip>${build.quick}</test.compile.skip>
     <!-- What javac does with warnings; to see all of them at once: -Djava.warnings=-Xdiags:compact -->
     <java.warnings>-Werror</java.warnings>
-    <!-- Error Prone and NullAway, which take more than half of the time; -Dchecks=off compiles without them. -->
-    <java.checks>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -Xep:RemoveUnusedImports:ERROR -Xep:InvalidParam:OFF -XepOpt:NullAway:OnlyNullMarked -XepOpt:NullAway:JSpecifyMode -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Spec,picocli.CommandLine.Parameters,picocli.CommandLine.Option -XepOpt:NullAway:CustomInitializerAnnotations=org.openjdk.jmh.annotations.Setup -XepExcludedPaths:.*/generated-(test-)?sources/.*</java.checks>
 
     <!-- Extra arguments of the test JVM; modules add to it. -->
     <test.jvm.arguments/>
     <!-- Java 21 lacks this option; set it to nothing to run tests there with -Djvm. -->
     <test.jvm.unsafe>--sun-misc-unsafe-memory-access=allow</test.jvm.unsafe>
-    <!-- The JUnit tag of tests that only -Plong runs. -->
-    <test.excluded.tags>long</test.excluded.tags>
+    <!-- The tier that Surefire runs, as a JUnit tag expression, and the folder of its reports (docs/testing.md). -->
+    <groups>!integration &amp; !long</groups>
+    <test.tier>unit</test.tier>
     <!-- Whether simulations run more seeds. -->
     <test.long>false</test.long>
   </properties>
@@ -149,6 +150,12 @@
       </dependency>
 
       <!-- Our own modules -->
+      <dependency>
+        <groupId>dev.highlander</groupId>
+        <artifactId>highlander-test-support</artifactId>
+        <version>${project.version}</version>
+        <scope>test</scope>
+      </dependency>
       <dependency>
         <groupId>dev.highlander</groupId>
         <artifactId>highlander-ownership-core</artifactId>
@@ -522,6 +529,11 @@
     <pluginManagement>
       <plugins>
         <plugin>
+          <groupId>org.codehaus.mojo</groupId>
+          <artifactId>exec-maven-plugin</artifactId>
+          <version>3.6.4</version>
+        </plugin>
+        <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-clean-plugin</artifactId>
           <version>3.5.0</version>
@@ -586,50 +598,22 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
-          <fork>true</fork>
           <parameters>true</parameters>
           <showWarnings>true</showWarnings>
           <compilerArgs>
             <arg>-Xlint:all,-deprecation,-path,-processing,-serial,-classfile,-requires-automatic,-this-escape,-try</arg>
             <arg>${java.warnings}</arg>
-            <arg>-XDcompilePolicy=simple</arg>
-            <arg>--should-stop=ifError=FLOW</arg>
-            <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-            <arg>${java.checks}</arg>
-            <!-- Its modules are too small for the best compiler of the JVM to pay: this takes 40 % less time, checks included. -->
+            <!-- For the javac that is forked when Maven runs on an older JDK. A module is too small for C2 to pay. -->
             <arg>-J-XX:TieredStopAtLevel=1</arg>
             <arg>-J-XX:+UseSerialGC</arg>
             <arg>-J-Xms256m</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-            <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-            <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
-            <arg>-J--sun-misc-unsafe-memory-access=allow</arg>
           </compilerArgs>
-          <annotationProcessorPaths>
-            <path>
-              <groupId>com.google.errorprone</groupId>
-              <artifactId>error_prone_core</artifactId>
-              <version>${errorprone.version}</version>
-            </path>
-            <path>
-              <groupId>com.uber.nullaway</groupId>
-              <artifactId>nullaway</artifactId>
-              <version>${nullaway.version}</version>
-            </path>
-          </annotationProcessorPaths>
         </configuration>
         <executions>
           <execution>
             <id>default-testCompile</id>
             <configuration>
-              <skip>${build.quick}</skip>
+              <skip>${test.compile.skip}</skip>
             </configuration>
           </execution>
         </executions>
@@ -640,7 +624,9 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <argLine>-Xshare:auto -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED ${test.jvm.unsafe} -XX:TieredStopAtLevel=1 -Dhighlander.long=${test.long} ${test.jvm.arguments}</argLine>
-          <excludedGroups>${test.excluded.tags}</excludedGroups>
+          <reportsDirectory>${project.build.directory}/surefire-reports/${test.tier}</reportsDirectory>
+          <!-- JUnit's default timeout does not reach jqwik's properties, or a test that ignores an interrupt. -->
+          <forkedProcessTimeoutInSeconds>3600</forkedProcessTimeoutInSeconds>
           <trimStackTrace>false</trimStackTrace>
           <failIfNoTests>false</failIfNoTests>
         </configuration>
@@ -663,26 +649,118 @@
             <endWithNewline/>
           </java>
         </configuration>
-        <executions>
-          <execution>
-            <id>formatting</id>
-            <phase>verify</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>
 
   <profiles>
     <profile>
-      <!-- Adds the tests that take minutes: fault suites, fuzzing, clusters of processes, and the slow benchmarks once. -->
+      <!-- Error Prone, NullAway and the format check. -->
+      <id>lint</id>
+      <build>
+        <plugins>
+          <!-- Makes the compiler forget its last run, which may have been without the checks. -->
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-clean-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>recompile</id>
+                <phase>initialize</phase>
+                <goals>
+                  <goal>clean</goal>
+                </goals>
+                <configuration>
+                  <excludeDefaultDirectories>true</excludeDefaultDirectories>
+                  <filesets>
+                    <fileset>
+                      <directory>${project.build.directory}/maven-status</directory>
+                    </fileset>
+                  </filesets>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <compilerArgs combine.children="append">
+                <arg>-XDcompilePolicy=simple</arg>
+                <arg>--should-stop=ifError=FLOW</arg>
+                <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -Xep:RemoveUnusedImports:ERROR -Xep:InvalidParam:OFF -XepOpt:NullAway:OnlyNullMarked -XepOpt:NullAway:JSpecifyMode -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Spec,picocli.CommandLine.Parameters,picocli.CommandLine.Option -XepOpt:NullAway:CustomInitializerAnnotations=org.openjdk.jmh.annotations.Setup -XepExcludedPaths:.*/generated-(test-)?sources/.*</arg>
+                <!-- For a forked javac; .mvn/jvm.config has the same for Maven's own JVM. -->
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
+                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
+                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
+                <arg>-J--sun-misc-unsafe-memory-access=allow</arg>
+              </compilerArgs>
+              <annotationProcessorPaths>
+                <path>
+                  <groupId>com.google.errorprone</groupId>
+                  <artifactId>error_prone_core</artifactId>
+                  <version>${errorprone.version}</version>
+                </path>
+                <path>
+                  <groupId>com.uber.nullaway</groupId>
+                  <artifactId>nullaway</artifactId>
+                  <version>${nullaway.version}</version>
+                </path>
+              </annotationProcessorPaths>
+            </configuration>
+          </plugin>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>formatting</id>
+                <phase>verify</phase>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- The tests with real servers, tools and deadlines. build/test-tiers runs them when everything is compiled. -->
+      <id>integration</id>
+      <modules>
+        <module>build/test-tiers</module>
+      </modules>
+    </profile>
+    <profile>
+      <!-- The tests that take minutes, also from build/test-tiers, and more seeds in the simulations. -->
       <id>long</id>
+      <modules>
+        <module>build/test-tiers</module>
+      </modules>
       <properties>
-        <test.excluded.tags>none</test.excluded.tags>
         <test.long>true</test.long>
+      </properties>
+    </profile>
+    <profile>
+      <!-- A test that -Dtest names runs whatever its tier. -->
+      <id>named-tests</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <groups/>
+        <test.tier>named</test.tier>
       </properties>
     </profile>
     <profile>
@@ -698,19 +776,6 @@
         <module>deploy/image</module>
         <module>lab/e2e</module>
       </modules>
-    </profile>
-    <profile>
-      <!-- For the launcher and for trying things out; a build that counts has the checks. -->
-      <id>unchecked</id>
-      <activation>
-        <property>
-          <name>checks</name>
-          <value>off</value>
-        </property>
-      </activation>
-      <properties>
-        <java.checks>-Xdiags:compact</java.checks>
-      </properties>
     </profile>
     <profile>
       <!-- Other people's clients and operators on our cluster, and every benchmark once: the launcher leaves these tests out, and what they need. -->

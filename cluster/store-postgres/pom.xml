@@ -62,13 +62,6 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
-    <!-- A real PostgreSQL server. -->
-    <dependency>
-      <groupId>dev.highlander</groupId>
-      <artifactId>highlander-ownership-core</artifactId>
-      <type>test-jar</type>
-      <scope>test</scope>
-    </dependency>
     <!-- A network that breaks, and the check of histories. -->
     <dependency>
       <groupId>dev.highlander</groupId>
@@ -93,6 +86,11 @@
     <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.highlander</groupId>
+      <artifactId>highlander-test-support</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

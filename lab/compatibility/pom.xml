@@ -68,5 +68,10 @@
       <version>${client-java.version}</version>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>dev.highlander</groupId>
+      <artifactId>highlander-test-support</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

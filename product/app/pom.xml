@@ -153,9 +153,7 @@
     </dependency>
     <dependency>
       <groupId>dev.highlander</groupId>
-      <artifactId>highlander-ownership-mysql</artifactId>
-      <version>${project.version}</version>
-      <type>test-jar</type>
+      <artifactId>highlander-test-support</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>
@@ -217,17 +215,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <!-- Few other modules are left by now, so the tests get a second JVM. For that, Maven itself must be able to load their classes. -->
-      <id>two-forks</id>
-      <activation>
-        <jdk>[25,)</jdk>
-      </activation>
-      <properties>
-        <forkCount>2</forkCount>
-      </properties>
-    </profile>
-  </profiles>
 </project>

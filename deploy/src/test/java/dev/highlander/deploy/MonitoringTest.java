@@ -8,13 +8,13 @@ import dev.highlander.console.metrics.HighlanderMetrics;
 import dev.highlander.console.metrics.StateMetrics;
 import dev.highlander.console.model.StatusSource;
 import dev.highlander.testkit.TestCluster;
+import dev.highlander.testsupport.Tools;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import io.fabric8.openshift.api.model.monitoring.v1.PrometheusRule;
 import io.fabric8.openshift.api.model.monitoring.v1.ServiceMonitor;
 import io.prometheus.metrics.core.metrics.Gauge;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
-import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -27,7 +27,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Alerts and dashboard ask for metrics that there are, in the shape that their readers want. */
@@ -51,15 +51,10 @@ class MonitoringTest {
 
     /** Prometheus' own tool, where it is installed (Debian package prometheus). */
     @Test
+    @Tag("integration")
     void alertsAreRaisedWhenTheyShould() throws Exception {
-        Process process;
-        try {
-            process = new ProcessBuilder("promtool", "test", "rules", "src/test/prometheus/alerts.yaml")
-                    .redirectErrorStream(true).start();
-        } catch (IOException e) {
-            Assumptions.abort("promtool is not installed");
-            return;
-        }
+        Process process = new ProcessBuilder(Tools.require("promtool").toString(), "test", "rules",
+                "src/test/prometheus/alerts.yaml").redirectErrorStream(true).start();
         String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(process.waitFor()).as(said).isZero();
     }

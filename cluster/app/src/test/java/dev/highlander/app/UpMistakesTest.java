@@ -16,6 +16,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** What somebody is told who starts {@code up} with a mistake: one line that says what to do, and exit code 2. */
 @Isolated("takes the process' standard error")
 @Timeout(120)
+@Tag("integration")
 class UpMistakesTest {
     private static final String EMPTY = "storageType: memory\n";
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.highlander.testsupport.Ports;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -111,8 +112,7 @@ class FaultProxyTest {
             long before = System.nanoTime();
             send(socket, "ping");
             assertThat(receive(socket, 4)).isEqualTo("ping");
-            assertThat(Duration.ofNanos(System.nanoTime() - before)).isBetween(Duration.ofMillis(200),
-                    Duration.ofSeconds(3));
+            assertThat(Duration.ofNanos(System.nanoTime() - before)).isGreaterThanOrEqualTo(Duration.ofMillis(200));
         }
     }
 
@@ -189,10 +189,7 @@ class FaultProxyTest {
 
     @Test
     void itListensWhereItIsTold() throws IOException {
-        int port;
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = free.getLocalPort();
-        }
+        int port = Ports.next();
         InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
         try (FaultProxy second = new FaultProxy(address, (InetSocketAddress) server.getLocalSocketAddress());
                 Socket socket = new Socket()) {

@@ -3,14 +3,14 @@ package dev.highlander.testkit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.highlander.testsupport.Tools;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @HighlanderTest
@@ -49,10 +49,11 @@ class TestClusterTest {
     }
 
     @Test
+    @Tag("integration")
     void kubectlReachesItByItsKubeconfig(TestCluster cluster) throws Exception {
-        Assumptions.assumeTrue(Files.isExecutable(Path.of("/usr/bin/kubectl")), "kubectl is not installed");
+        String program = Tools.require("kubectl").toString();
         cluster.client().resource(ClientContract.map("seen-by-kubectl", "1")).create();
-        Process kubectl = new ProcessBuilder("/usr/bin/kubectl", "--kubeconfig", cluster.kubeconfig().toString(),
+        Process kubectl = new ProcessBuilder(program, "--kubeconfig", cluster.kubeconfig().toString(),
                 "get", "--raw", "/api/v1/namespaces/default/configmaps/seen-by-kubectl").redirectErrorStream(true)
                 .start();
         String output = new String(kubectl.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

@@ -1,6 +1,6 @@
 package dev.highlander.compatibility;
 
-import static dev.highlander.compatibility.RunningCluster.eventually;
+import static dev.highlander.testsupport.Waits.eventuallyIgnoringExceptions;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.marcnuri.helm.Helm;
@@ -9,6 +9,7 @@ import com.marcnuri.helm.UninstallCommand;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /** The real Helm, as a library, with a chart that has a kind of its own, hooks and a test. */
 @Timeout(120)
 @ExtendWith(SharedCluster.class)
+@Tag("integration")
 class HelmTest {
     private static final Path CHART = Path.of("src/test/resources/charts/greeting");
     private static final int SECONDS = 60;
@@ -58,7 +60,7 @@ class HelmTest {
 
         Helm.uninstall("greet").withNamespace(here).withCascade(UninstallCommand.Cascade.FOREGROUND)
                 .withKubeConfig(cluster.kubeconfig()).call();
-        eventually(() -> assertThat(client.pods().inNamespace(here).withLabel("app", "greet").list().getItems())
+        eventuallyIgnoringExceptions(() -> assertThat(client.pods().inNamespace(here).withLabel("app", "greet").list().getItems())
                 .isEmpty());
         assertThat(client.configMaps().inNamespace(here).withName("greet").get()).isNull();
     }

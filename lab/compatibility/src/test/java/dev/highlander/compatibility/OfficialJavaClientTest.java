@@ -1,6 +1,6 @@
 package dev.highlander.compatibility;
 
-import static dev.highlander.compatibility.RunningCluster.eventually;
+import static dev.highlander.testsupport.Waits.eventuallyIgnoringExceptions;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -50,6 +50,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -58,6 +59,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Timeout(120)
 @ExtendWith(SharedCluster.class)
 @SuppressWarnings("NullAway") // that client declares that whatever it reads may be missing
+@Tag("integration")
 class OfficialJavaClientTest {
     private final RunningCluster cluster;
     private final ApiClient client;
@@ -167,11 +169,11 @@ class OfficialJavaClientTest {
         });
         factory.startAllRegisteredInformers();
         try {
-            eventually(() -> assertThat(told).containsExactly("added before"));
+            eventuallyIgnoringExceptions(() -> assertThat(told).containsExactly("added before"));
             core.createNamespacedConfigMap(here, map("after", Map.of())).execute();
-            eventually(() -> assertThat(told).containsExactly("added before", "added after"));
+            eventuallyIgnoringExceptions(() -> assertThat(told).containsExactly("added before", "added after"));
             core.deleteNamespacedConfigMap("before", here).execute();
-            eventually(() -> assertThat(told).last().isEqualTo("deleted before"));
+            eventuallyIgnoringExceptions(() -> assertThat(told).last().isEqualTo("deleted before"));
             assertThat(informer.getIndexer().getByKey(here + "/after")).isNotNull();
             assertThat(informer.getIndexer().getByKey(here + "/before")).isNull();
         } finally {
@@ -221,7 +223,7 @@ class OfficialJavaClientTest {
                             spec: {type: object, properties: {acts: {type: integer, default: 5}}}
                             status: {type: object, default: {}, properties: {seen: {type: integer}}}
                 """.formatted(group), V1CustomResourceDefinition.class)).execute();
-        eventually(() -> assertThat(new Discovery(client).findAll(group, List.of("v1"), "v1"))
+        eventuallyIgnoringExceptions(() -> assertThat(new Discovery(client).findAll(group, List.of("v1"), "v1"))
                 .singleElement().satisfies(found -> {
                     assertThat(found.getKind()).isEqualTo("Play");
                     assertThat(found.getSubResources()).containsExactly("status");
@@ -256,7 +258,7 @@ class OfficialJavaClientTest {
                   containers:
                     - {name: main, image: none, command: [sh, -c, 'echo one; while true; do sleep 1; done']}
                 """, V1Pod.class)).execute();
-        eventually(() -> assertThat(core.readNamespacedPod("talker", here).execute().getStatus().getPhase())
+        eventuallyIgnoringExceptions(() -> assertThat(core.readNamespacedPod("talker", here).execute().getStatus().getPhase())
                 .isEqualTo("Running"));
         try (BufferedReader log = new BufferedReader(
                 new InputStreamReader(new PodLogs(client).streamNamespacedPodLog(pod), UTF_8))) {

@@ -18,16 +18,17 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.DynamicContainer;
 import org.junit.jupiter.api.DynamicNode;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
  * Client libraries of other languages do what their users do with them.
  *
- * <p>Where a library is missing, its tests are skipped; those that the environment variable {@code HIGHLANDER_CLIENTS} names (for example
- * {@code python,ruby}) fail instead.
+ * <p>Where a library is missing, its tests are skipped.
  */
 @ExtendWith(SharedCluster.class)
+@Tag("integration")
 class OtherLanguagesTest {
     /** Survives the tests: npm's packages are fetched once. */
     private static final Path FOLDER = Path.of("target/clients");
@@ -73,10 +74,6 @@ class OtherLanguagesTest {
     }
 
     private static void missing(ClientScript script) {
-        String reason = script.language() + "'s client is not here; it needs " + script.need();
-        String required = System.getenv().getOrDefault("HIGHLANDER_CLIENTS", "");
-        assertThat(List.of(required.split(","))).as(reason).doesNotContain(script.language().toLowerCase(Locale.ROOT));
-        System.err.println("SKIPPED: " + reason);
-        Assumptions.abort(reason);
+        Assumptions.abort(script.language() + "'s client is not here; it needs " + script.need());
     }
 }

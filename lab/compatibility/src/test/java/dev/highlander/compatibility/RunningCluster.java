@@ -17,7 +17,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.awaitility.core.ThrowingRunnable;
 import org.jspecify.annotations.Nullable;
 
 /** {@code highlander up} in a JVM of its own, as users start it; all that is known of it is its kubeconfig. */
@@ -101,11 +100,6 @@ public final class RunningCluster implements AutoCloseable {
         client.resource(new NamespaceBuilder().withNewMetadata().withName(name).endMetadata().build()).create();
         eventually(() -> assertThat(client.serviceAccounts().inNamespace(name).withName("default").get()).isNotNull());
         return name;
-    }
-
-    /** Waits for what the cluster, or software on it, does by itself. */
-    public static void eventually(ThrowingRunnable assertion) {
-        await().atMost(BOUND).pollInterval(Duration.ofMillis(30)).ignoreExceptions().untilAsserted(assertion);
     }
 
     @Override

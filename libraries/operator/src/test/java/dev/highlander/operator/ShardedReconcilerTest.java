@@ -29,11 +29,13 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Replicas and their manager before a real API server. */
 @Timeout(120)
+@Tag("integration")
 class ShardedReconcilerTest {
     private static final int OBJECTS = 40;
     private static final String BY = "by";

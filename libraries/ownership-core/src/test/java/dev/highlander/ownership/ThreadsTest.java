@@ -11,9 +11,11 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The shell under real threads: what the simulator, which has only one, can't show. */
+@Tag("integration")
 class ThreadsTest {
     private final AtomicInteger acting = new AtomicInteger();
     private final AtomicInteger actions = new AtomicInteger();

@@ -24,8 +24,10 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("integration")
 class TryOrSkipTest {
     private static final LeaseName JOB = LeaseName.of("job");
     private static final Instant NOON = Instant.parse("2026-03-01T12:00:00Z");

@@ -7,8 +7,10 @@ import dev.highlander.ownership.time.SystemTime;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
 import net.javacrumbs.shedlock.test.support.AbstractExtensibleLockProviderIntegrationTest;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 
 /** ShedLock's own suite for providers. */
+@Tag("integration")
 class ShedLockSuiteTest extends AbstractExtensibleLockProviderIntegrationTest {
     @AutoClose
     private final SystemTime time = new SystemTime("test-time");

@@ -8,15 +8,13 @@ import com.zaxxer.hikari.HikariDataSource;
 import dev.highlander.ownership.LeaseStore;
 import dev.highlander.ownership.Ownership;
 import dev.highlander.ownership.OwnershipLostException;
-import dev.highlander.ownership.server.PostgresServer;
+import dev.highlander.testsupport.server.PostgresServer;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.function.BiConsumer;
 import javax.sql.DataSource;
-import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -28,10 +26,9 @@ import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Transactional;
 
 /** A transactional job on a real PostgreSQL, with a pool of one connection. */
+@Tag("integration")
 class CommitGuardTest {
-    @AutoClose
-    private static final PostgresServer server = start();
-
+    private final PostgresServer server = PostgresServer.shared();
     private final String database = server.emptyDatabase();
 
     @Test
@@ -85,14 +82,6 @@ class CommitGuardTest {
                     return pool;
                 }).withBean(Hook.class, () -> new Hook(beforeCommit))
                 .withUserConfiguration(Transactions.class, Report.class);
-    }
-
-    private static PostgresServer start() {
-        try {
-            return new PostgresServer(null, Map.of()) {};
-        } catch (IOException e) {
-            throw new AssertionError(e);
-        }
     }
 
     record Hook(BiConsumer<LeaseStore, Ownership> beforeCommit) {}

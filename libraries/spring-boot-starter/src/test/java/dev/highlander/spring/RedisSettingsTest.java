@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.highlander.ownership.Ownerships;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
+import dev.highlander.testsupport.Ports;
+import dev.highlander.testsupport.server.RedisServer;
+import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.data.redis.connection.RedisClusterConfiguration;
@@ -22,7 +24,6 @@ import org.springframework.data.redis.connection.RedisStaticMasterReplicaConfigu
 import org.springframework.data.redis.connection.jedis.JedisConnectionFactory;
 import org.springframework.data.redis.connection.lettuce.LettuceClientConfiguration;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
-import redis.embedded.RedisServer;
 
 class RedisSettingsTest {
     @Test
@@ -80,31 +81,18 @@ class RedisSettingsTest {
     }
 
     @Test
-    void ofAStaticListTheLeasesGoToThePrimaryWhereverItIsListed() throws IOException {
-        int primaryPort = freePort();
-        RedisServer primary = RedisServer.newRedisServer().port(primaryPort).setting("save ''").build();
-        primary.start();
-        int replicaPort = freePort();
-        // Its own primary never comes, so that it writes no dump file.
-        RedisServer replica = RedisServer.newRedisServer().port(replicaPort).setting("save ''")
-                .slaveOf("127.0.0.1", freePort()).build();
-        try {
-            replica.start();
+    @Tag("integration")
+    void ofAStaticListTheLeasesGoToThePrimaryWhereverItIsListed(@TempDir Path folder) {
+        // The replica's own primary never comes, so that it writes no dump file.
+        try (RedisServer primary = RedisServer.start(folder);
+                RedisServer replica = RedisServer.start(folder, "--replicaof", "127.0.0.1",
+                        Integer.toString(Ports.next()))) {
             new ApplicationContextRunner().withConfiguration(AutoConfigurations.of(HighlanderAutoConfiguration.class))
                     .withPropertyValues("spring.application.name=shop")
                     .withBean(LettuceConnectionFactory.class, () -> new LettuceConnectionFactory(
-                            new RedisStaticMasterReplicaConfiguration("127.0.0.1", replicaPort).node("127.0.0.1",
-                                    primaryPort)))
+                            new RedisStaticMasterReplicaConfiguration("127.0.0.1", replica.port()).node("127.0.0.1",
+                                    primary.port())))
                     .run(context -> assertThat(context.getBean(Ownerships.class).tryTake("lock")).isPresent());
-        } finally {
-            replica.stop();
-            primary.stop();
-        }
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return free.getLocalPort();
         }
     }
 

@@ -10,10 +10,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** In a JVM of its own with a hosts file, since a JVM reads the setting only once. */
+@Tag("integration")
 class DnsCacheTest {
     @Test
     void aNameThatMovesIsFollowedLongBeforeTheJvmWouldForgetIt(@TempDir Path folder) throws Exception {

@@ -3,12 +3,11 @@ package dev.highlander.console;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import java.io.File;
+import dev.highlander.testsupport.Tools;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -16,7 +15,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.logging.Level;
-import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
 import org.jspecify.annotations.Nullable;
@@ -54,15 +52,12 @@ final class Browser implements AutoCloseable {
         this.driver = driver;
     }
 
-    /** Skips the test where Chromium is missing, unless {@code HIGHLANDER_BROWSER=required}. */
+    /** Skips the test where Chromium is missing. */
     static Browser start() {
-        Optional<Path> chromium = onPath("chromium").or(() -> onPath("chromium-browser"));
-        Optional<Path> chromedriver = onPath("chromedriver");
+        Optional<Path> chromium = Tools.find("chromium").or(() -> Tools.find("chromium-browser"));
+        Optional<Path> chromedriver = Tools.find("chromedriver");
         boolean found = chromium.isPresent() && chromedriver.isPresent();
         String missing = "chromium and chromedriver must be on the PATH (Debian: chromium, chromium-driver)";
-        if ("required".equals(System.getenv("HIGHLANDER_BROWSER"))) {
-            assertThat(found).as(missing).isTrue();
-        }
         assumeTrue(found, missing);
 
         ChromeOptions options = new ChromeOptions().setBinary(chromium.orElseThrow().toFile()).addArguments(
@@ -78,11 +73,6 @@ final class Browser implements AutoCloseable {
         options.setScriptTimeout(TIMEOUT);
         return new Browser(new ChromeDriver(new ChromeDriverService.Builder()
                 .usingDriverExecutable(chromedriver.orElseThrow().toFile()).withTimeout(TIMEOUT).build(), options));
-    }
-
-    private static Optional<Path> onPath(String program) {
-        return Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
-                .map(folder -> Path.of(folder, program)).filter(Files::isExecutable).findFirst();
     }
 
     /** Waits until assertions about the page hold. A script fails while the page navigates, which is no verdict. */

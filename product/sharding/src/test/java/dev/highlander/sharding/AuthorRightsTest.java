@@ -23,7 +23,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
-import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -81,7 +80,7 @@ class AuthorRightsTest {
                         subjects: [{kind: User, name: ann}]
                         """)
                 .create();
-        eventually().untilAsserted(() -> assertThatThrownBy(() -> config(ann, "probe", EVERYWHERE).dryRun().create())
+        await().untilAsserted(() -> assertThatThrownBy(() -> config(ann, "probe", EVERYWHERE).dryRun().create())
                 .hasMessageContaining("authors.shard.io"));
     }
 
@@ -130,14 +129,14 @@ class AuthorRightsTest {
     void anAdministratorsConfigCannotBeTurnedToAnotherUse() {
         config(admin, "wide", EVERYWHERE).create();
         Resource<?> binding = admin.rbac().clusterRoleBindings().withName("shard.io:default:wide");
-        eventually().until(() -> binding.get() != null);
+        await().until(() -> binding.get() != null);
 
         patch("{\"maxShards\":3}");
         assertThatThrownBy(() -> patch("{\"workers\":{\"command\":[\"mine\"]}}"))
                 .hasMessageContaining("spec.sharded[0]");
         patch("{\"sharded\":null,\"workers\":{\"command\":[\"mine\"]}}");
 
-        eventually().until(() -> admin.apps().statefulSets().inNamespace("default").withName("wide").get(),
+        await().until(() -> admin.apps().statefulSets().inNamespace("default").withName("wide").get(),
                 set -> set != null && set.getSpec().getTemplate().getSpec().getContainers().getFirst().getCommand()
                         .contains("mine"));
         assertThat(binding.get()).isNull();
@@ -157,14 +156,14 @@ class AuthorRightsTest {
         Resource<ShardConfig> config = config(admin, name, "minShards: 1");
         config.create();
 
-        eventually().untilAsserted(() -> assertThat(config.get().statusOrUnknown().conditions()).isNotEmpty()
+        await().untilAsserted(() -> assertThat(config.get().statusOrUnknown().conditions()).isNotEmpty()
                 .allMatch(condition -> condition.reason().equals("NameClash")
                         && condition.message().startsWith(kind + " " + name + " exists")));
         assertThat(
                 admin.apps().statefulSets().inNamespace("default").withLabel(ShardNames.CONFIG, name).list().getItems())
                 .isEmpty();
         config.delete();
-        eventually().until(() -> config.get() == null);
+        await().until(() -> config.get() == null);
         assertThat(admin.resource(theirs).get()).isEqualTo(theirs);
     }
 
@@ -185,9 +184,5 @@ class AuthorRightsTest {
                 "---\n{apiVersion: shard.io/v1, kind: ShardConfig, metadata: {name: %s, namespace: default}, spec: {%s}}"
                         .formatted(name, fields),
                 ShardConfig.class));
-    }
-
-    private static ConditionFactory eventually() {
-        return await().atMost(Duration.ofSeconds(60));
     }
 }

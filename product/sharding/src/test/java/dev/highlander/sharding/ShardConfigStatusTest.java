@@ -37,8 +37,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
@@ -46,6 +46,7 @@ import org.junit.jupiter.api.Timeout;
 /** What a manager deploys for a config, and what it reports. The cluster has no controllers, so the test creates the pods. */
 @Timeout(120)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("integration")
 class ShardConfigStatusTest {
     private static final Map<String, String> RESTRICTED = Map.of("pod-security.kubernetes.io/enforce", "restricted");
 
@@ -104,7 +105,7 @@ class ShardConfigStatusTest {
         assertThat(worker.getResources().getRequests().get("cpu")).hasToString("500m");
 
         patch(config, "{\"workers\":{\"template\":{\"spec\":{\"nodeSelector\":{\"pool\":\"z\"}}}}}");
-        eventually().until(() -> set(config).getSpec().getTemplate().getSpec().getNodeSelector().containsValue("z"));
+        await().until(() -> set(config).getSpec().getTemplate().getSpec().getNodeSelector().containsValue("z"));
     }
 
     @Test
@@ -117,13 +118,13 @@ class ShardConfigStatusTest {
                 .getSpec().getTemplate();
 
         patch(config, "{\"minShards\":2}");
-        eventually().until(() -> set(config).getSpec().getReplicas() == 2);
+        await().until(() -> set(config).getSpec().getReplicas() == 2);
         assertThat(set(config).getSpec().getTemplate()).isEqualTo(old);
 
         client.namespaces().withName("old")
                 .edit(namespace -> new NamespaceBuilder(namespace).editMetadata().addToLabels(RESTRICTED).endMetadata()
                         .build());
-        eventually().until(() -> worker(config).getSecurityContext() != null);
+        await().until(() -> worker(config).getSecurityContext() != null);
     }
 
     @Test
@@ -179,7 +180,7 @@ class ShardConfigStatusTest {
             client.resource(object).create();
         }
         ShardConfig restored = client.resources(ShardConfig.class).inNamespace("restored").withName("work").require();
-        eventually().until(() -> set(restored).hasOwnerReferenceFor(restored));
+        await().until(() -> set(restored).hasOwnerReferenceFor(restored));
         try (ShardWorker _ = startWorker(restored)) {
             awaitReady(restored);
             ShardInstance shard = instance(restored).orElseThrow();
@@ -200,7 +201,7 @@ class ShardConfigStatusTest {
     }
 
     private Condition awaitCondition(ShardConfig config, String type, String reason) {
-        List<Condition> holding = eventually().until(
+        List<Condition> holding = await().until(
                 () -> client.resource(config).require().statusOrUnknown().conditions().stream()
                         .filter(one -> one.status() == Condition.Status.True && !one.type().equals(Condition.ACCEPTED))
                         .toList(),
@@ -235,7 +236,7 @@ class ShardConfigStatusTest {
     }
 
     private StatefulSet set(ShardConfig config) {
-        return eventually().until(
+        return await().until(
                 client.apps().statefulSets().inNamespace(config.getMetadata().getNamespace()).withName("work")::get,
                 Objects::nonNull);
     }
@@ -256,9 +257,5 @@ class ShardConfigStatusTest {
         client.resource(
                 new NamespaceBuilder().withNewMetadata().withName(name).withLabels(labels).endMetadata().build())
                 .create();
-    }
-
-    private static ConditionFactory eventually() {
-        return await().atMost(Duration.ofSeconds(30)).pollInterval(Duration.ofMillis(50));
     }
 }

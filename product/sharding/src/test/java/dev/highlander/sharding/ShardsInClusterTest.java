@@ -38,11 +38,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Manager and workers before a real API server, with objects that change all the time. */
 @Timeout(300)
+@Tag("integration")
 class ShardsInClusterTest {
     private static final int OBJECTS = 300;
 

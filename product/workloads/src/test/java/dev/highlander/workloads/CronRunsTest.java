@@ -18,11 +18,13 @@ import java.time.Instant;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Each scheduled time runs exactly once. The clock starts at 12:00:30, and closing the cluster checks that no two runs overlapped. */
 @Timeout(180)
+@Tag("integration")
 class CronRunsTest {
     private static final Duration MINUTE = Duration.ofMinutes(1);
 

@@ -36,11 +36,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Controllers before an API server that knows the fence. */
 @Timeout(120)
+@Tag("integration")
 class FencedControllerTest {
     private static final Workload ONE = Workloads.process("{name: p, image: busybox, command: [sleep, '1']}");
     private static final Workload TWO = Workloads.process("{name: p, image: busybox, command: [sleep, '2']}");

@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.Parameter;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(180)
 @ParameterizedClass(name = "from the file: {0}")
 @ValueSource(booleans = {true, false})
+@Tag("integration")
 class ProcessExitsTest {
     private static final String SIDECAR = "template: {spec: {containers: [{name: main}, {name: injected, image: proxy}]}}";
 

@@ -26,6 +26,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,6 +35,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Restores with a running controller, and deletions that leave things behind. Closing the cluster checks that no program ran twice at once. */
 @Timeout(180)
+@Tag("integration")
 class RestoreTest {
     private static final String GUARDED = "image: app, command: [run], args: [p], guard: {leaseDuration: 1h}";
 

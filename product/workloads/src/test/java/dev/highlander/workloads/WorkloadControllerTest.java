@@ -39,12 +39,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 @Timeout(120)
+@Tag("integration")
 class WorkloadControllerTest {
     private static final Workload ONE = Workloads.process("{name: p, image: busybox, command: [sleep, '1']}");
     private static final Workload TWO = Workloads.process("{name: p, image: busybox, command: [sleep, '2']}");

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * <p>More seeds: {@code scripts/it WorkloadModelTest -Dhighlander.seeds=100}.
  */
 @Timeout(600)
+@Tag("integration")
 class WorkloadModelTest {
     private static final int BURSTS = 6;
     private static final int OPERATIONS = 8;

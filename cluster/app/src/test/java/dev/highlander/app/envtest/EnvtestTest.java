@@ -1,24 +1,23 @@
 package dev.highlander.app.envtest;
 
+import static dev.highlander.testsupport.Waits.awaitLong;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import dev.highlander.app.UserError;
 import dev.highlander.controlplane.apiserver.http.pki.CertificateAuthority;
 import dev.highlander.controlplane.apiserver.http.pki.Credential;
 import dev.highlander.controlplane.apiserver.http.pki.Pem;
+import dev.highlander.testsupport.Ports;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.ConfigBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** Starts the written programs with the flags and files that controller-runtime gives them. */
+@Tag("integration")
 class EnvtestTest {
     private final List<Process> processes = new ArrayList<>();
     private final Path folder;
@@ -114,7 +114,7 @@ class EnvtestTest {
         Files.writeString(folder.resolve("serving-ca.crt"), Pem.encode(serving.certificate()));
         Files.writeString(folder.resolve("client-cert-auth-ca.crt"), Pem.encode(clients.certificate()));
 
-        String etcd = "http://127.0.0.1:" + freePort();
+        String etcd = "http://127.0.0.1:" + Ports.next();
         run("etcd", "--advertise-client-urls=" + etcd, "--data-dir=" + folder, "--listen-client-urls=" + etcd,
                 "--listen-peer-urls=http://localhost:0");
         eventually().untilAsserted(() -> {
@@ -122,7 +122,7 @@ class EnvtestTest {
                 assertThat(health).hasContent("{\"health\":\"true\"}");
             }
         });
-        int port = freePort();
+        int port = Ports.next();
         run("kube-apiserver", "--allow-privileged=true", "--authorization-mode=RBAC", "--bind-address=127.0.0.1",
                 "--cert-dir=" + folder, "--client-ca-file=" + folder.resolve("client-cert-auth-ca.crt"),
                 "--disable-admission-plugins=ServiceAccount", "--etcd-servers=" + etcd, "--secure-port=" + port,
@@ -153,13 +153,7 @@ class EnvtestTest {
                 .start());
     }
 
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0)) {
-            return socket.getLocalPort();
-        }
-    }
-
     private static ConditionFactory eventually() {
-        return await().atMost(Duration.ofMinutes(2)).ignoreExceptions();
+        return awaitLong().ignoreExceptions();
     }
 }

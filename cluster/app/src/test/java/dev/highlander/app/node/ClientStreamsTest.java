@@ -26,12 +26,14 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** fabric8's client, unchanged, over TLS. */
 @Timeout(120)
+@Tag("integration")
 class ClientStreamsTest {
     @TempDir
     @SuppressWarnings("NullAway.Init") // filled before every test

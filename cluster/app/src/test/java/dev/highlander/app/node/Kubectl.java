@@ -2,14 +2,13 @@ package dev.highlander.app.node;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.highlander.testsupport.Tools;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Assumptions;
 
 /**
  * The machine's kubectl, if it has one.
@@ -19,8 +18,6 @@ import org.junit.jupiter.api.Assumptions;
  * @param webSockets whether it may stream over WebSockets, or must speak SPDY
  */
 record Kubectl(Path kubeconfig, Path directory, boolean webSockets) {
-    private static final Path PROGRAM = Path.of("/usr/bin/kubectl");
-
     Kubectl(Path kubeconfig, Path directory) {
         this(kubeconfig, directory, true);
     }
@@ -28,13 +25,9 @@ record Kubectl(Path kubeconfig, Path directory, boolean webSockets) {
     /** What it said, and how it ended. */
     record Result(int code, String output, String error) {}
 
-    /** Skips a test, and says so, where there is none. */
+    /** Skips a test where there is none. */
     static void assume() {
-        boolean there = Files.isExecutable(PROGRAM);
-        if (!there) {
-            System.err.println("SKIPPED: there is no " + PROGRAM + " to try");
-        }
-        Assumptions.assumeTrue(there, "there is no " + PROGRAM);
+        Tools.require("kubectl");
     }
 
     Kubectl with(boolean sockets) {
@@ -42,7 +35,7 @@ record Kubectl(Path kubeconfig, Path directory, boolean webSockets) {
     }
 
     Process start(String... words) throws IOException {
-        List<String> all = new ArrayList<>(List.of(PROGRAM.toString()));
+        List<String> all = new ArrayList<>(List.of(Tools.require("kubectl").toString()));
         all.addAll(List.of(words));
         return builder(all).start();
     }
@@ -54,7 +47,7 @@ record Kubectl(Path kubeconfig, Path directory, boolean webSockets) {
     /** Runs it in a terminal of 24 rows and 81 columns, and types. */
     Result inTerminal(String words, String typed) throws IOException, InterruptedException {
         Process terminal = builder(List.of("script", "-qefc",
-                "stty rows 24 cols 81; exec " + PROGRAM + " " + words, "/dev/null")).start();
+                "stty rows 24 cols 81; exec " + Tools.require("kubectl") + " " + words, "/dev/null")).start();
         return finish(terminal, typed);
     }
 

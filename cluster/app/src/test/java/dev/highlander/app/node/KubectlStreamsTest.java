@@ -23,6 +23,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The machine's own kubectl; {@code true} and {@code false} say whether it may use WebSockets, or must speak SPDY as older ones do. */
 @Timeout(180)
+@Tag("integration")
 class KubectlStreamsTest {
     @TempDir
     @SuppressWarnings("NullAway.Init") // filled before every test

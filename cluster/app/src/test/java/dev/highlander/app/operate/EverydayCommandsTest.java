@@ -9,6 +9,7 @@ import dev.highlander.app.Main;
 import dev.highlander.app.up.RunningWorld;
 import dev.highlander.controlplane.apiserver.http.pki.ClientContext;
 import dev.highlander.controlplane.apiserver.http.pki.ClusterPki;
+import dev.highlander.testsupport.Tools;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
 import java.io.PrintWriter;
@@ -27,8 +28,8 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A day with {@code highlander up}, by the commands that people type, with a console that knows who may come in. */
 @Timeout(180)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("integration")
 class EverydayCommandsTest {
     private static final String OPERATES = "operates-0123456789abcdef";
     private static final String READS = "reads-0123456789abcdef";
@@ -338,7 +340,6 @@ class EverydayCommandsTest {
 
     @Test
     void theScriptsOfTheGoControllerMakeAndRemoveACronJob() throws Exception {
-        Assumptions.assumeTrue(Files.isExecutable(Path.of("/usr/bin/kubectl")), "there is no /usr/bin/kubectl");
         Said made = script("create-cronjob-crd.sh", "--name=tidy", "--schedule=*/5 * * * *",
                 "--command=echo \"it's\" \\$HOME `id` # all of it");
         assertThat(made.out).contains("workloadcronjob.highlander.plexobject.io/tidy created");
@@ -360,7 +361,7 @@ class EverydayCommandsTest {
         line.addAll(Arrays.asList(arguments));
         ProcessBuilder builder = new ProcessBuilder(line).redirectErrorStream(true);
         builder.environment().put("KUBECONFIG", world.kubeconfig().toString());
-        builder.environment().put("KUBECTL", "/usr/bin/kubectl");
+        builder.environment().put("KUBECTL", Tools.require("kubectl").toString());
         Process process = builder.start();
         String out = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();

@@ -1,7 +1,7 @@
 package dev.highlander.app.up;
 
+import static dev.highlander.testsupport.Waits.awaitLong;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -12,7 +12,6 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -22,7 +21,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -38,10 +36,6 @@ class ClusterProcessesTest {
     @TempDir
     Path folder;
 
-    private static ConditionFactory eventually() {
-        return await().atMost(Duration.ofMinutes(4)).pollInterval(Duration.ofMillis(200));
-    }
-
     /** The newest process of a part, by what was said. */
     private static long pid(ChildUp up, String part) {
         Matcher newest = Pattern.compile(part + " +(?:is )?process (\\d+)").matcher(up.said());
@@ -56,7 +50,7 @@ class ClusterProcessesTest {
     private static void kill(ChildUp up, String part) {
         long pid = pid(up, part);
         ProcessHandle.of(pid).orElseThrow().destroyForcibly();
-        eventually().until(() -> pid(up, part) != pid);
+        awaitLong().until(() -> pid(up, part) != pid);
     }
 
     private static String acting(ChildUp up, String lease) {
@@ -127,14 +121,14 @@ class ClusterProcessesTest {
         try (ChildUp up = ChildUp.start(folder.resolve("output"), Map.of(), List.of(), "--nodes", "1", "--controllers",
                 "1", "--config", config.toString(), "--data-dir", folder.resolve("data").toString()).awaitAnnounced();
                 KubernetesClient client = up.client()) {
-            eventually().until(() -> client.nodes().list().getItems().size() == 1);
+            awaitLong().until(() -> client.nodes().list().getItems().size() == 1);
             client.resource(new ReplicaSetBuilder().withNewMetadata().withName("steady").withNamespace("default")
                     .endMetadata().withNewSpec().withReplicas(REPLICAS).withNewSelector().addToMatchLabels("app", "s")
                     .endSelector().withNewTemplate().withNewMetadata().addToLabels("app", "s").endMetadata()
                     .withNewSpec().withTerminationGracePeriodSeconds(1L).addNewContainer().withName("main")
                     .withImage("none").withCommand("sleep", sleeper.seconds()).endContainer()
                     .endSpec().endTemplate().endSpec().build()).create();
-            eventually().until(() -> sleeper.processes().size() == REPLICAS);
+            awaitLong().until(() -> sleeper.processes().size() == REPLICAS);
             List<Long> pids = sleeper.processes().stream().map(ProcessHandle::pid).sorted().toList();
 
             Writer writer = new Writer(client);
@@ -147,13 +141,13 @@ class ClusterProcessesTest {
             writing.join();
 
             client.apps().replicaSets().inNamespace("default").withName("steady").scale(REPLICAS + 2);
-            eventually().until(() -> sleeper.processes().size() == REPLICAS + 2);
+            awaitLong().until(() -> sleeper.processes().size() == REPLICAS + 2);
             assertThat(sleeper.processes()).extracting(ProcessHandle::pid).containsAll(pids);
             assertThat(client.configMaps().inNamespace("default").list().getItems())
                     .extracting(map -> map.getMetadata().getName()).containsAll(writer.acknowledged);
             List<Pod> once = client.pods().inNamespace("default").list().getItems().stream()
                     .filter(pod -> pod.getMetadata().getName().startsWith("once-")).toList();
-            eventually().until(() -> once.stream().allMatch(pod -> client.resource(pod).get().getStatus().getPhase()
+            awaitLong().until(() -> once.stream().allMatch(pod -> client.resource(pod).get().getStatus().getPhase()
                     .equals("Succeeded")));
             List<String> effects = Files.readAllLines(writer.effects);
             assertThat(effects).hasSize(once.size());
@@ -172,7 +166,7 @@ class ClusterProcessesTest {
                 .start(folder.resolve("output"), Map.of(), List.of(), "--nodes", "2", "--config", config.toString(),
                         "--data-dir", folder.resolve("data").toString())
                 .awaitAnnounced(); KubernetesClient client = up.client()) {
-            eventually().until(() -> client.endpoints().inNamespace("default").withName("kubernetes").get() != null);
+            awaitLong().until(() -> client.endpoints().inNamespace("default").withName("kubernetes").get() != null);
             for (String node : List.of("node-1", "node-2")) {
                 client.resource(new PodBuilder().withNewMetadata().withName(node).withNamespace("default").endMetadata()
                         .withNewSpec().withNodeName(node).withRestartPolicy("OnFailure").addNewContainer()
@@ -180,7 +174,7 @@ class ClusterProcessesTest {
                                 ": </dev/tcp/$KUBERNETES_SERVICE_HOST/$KUBERNETES_SERVICE_PORT && echo connected")
                         .endContainer().endSpec().build()).create();
                 var pod = client.pods().inNamespace("default").withName(node);
-                eventually().until(() -> "Succeeded".equals(pod.require().getStatus().getPhase()));
+                awaitLong().until(() -> "Succeeded".equals(pod.require().getStatus().getPhase()));
                 assertThat(pod.getLog()).isEqualTo("connected\n");
             }
             up.terminate();

@@ -29,10 +29,12 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The processes that {@code up} starts outlive their first certificates. */
+@Tag("integration")
 class ComponentCertificatesTest {
     private static final Duration ALMOST_A_YEAR = Duration.ofDays(340);
     private static final Duration LONG = Duration.ofSeconds(60);

@@ -1,7 +1,7 @@
 package dev.highlander.app.up;
 
+import static dev.highlander.testsupport.Waits.awaitLong;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.highlander.app.controller.OwnershipStore;
 import dev.highlander.app.controller.OwnershipStores;
@@ -11,25 +11,22 @@ import dev.highlander.ownership.time.SystemTime;
 import dev.highlander.resources.config.ConfigReader;
 import dev.highlander.resources.config.ConfigSources;
 import dev.highlander.resources.config.HighlanderConfig;
+import dev.highlander.testsupport.server.PostgresServer;
+import dev.highlander.testsupport.server.RedisServer;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
-import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import redis.embedded.RedisServer;
 
 /** Two clusters with real agents and processes, and a real store. The controller of the east stops while its pod runs on, and the west replaces it. */
 @Tag("long")
@@ -45,23 +42,15 @@ class GuardAcrossClustersTest {
 
     @Test
     void onRedis() throws Exception {
-        int port;
-        try (ServerSocket free = new ServerSocket(0)) {
-            port = free.getLocalPort();
-        }
-        RedisServer redis = RedisServer.newRedisServer().bind("127.0.0.1").port(port).setting("save \"\"").build();
-        redis.start();
-        try {
-            theWestWaitsUntilTheEastHasStopped(Map.of("HIGHLANDER_REDIS_URI", "redis://127.0.0.1:" + port), Map.of());
-        } finally {
-            redis.stop();
+        try (RedisServer redis = RedisServer.start(folder)) {
+            theWestWaitsUntilTheEastHasStopped(Map.of("HIGHLANDER_REDIS_URI", redis.uri()), Map.of());
         }
     }
 
     @Test
     void onPostgresWithAUserFromTheSecret() throws Exception {
-        try (EmbeddedPostgres postgres = EmbeddedPostgres.builder().setServerConfig("fsync", "off").start()) {
-            String server = "@127.0.0.1:" + postgres.getPort() + "/postgres?sslmode=disable";
+        try (PostgresServer postgres = PostgresServer.start()) {
+            String server = "@127.0.0.1:" + postgres.port() + "/postgres?sslmode=disable";
             theWestWaitsUntilTheEastHasStopped(
                     Map.of("HIGHLANDER_STORAGE_TYPE", "db", "HIGHLANDER_DATABASE_URL",
                             "postgres://postgres:controllers-own" + server),
@@ -79,17 +68,17 @@ class GuardAcrossClustersTest {
                         .withNamespace("default").endMetadata().withStringData(secret).build()).create();
             }
             try (AutoCloseable _ = controller("east", east, store)) {
-                eventually().until(() -> !beats().isEmpty());
+                awaitLong().until(() -> !beats().isEmpty());
             }
             try (AutoCloseable _ = controller("west", west, store)) {
-                eventually().ignoreExceptions()
+                awaitLong().ignoreExceptions()
                         .until(() -> agentLog(west).contains("waiting for the lease holder=east/p-pod"));
                 assertThat(beats()).allMatch(beat -> beat.startsWith("east"));
                 assertThat(west.kubectl().pods().inNamespace("default").withName("p-pod").get().toString())
                         .doesNotContain("controllers-own", "***");
 
                 east.kubectl().pods().inNamespace("default").withName("p-pod").withGracePeriod(0).delete();
-                eventually().until(() -> beats().stream().filter(beat -> beat.startsWith("west")).count() > 20);
+                awaitLong().until(() -> beats().stream().filter(beat -> beat.startsWith("west")).count() > 20);
             }
         }
         assertThat(beats()).as("no beat of the east after one of the west").isSorted();
@@ -127,9 +116,5 @@ class GuardAcrossClustersTest {
     private List<String> beats() throws IOException {
         Path file = folder.resolve("beats");
         return Files.exists(file) ? Files.readAllLines(file) : List.of();
-    }
-
-    private static ConditionFactory eventually() {
-        return await().atMost(Duration.ofMinutes(3)).pollInterval(Duration.ofMillis(500));
     }
 }

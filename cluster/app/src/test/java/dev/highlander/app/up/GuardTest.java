@@ -1,7 +1,7 @@
 package dev.highlander.app.up;
 
+import static dev.highlander.testsupport.Waits.awaitLong;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.highlander.app.Main;
@@ -18,7 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
-import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Real agents and gates around real processes: in pods of {@code up}, and by {@code highlander lock}. */
 @Timeout(600)
+@Tag("integration")
 class GuardTest {
     @TempDir
     Path folder;
@@ -43,7 +44,7 @@ class GuardTest {
                     Integer.toString(world.console().getPort()))).isZero();
             assertThat(holder(world, epoch + 1)).isNotEqualTo(first);
             assertThat(world.workload("s").at("/details/lastFailoverCause").asText()).isEqualTo("switchover");
-            eventually().untilAsserted(() -> {
+            awaitLong().untilAsserted(() -> {
                 JsonNode timeline = world.workload("default/s/detail").path("timeline");
                 assertThat(timeline.path("verdict").asText()).isEqualTo("no-overlap");
                 assertThat(timeline.findValuesAsText("type")).containsExactly("held", "gap", "held");
@@ -54,11 +55,11 @@ class GuardTest {
             });
 
             Files.writeString(folder.resolve("config.yaml"), service.formatted("new"));
-            eventually().until(() -> starts().getLast().startsWith("new"));
+            awaitLong().until(() -> starts().getLast().startsWith("new"));
             assertThat(starts()).startsWith("old " + epoch, "old " + (epoch + 1));
 
             Files.writeString(folder.resolve("config.yaml"), "workloads: {}");
-            eventually().until(() -> world.kubectl().secrets().inNamespace("default").list().getItems().isEmpty());
+            awaitLong().until(() -> world.kubectl().secrets().inNamespace("default").list().getItems().isEmpty());
             assertThat(world.kubectl().leases().inNamespace("default").withName("guard.service.s").get())
                     .as("the last epoch is kept").isNotNull();
         }
@@ -71,24 +72,24 @@ class GuardTest {
                 ("workloads: {processes: [{name: p, image: none, guard: {leaseDuration: 60s, standbys: 1},"
                         + " script: {commands: ['echo $HIGHLANDER_EPOCH >>%1$s/starts', 'until [ -e %1$s/finish ]; do sleep 0.1; done']}}]}")
                         .formatted(folder))) {
-            eventually().until(() -> world.workload("p").path("healthy").asBoolean()
+            awaitLong().until(() -> world.workload("p").path("healthy").asBoolean()
                     && world.workload("p").at("/details/standbys").asInt() == 1);
             long epoch = firstEpoch(world, "p");
             boolean first = world.workload("p").at("/details/holder").asText().equals(holder);
             if (!first) {
                 assertThat(Main.commandLine().execute("switchover", "p", "--port",
                         Integer.toString(world.console().getPort()))).isZero();
-                eventually().until(() -> starts().size() == 2
+                awaitLong().until(() -> starts().size() == 2
                         && world.workload("p").at("/details/standbys").asInt() == 1);
             }
-            eventually().untilAsserted(() -> {
+            awaitLong().untilAsserted(() -> {
                 StringWriter said = new StringWriter();
                 Main.commandLine().setErr(new PrintWriter(said)).execute("logs", "p", "--port",
                         Integer.toString(world.console().getPort()));
                 assertThat(said.toString()).contains("log of pod " + holder + ", the holder; choose another of the 2");
             });
             Files.createFile(folder.resolve("finish"));
-            eventually().until(() -> world.workload("p").path("phase").asText().equals("Completed")
+            awaitLong().until(() -> world.workload("p").path("phase").asText().equals("Completed")
                     && world.kubectl().pods().inNamespace("default").list().getItems().stream()
                             .allMatch(pod -> pod.getStatus().getPhase().equals("Succeeded")));
             assertThat(starts()).map(Long::valueOf).isEqualTo(first ? List.of(epoch) : List.of(epoch, epoch + 1));
@@ -105,13 +106,13 @@ class GuardTest {
             Process first = lock(world, started, "--", "sh", "-c",
                     "echo \"$0 $HIGHLANDER_EPOCH\" >>starts; trap '' TERM; sleep " + sleeper.seconds() + "; true",
                     "@starts");
-            eventually().failFast(() -> !first.isAlive()).until(() -> sleeper.processes().size() == 1);
+            awaitLong().failFast(() -> !first.isAlive()).until(() -> sleeper.processes().size() == 1);
             assertThat(lock(world, started, "--no-wait", "--", "true").waitFor()).isEqualTo(75);
 
             Process second = lock(world, started, "--hold-at-least", "1h", "--", "sh", "-c",
                     "trap 'exit 7' TERM; echo second $HIGHLANDER_EPOCH >>starts; while :; do sleep 0.1; done");
             first.destroyForcibly();
-            eventually().until(() -> starts().size() == 2);
+            awaitLong().until(() -> starts().size() == 2);
             assertThat(sleeper.processes()).isEmpty();
             assertThat(starts()).containsExactly("@starts 1", "second 2");
 
@@ -137,13 +138,13 @@ class GuardTest {
 
     /** The epoch of the first holder, which follows from the time of day. */
     private static long firstEpoch(RunningWorld world, String workload) {
-        return eventually().until(() -> world.workload(workload), status -> !holder(status).isEmpty())
+        return awaitLong().until(() -> world.workload(workload), status -> !holder(status).isEmpty())
                 .at("/details/epoch").asLong();
     }
 
     /** Waits until the service is healthy with a standby at that epoch, and its only endpoint is the holder. */
     private static String holder(RunningWorld world, long epoch) {
-        return eventually().until(() -> world.workload("s"),
+        return awaitLong().until(() -> world.workload("s"),
                 status -> status.path("healthy").asBoolean() && status.at("/details/epoch").asLong() == epoch
                         && status.at("/details/standbys").asInt() == 1
                         && endpoints(world).equals(List.of(holder(status))))
@@ -164,9 +165,5 @@ class GuardTest {
     private List<String> starts() throws IOException {
         Path file = Files.exists(folder.resolve("work")) ? folder.resolve("work/starts") : folder.resolve("starts");
         return Files.exists(file) ? Files.readAllLines(file) : List.of();
-    }
-
-    private static ConditionFactory eventually() {
-        return await().atMost(Duration.ofMinutes(3)).pollInterval(Duration.ofMillis(200));
     }
 }

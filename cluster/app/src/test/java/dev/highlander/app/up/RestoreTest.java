@@ -1,7 +1,7 @@
 package dev.highlander.app.up;
 
+import static dev.highlander.testsupport.Waits.awaitLong;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.highlander.workloads.render.Marks;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
@@ -10,13 +10,13 @@ import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.dsl.PodResource;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Objects;
-import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The controller of {@code up} has no fence in the cluster, by which others tell a restored epoch from a newer leader's. */
+@Tag("integration")
 class RestoreTest {
     private static final String WORKLOAD = """
             apiVersion: highlander.plexobject.io/v1
@@ -31,14 +31,14 @@ class RestoreTest {
             KubernetesClient client = world.kubectl();
             client.resource(WORKLOAD.formatted("WorkloadService", "s", Marks.EPOCH + ": '5'", ", replicas: 1"))
                     .create();
-            eventually().until(() -> world.workload("s").path("healthy").asBoolean());
+            awaitLong().until(() -> world.workload("s").path("healthy").asBoolean());
 
             String process = WORKLOAD.formatted("WorkloadProcess", "p", "", "");
             client.resource(process).create();
             PodResource pod = client.pods().inNamespace("default").withName("p-pod");
-            Pod saved = eventually().until(pod::get, Objects::nonNull);
+            Pod saved = awaitLong().until(pod::get, Objects::nonNull);
             client.resource(process).delete();
-            eventually().until(() -> client.resource(process).get() == null && pod.get() == null);
+            awaitLong().until(() -> client.resource(process).get() == null && pod.get() == null);
 
             Pod restored = client.resource(new PodBuilder().withSpec(saved.getSpec())
                     .withMetadata(new ObjectMetaBuilder().withNamespace("default").withName("p-pod")
@@ -47,13 +47,9 @@ class RestoreTest {
                             .build())
                     .build()).create();
             client.resource(WORKLOAD.formatted("WorkloadProcess", "p", Marks.EPOCH + ": '50'", "")).create();
-            eventually().until(() -> !pod.require().getMetadata().getOwnerReferences().isEmpty());
+            awaitLong().until(() -> !pod.require().getMetadata().getOwnerReferences().isEmpty());
             assertThat(pod.require().getMetadata().getUid()).isEqualTo(restored.getMetadata().getUid());
             assertThat(Long.parseLong(pod.require().getMetadata().getAnnotations().get(Marks.EPOCH))).isGreaterThan(50);
         }
-    }
-
-    private static ConditionFactory eventually() {
-        return await().atMost(Duration.ofSeconds(90));
     }
 }

@@ -8,13 +8,13 @@ import dev.highlander.app.Configuration;
 import dev.highlander.app.UserError;
 import dev.highlander.app.lifecycle.Output;
 import dev.highlander.controlplane.store.postgres.PostgresStoreConfig;
+import dev.highlander.testsupport.server.PostgresServer;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
 import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
-import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -25,10 +25,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two processes of {@code up} on one database are one cluster. */
+@Tag("integration")
 class SharedStoreTest {
     private static final Duration BOUND = Duration.ofSeconds(60);
     private static final List<String> ELECTED = List.of("kube-scheduler", "kube-controller-manager");
@@ -78,9 +80,9 @@ class SharedStoreTest {
 
     @Test
     void bothServeTheSameObjectsAndOneOfThemActs(@TempDir Path folder) throws Exception {
-        try (EmbeddedPostgres postgres = EmbeddedPostgres.builder().setServerConfig("fsync", "off").start()) {
+        try (PostgresServer postgres = PostgresServer.start()) {
             PostgresStoreConfig database = PostgresStoreConfig
-                    .builder("jdbc:postgresql://127.0.0.1:" + postgres.getPort() + "/postgres")
+                    .builder("jdbc:postgresql://127.0.0.1:" + postgres.port() + "/postgres")
                     .properties(Map.of("user", "postgres")).build();
             Member one = new Member(folder.resolve("one"), database);
             try (Member other = new Member(folder.resolve("other"), database)) {

@@ -22,7 +22,7 @@ import dev.highlander.controlplane.store.journal.JournalStore;
 import dev.highlander.controlplane.store.postgres.PostgresLog;
 import dev.highlander.controlplane.store.postgres.PostgresStore;
 import dev.highlander.controlplane.store.postgres.PostgresStoreConfig;
-import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
+import dev.highlander.testsupport.server.PostgresServer;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -181,8 +181,8 @@ class StoreCommandTest {
     @Test
     @Tag("long")
     void objectsMigrateToPostgresAndBack() throws IOException {
-        try (EmbeddedPostgres postgres = EmbeddedPostgres.start()) {
-            String url = "host=127.0.0.1 user=postgres port=" + postgres.getPort();
+        try (PostgresServer postgres = PostgresServer.start()) {
+            String url = "host=127.0.0.1 user=postgres port=" + postgres.port();
             String file = folder.resolve("backup.zip").toString();
             PostgresStoreConfig config = SharedStoreOptions.builder("--store", url, null, Map.of()).build();
             signingKey();

@@ -1,7 +1,7 @@
 package dev.highlander.app.up;
 
+import static dev.highlander.testsupport.Waits.awaitLong;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.highlander.app.Main;
@@ -20,7 +20,6 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -28,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What a user sees who starts, kills, restarts and stops {@code up}. */
 @Timeout(600)
+@Tag("integration")
 class UpProcessTest {
     @TempDir
     Path folder;
@@ -39,16 +39,12 @@ class UpProcessTest {
         return ChildUp.start(log, Map.of(), List.of(), arguments);
     }
 
-    private static ConditionFactory eventually() {
-        return await().atMost(ChildUp.PATIENCE);
-    }
-
     private static Pod pod(KubernetesClient client, String name) {
         return client.pods().inNamespace("default").withName(name).get();
     }
 
     private static long pid(Sleeper sleeper) {
-        eventually().until(() -> sleeper.processes().size() == 1);
+        awaitLong().until(() -> sleeper.processes().size() == 1);
         return sleeper.processes().getFirst().pid();
     }
 
@@ -60,21 +56,21 @@ class UpProcessTest {
             assertThat(up.kubeconfig()).isEqualTo(data.toRealPath().resolve("kubeconfig"));
             assertThat(Files.getPosixFilePermissions(up.kubeconfig())).extracting(Enum::name)
                     .containsExactlyInAnyOrder("OWNER_READ", "OWNER_WRITE");
-            eventually().untilAsserted(() -> {
+            awaitLong().untilAsserted(() -> {
                 JsonNode workloads = up.json("api/workloads");
                 assertThat(workloads.toString()).as("%s", up.said()).contains("heartbeat").contains("now-and-then");
             });
             try (KubernetesClient client = up.client()) {
-                eventually().until(() -> pod(client, "heartbeat-pod") != null
+                awaitLong().until(() -> pod(client, "heartbeat-pod") != null
                         && pod(client, "heartbeat-pod").getStatus().getPhase().equals("Running"));
-                eventually().until(() -> client.pods().inNamespace("default").withName("heartbeat-pod").getLog()
+                awaitLong().until(() -> client.pods().inNamespace("default").withName("heartbeat-pod").getLog()
                         .contains(" beat"));
                 assertThat(
                         client.raw("/api/v1/namespaces/default/pods/heartbeat-pod/log?sinceSeconds=" + Long.MAX_VALUE))
                         .contains(" beat");
             }
             assertThat(up.page("healthz")).isNotEmpty();
-            eventually().until(() -> up.said().contains("Started container"));
+            awaitLong().until(() -> up.said().contains("Started container"));
             assertThat(up.said().substring(0, up.said().indexOf("Ctrl-C stops everything"))).as("no event comes first")
                     .doesNotContainPattern("(?m)^\\d\\d:\\d\\d:\\d\\d  ");
             String hint = up.said().lines().filter(line -> line.contains("highlander describe")).findFirst()
@@ -102,7 +98,7 @@ class UpProcessTest {
         try (ChildUp first = start("--config", config, "--data-dir", data).awaitAnnounced()) {
             pid = pid(sleeper);
             try (KubernetesClient client = first.client()) {
-                eventually().until(() -> pod(client, "sleeper-pod").getStatus().getPhase().equals("Running"));
+                awaitLong().until(() -> pod(client, "sleeper-pod").getStatus().getPhase().equals("Running"));
                 client.configMaps().inNamespace("default").resource(new ConfigMapBuilder().withNewMetadata()
                         .withName("kept").endMetadata().addToData("a", "b").build()).create();
                 client.genericKubernetesResources("highlander.plexobject.io/v1", "WorkloadProcess")
@@ -115,12 +111,12 @@ class UpProcessTest {
         assertThat(ProcessHandle.of(pid)).get().matches(ProcessHandle::isAlive);
         try (ChildUp second = start("--config", config, "--data-dir", data).awaitAnnounced();
                 KubernetesClient client = second.client()) {
-            eventually().until(() -> epoch(data) > epoch);
+            awaitLong().until(() -> epoch(data) > epoch);
             assertThat(client.configMaps().inNamespace("default").withName("kept").get().getData()).containsEntry("a",
                     "b");
             assertThat(client.genericKubernetesResources("highlander.plexobject.io/v1", "WorkloadProcess")
                     .inNamespace("default").withName("custom").get()).isNotNull();
-            eventually().until(() -> up(second, "sleeper"));
+            awaitLong().until(() -> up(second, "sleeper"));
             assertThat(pod(client, "sleeper-pod").getMetadata().getUid()).isEqualTo(uid);
             assertThat(pod(client, "sleeper-pod").getStatus().getContainerStatuses().getFirst().getRestartCount())
                     .isZero();
@@ -158,10 +154,10 @@ class UpProcessTest {
         try (ChildUp up = start("--config", sleeper.writeConfig(folder, "").toString(), "--data-dir",
                 folder.resolve("data").toString()).awaitAnnounced(); KubernetesClient client = up.client()) {
             long first = pid(sleeper);
-            eventually().until(() -> pod(client, "sleeper-pod").getStatus().getPhase().equals("Running"));
+            awaitLong().until(() -> pod(client, "sleeper-pod").getStatus().getPhase().equals("Running"));
             ProcessHandle.of(first).orElseThrow().destroyForcibly();
-            eventually().until(() -> sleeper.processes().size() == 1 && sleeper.processes().getFirst().pid() != first);
-            eventually().untilAsserted(() -> assertThat(pod(client, "sleeper-pod").getStatus().getContainerStatuses()
+            awaitLong().until(() -> sleeper.processes().size() == 1 && sleeper.processes().getFirst().pid() != first);
+            awaitLong().untilAsserted(() -> assertThat(pod(client, "sleeper-pod").getStatus().getContainerStatuses()
                     .getFirst().getRestartCount()).isEqualTo(1));
         }
         assertThat(sleeper.processes()).isEmpty();
@@ -230,7 +226,7 @@ class UpProcessTest {
             client.secrets().inNamespace("default").withName("hidden")
                     .patch("{\"stringData\":{\"password\":\"" + password
                             + "2\"}}");
-            eventually().until(() -> up(up, "sleeper"));
+            awaitLong().until(() -> up(up, "sleeper"));
             for (String page : List.of("", "api/workloads", "api/status", "api/pods", "api/events", "metrics",
                     "healthz")) {
                 assertThat(up.page(page)).as(page).doesNotContain(password).doesNotContain(encoded);

@@ -1,6 +1,6 @@
 package dev.highlander.controlplane.conformance;
 
-import static dev.highlander.controlplane.conformance.Patience.eventually;
+import static dev.highlander.testsupport.Waits.eventuallyIgnoringExceptions;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -120,11 +120,11 @@ class AggregatorConformanceTest {
     @DisplayName("Should be able to support the 1.17 Sample API Server using the current Aggregator")
     void servesWhatAnotherServes() {
         register();
-        eventually(() -> assertThat(available()).isEqualTo("ServiceNotFound"));
+        eventuallyIgnoringExceptions(() -> assertThat(available()).isEqualTo("ServiceNotFound"));
         assertThat(api.refused("GET", FLUNDERS, null).path("code").asInt()).isEqualTo(503);
 
         serveBehindService();
-        eventually(() -> assertThat(available()).isEqualTo("Passed"));
+        eventuallyIgnoringExceptions(() -> assertThat(available()).isEqualTo("Passed"));
         JsonNode made = api.create(FLUNDERS, "{'kind':'Flunder','metadata':{'name':'x'}}");
         assertThat(made.at("/metadata/name").asText()).isEqualTo("post");
         assertThat(made.at("/metadata/annotations/user").asText()).isEqualTo("admin");
@@ -143,7 +143,7 @@ class AggregatorConformanceTest {
         }
         api.delete(NAME);
         assertThat(api.refused("GET", FLUNDERS, null).path("code").asInt()).isEqualTo(404);
-        eventually(() -> assertThat(api.get("/apis").path("groups").findValuesAsText("name"))
+        eventuallyIgnoringExceptions(() -> assertThat(api.get("/apis").path("groups").findValuesAsText("name"))
                 .doesNotContain("wardle.example.com"));
     }
 }

@@ -1,5 +1,6 @@
 package dev.highlander.controlplane.conformance;
 
+import static dev.highlander.testsupport.Waits.eventuallyIgnoringExceptions;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.testkit.HighlanderTest;
@@ -136,7 +137,7 @@ class ApiOperationsConformanceTest {
         Queue<String> told = new ConcurrentLinkedQueue<>();
         try (Watch _ = marked.watch(noting(told))) {
             change(all.withName(name));
-            Patience.eventually(() -> assertThat(told).contains("MODIFIED " + name));
+            eventuallyIgnoringExceptions(() -> assertThat(told).contains("MODIFIED " + name));
             if (!row.status().isEmpty()) {
                 GenericKubernetesResource status = all.withName(name).subresource("status").patch(
                         PatchContext.of(PatchType.JSON_MERGE), "{\"status\":" + row.status() + "}");
@@ -144,7 +145,7 @@ class ApiOperationsConformanceTest {
                         .isEqualTo(Serialization.unmarshal(row.status(), Map.class));
             }
             all.withName(name).withGracePeriod(0).delete();
-            Patience.eventually(() -> assertThat(told).contains("DELETED " + name));
+            eventuallyIgnoringExceptions(() -> assertThat(told).contains("DELETED " + name));
         }
         marked.delete();
         assertThat(marked.list().getItems()).isEmpty();

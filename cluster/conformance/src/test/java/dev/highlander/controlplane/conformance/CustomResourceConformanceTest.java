@@ -1,7 +1,7 @@
 package dev.highlander.controlplane.conformance;
 
 import static dev.highlander.controlplane.conformance.Patience.edited;
-import static dev.highlander.controlplane.conformance.Patience.eventually;
+import static dev.highlander.testsupport.Waits.eventuallyIgnoringExceptions;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -74,7 +74,7 @@ class CustomResourceConformanceTest {
                 }
                 kind.objects("v1").inNamespace("default").withName("name1").delete();
                 kind.objects("v1").inNamespace("default").withName("name2").delete();
-                eventually(() -> assertThat(told).containsExactly("ADDED name1", "MODIFIED name1", "ADDED name2",
+                eventuallyIgnoringExceptions(() -> assertThat(told).containsExactly("ADDED name1", "MODIFIED name1", "ADDED name2",
                         "MODIFIED name2", "DELETED name1", "DELETED name2"));
             }
         }
@@ -91,7 +91,7 @@ class CustomResourceConformanceTest {
         void comesAndGoes() {
             OwnKind kind = OwnKind.of(client, "Simple").define(OwnKind.OPEN);
             definitions.withName(kind.name()).delete();
-            eventually(() -> assertThat(requests.get(kind.path("v1", "default"), "application/json").status())
+            eventuallyIgnoringExceptions(() -> assertThat(requests.get(kind.path("v1", "default"), "application/json").status())
                     .isEqualTo(404));
         }
 
@@ -106,7 +106,7 @@ class CustomResourceConformanceTest {
             }
             assertThat(definitions.withLabel("list", "these").list().getItems()).hasSize(5);
             definitions.withLabel("list", "these").delete();
-            eventually(() -> assertThat(definitions.withLabel("list", "these").list().getItems()).isEmpty());
+            eventuallyIgnoringExceptions(() -> assertThat(definitions.withLabel("list", "these").list().getItems()).isEmpty());
         }
 
         @Test
@@ -157,7 +157,7 @@ class CustomResourceConformanceTest {
                         .getVersions());
                 return found;
             });
-            eventually(() -> assertThat(kind.objects("v1").inNamespace("default").withName("one").require()
+            eventuallyIgnoringExceptions(() -> assertThat(kind.objects("v1").inNamespace("default").withName("one").require()
                     .<String>get("b")).isEqualTo("B"));
         }
     }
@@ -186,7 +186,7 @@ class CustomResourceConformanceTest {
                     found.setAdditionalProperty("host", "host2");
                     return found;
                 });
-                eventually(() -> assertThat(told).containsExactly("ADDED both", "DELETED both"));
+                eventuallyIgnoringExceptions(() -> assertThat(told).containsExactly("ADDED both", "DELETED both"));
             }
             JsonNode refused = requests.get(kind.path("v1", "default") + "?fieldSelector=other%3Dx", "application/json")
                     .body();

@@ -1,5 +1,6 @@
 package dev.highlander.controlplane.conformance;
 
+import static dev.highlander.testsupport.Waits.eventuallyIgnoringExceptions;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -77,7 +78,7 @@ class DiscoveryConformanceTest {
         @DisplayName("should support raw aggregated discovery request for CRDs")
         void rawCustom() {
             OwnKind kind = OwnKind.of(client, "Raw").define(OwnKind.OPEN);
-            Patience.eventually(() -> assertThat(resources(requests.get("/apis", AGGREGATED).body()))
+            eventuallyIgnoringExceptions(() -> assertThat(resources(requests.get("/apis", AGGREGATED).body()))
                     .contains(kind.group() + "/v1/raws"));
         }
 
@@ -85,7 +86,7 @@ class DiscoveryConformanceTest {
         @DisplayName("should support aggregated discovery interface for CRDs")
         void custom() {
             OwnKind kind = OwnKind.of(client, "Found").define(OwnKind.OPEN);
-            Patience.eventually(() -> {
+            eventuallyIgnoringExceptions(() -> {
                 JsonNode group = requests.get("/apis", AGGREGATED).body().path("items").findParents("metadata").stream()
                         .filter(found -> found.at("/metadata/name").asText().equals(kind.group())).findFirst()
                         .orElseThrow();

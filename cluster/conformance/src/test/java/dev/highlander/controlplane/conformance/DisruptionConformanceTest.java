@@ -1,7 +1,7 @@
 package dev.highlander.controlplane.conformance;
 
 import static dev.highlander.controlplane.conformance.Patience.edited;
-import static dev.highlander.controlplane.conformance.Patience.eventually;
+import static dev.highlander.testsupport.Waits.eventuallyIgnoringExceptions;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -57,17 +57,17 @@ class DisruptionConformanceTest {
         var all = client.policy().v1().podDisruptionBudget();
         assertThat(all.inAnyNamespace().withLabel("of", namespace).list().getItems()).hasSize(3);
         all.inNamespace(namespace).withLabel("of", namespace).delete();
-        eventually(() -> assertThat(all.inAnyNamespace().withLabel("of", namespace).list().getItems()).isEmpty());
+        eventuallyIgnoringExceptions(() -> assertThat(all.inAnyNamespace().withLabel("of", namespace).list().getItems()).isEmpty());
     }
 
     @Test
     @DisplayName("should create a PodDisruptionBudget")
     void lifecycle() {
         budget("b", 1);
-        eventually(() -> assertThat(status("b").getObservedGeneration()).isEqualTo(1));
+        eventuallyIgnoringExceptions(() -> assertThat(status("b").getObservedGeneration()).isEqualTo(1));
         edited(find("b"), budget -> new PodDisruptionBudgetBuilder(budget).editSpec()
                 .withMinAvailable(new IntOrString("2%")).endSpec().build());
-        eventually(() -> assertThat(status("b").getObservedGeneration()).isEqualTo(2));
+        eventuallyIgnoringExceptions(() -> assertThat(status("b").getObservedGeneration()).isEqualTo(2));
         assertThat(find("b").get().getSpec().getMinAvailable().getStrVal()).isEqualTo("2%");
         find("b").patch(PatchContext.of(PatchType.JSON_MERGE), "{\"spec\":{\"minAvailable\":\"3%\"}}");
         assertThat(find("b").get().getSpec().getMinAvailable().getStrVal()).isEqualTo("3%");
@@ -81,7 +81,7 @@ class DisruptionConformanceTest {
         budget("b", 1);
         pod("a", "");
         pod("b", "");
-        eventually(() -> {
+        eventuallyIgnoringExceptions(() -> {
             assertThat(status("b").getDisruptionsAllowed()).isEqualTo(1);
             assertThat(status("b").getCurrentHealthy()).isEqualTo(2);
         });
@@ -91,8 +91,8 @@ class DisruptionConformanceTest {
     @DisplayName("should update/patch PodDisruptionBudget status")
     void statusMayBeWritten() {
         budget("b", 1);
-        eventually(() -> assertThat(status("b").getConditions()).isNotEmpty());
-        eventually(() -> {
+        eventuallyIgnoringExceptions(() -> assertThat(status("b").getConditions()).isNotEmpty());
+        eventuallyIgnoringExceptions(() -> {
             PodDisruptionBudget now = find("b").get();
             PodDisruptionBudget updated = client.resource(new PodDisruptionBudgetBuilder(now).editStatus()
                     .withDisruptedPods(Map.of("gone", "2026-01-01T12:00:00Z")).endStatus().build()).updateStatus();
@@ -108,7 +108,7 @@ class DisruptionConformanceTest {
     void evictionWaitsForTheBudget() {
         Pod only = pod("a", "");
         budget("b", 1);
-        eventually(() -> assertThat(status("b").getCurrentHealthy()).isEqualTo(1));
+        eventuallyIgnoringExceptions(() -> assertThat(status("b").getCurrentHealthy()).isEqualTo(1));
 
         KubernetesClientException refused = refusalToEvict(only);
         assertThat(refused.getCode()).isEqualTo(429);
@@ -117,9 +117,9 @@ class DisruptionConformanceTest {
                 .containsExactly("DisruptionBudget");
 
         find("b").patch(PatchContext.of(PatchType.JSON_MERGE), "{\"spec\":{\"minAvailable\":0}}");
-        eventually(() -> assertThat(status("b").getDisruptionsAllowed()).isEqualTo(1));
+        eventuallyIgnoringExceptions(() -> assertThat(status("b").getDisruptionsAllowed()).isEqualTo(1));
         evict(only);
-        eventually(() -> assertThat(client.pods().resource(only).get()).isNull());
+        eventuallyIgnoringExceptions(() -> assertThat(client.pods().resource(only).get()).isNull());
     }
 
     @Test
@@ -129,13 +129,13 @@ class DisruptionConformanceTest {
         Pod second = pod("b", "");
         hold(first, "[\"x.io/hold\"]");
         budget("b", 1);
-        eventually(() -> assertThat(status("b").getDisruptionsAllowed()).isEqualTo(1));
+        eventuallyIgnoringExceptions(() -> assertThat(status("b").getDisruptionsAllowed()).isEqualTo(1));
         evict(first);
         assertThat(client.pods().resource(first).get().getStatus().getConditions())
                 .filteredOn(condition -> condition.getType().equals("DisruptionTarget"))
                 .extracting(PodCondition::getReason).containsExactly("EvictionByEvictionAPI");
         assertThat(refusalToEvict(second).getCode()).isEqualTo(429);
-        eventually(() -> assertThat(status("b").getCurrentHealthy()).isEqualTo(1));
+        eventuallyIgnoringExceptions(() -> assertThat(status("b").getCurrentHealthy()).isEqualTo(1));
         hold(first, "null");
     }
 
@@ -145,7 +145,7 @@ class DisruptionConformanceTest {
         Pod first = pod("a", "");
         pod("b", "");
         budget("b", 1);
-        eventually(() -> assertThat(status("b").getDisruptionsAllowed()).isEqualTo(1));
+        eventuallyIgnoringExceptions(() -> assertThat(status("b").getDisruptionsAllowed()).isEqualTo(1));
         String version = find("b").get().getMetadata().getResourceVersion();
         client.raw(eviction(first), "POST", "{\"deleteOptions\":{\"dryRun\":[\"All\"]}}");
         assertThat(find("b").get().getMetadata().getResourceVersion()).isEqualTo(version);
@@ -161,7 +161,7 @@ class DisruptionConformanceTest {
         client.policy().v1().podDisruptionBudget().inNamespace(namespace).resource(new PodDisruptionBudgetBuilder()
                 .withNewMetadata().withName("b").endMetadata().withNewSpec().withMaxUnavailable(new IntOrString("30%"))
                 .withNewSelector().addToMatchLabels("app", "x").endSelector().endSpec().build()).create();
-        eventually(() -> {
+        eventuallyIgnoringExceptions(() -> {
             assertThat(status("b").getExpectedPods()).isEqualTo(4);
             assertThat(status("b").getDesiredHealthy()).isEqualTo(2);
             assertThat(status("b").getDisruptionsAllowed()).isEqualTo(2);
@@ -192,7 +192,7 @@ class DisruptionConformanceTest {
                 .withTerminationGracePeriodSeconds(1L).addNewContainer().withName("main").withImage("i:1")
                 .endContainer().endSpec().build()).create();
         if (outcome.isEmpty()) {
-            eventually(() -> assertThat(client.pods().resource(pod).get().getStatus().getPhase()).isEqualTo("Running"));
+            eventuallyIgnoringExceptions(() -> assertThat(client.pods().resource(pod).get().getStatus().getPhase()).isEqualTo("Running"));
         }
         return pod;
     }

@@ -1,7 +1,7 @@
 package dev.highlander.controlplane.conformance;
 
 import static dev.highlander.controlplane.conformance.Patience.edited;
-import static dev.highlander.controlplane.conformance.Patience.eventually;
+import static dev.highlander.testsupport.Waits.eventuallyIgnoringExceptions;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.EndpointAddress;
@@ -45,7 +45,7 @@ class EndpointConformanceTest {
     @Test
     @DisplayName("should have Endpoints and EndpointSlices pointing to API Server")
     void leadToTheApiServer() {
-        eventually(() -> {
+        eventuallyIgnoringExceptions(() -> {
             assertThat(client.services().inNamespace("default").withName("kubernetes").get().getSpec().getClusterIP())
                     .isEqualTo("10.96.0.1");
             assertThat(client.endpoints().inNamespace("default").withName("kubernetes").get().getSubsets())
@@ -59,12 +59,12 @@ class EndpointConformanceTest {
     @DisplayName("should create and delete Endpoints and EndpointSlices for a Service with a selector specified")
     void comeAndGoWithTheService() {
         service(Map.of("does-not-match-anything", "endpoints-and-endpoint-slices-should-still-be-created"));
-        eventually(() -> {
+        eventuallyIgnoringExceptions(() -> {
             assertThat(endpoints()).isNotNull();
             assertThat(slices()).hasSize(1);
         });
         client.services().inNamespace(namespace).withName("s").delete();
-        eventually(() -> {
+        eventuallyIgnoringExceptions(() -> {
             assertThat(endpoints()).isNull();
             assertThat(slices()).isEmpty();
         });
@@ -79,14 +79,14 @@ class EndpointConformanceTest {
                     .addToLabels("app", "x").endMetadata().withNewSpec().withTerminationGracePeriodSeconds(0L)
                     .addNewContainer().withName("main").withImage("i:1").endContainer().endSpec().build()).create();
         }
-        eventually(() -> {
+        eventuallyIgnoringExceptions(() -> {
             assertThat(ready()).containsExactlyInAnyOrder("p0", "p1", "p2");
             assertThat(endpoints().getSubsets()).singleElement()
                     .satisfies(subset -> assertThat(subset.getAddresses()).hasSize(3));
         });
         edited(client.pods().inNamespace(namespace).withName("p1"), pod -> new PodBuilder(pod).editMetadata()
                 .withLabels(Map.of()).endMetadata().build());
-        eventually(() -> assertThat(ready()).containsExactlyInAnyOrder("p0", "p2"));
+        eventuallyIgnoringExceptions(() -> assertThat(ready()).containsExactlyInAnyOrder("p0", "p2"));
         assertThat(slices()).hasSize(1);
     }
 
@@ -95,17 +95,17 @@ class EndpointConformanceTest {
     void mirrorsHandMadeEndpoints() {
         service(Map.of());
         client.endpoints().inNamespace(namespace).resource(handMade("10.1.2.3")).create();
-        eventually(() -> assertThat(slices()).singleElement().satisfies(slice -> {
+        eventuallyIgnoringExceptions(() -> assertThat(slices()).singleElement().satisfies(slice -> {
             assertThat(slice.getMetadata().getLabels()).containsEntry("kubernetes.io/service-name", "s").containsEntry(
                     "endpointslice.kubernetes.io/managed-by", "endpointslicemirroring-controller.k8s.io");
             assertThat(slice.getEndpoints()).flatExtracting(Endpoint::getAddresses).containsExactly("10.1.2.3");
         }));
         edited(client.endpoints().inNamespace(namespace).withName("s"), _ -> new EndpointsBuilder(endpoints())
                 .withSubsets(handMade("10.2.3.4").getSubsets()).build());
-        eventually(() -> assertThat(slices()).singleElement().satisfies(slice -> assertThat(slice.getEndpoints())
+        eventuallyIgnoringExceptions(() -> assertThat(slices()).singleElement().satisfies(slice -> assertThat(slice.getEndpoints())
                 .flatExtracting(Endpoint::getAddresses).containsExactly("10.2.3.4")));
         client.endpoints().inNamespace(namespace).withName("s").delete();
-        eventually(() -> assertThat(slices()).isEmpty());
+        eventuallyIgnoringExceptions(() -> assertThat(slices()).isEmpty());
     }
 
     private static Endpoints handMade(String address) {

@@ -1,7 +1,7 @@
 package dev.highlander.controlplane.conformance;
 
 import static dev.highlander.controlplane.conformance.Patience.edited;
-import static dev.highlander.controlplane.conformance.Patience.eventually;
+import static dev.highlander.testsupport.Waits.eventuallyIgnoringExceptions;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.DeletionPropagation;
@@ -46,7 +46,7 @@ class GarbageCollectorConformanceTest {
         ReplicationController made = here.create(new ReplicationControllerBuilder().withNewMetadata().withName(name)
                 .endMetadata().withNewSpec().withReplicas(replicas).addToSelector("app", name)
                 .withTemplate(TestNamespace.template(name, "i:1")).endSpec().build());
-        eventually(() -> assertThat(here.pods(name)).hasSize(replicas));
+        eventuallyIgnoringExceptions(() -> assertThat(here.pods(name)).hasSize(replicas));
         return made;
     }
 
@@ -66,7 +66,7 @@ class GarbageCollectorConformanceTest {
         Deployment made = here.create(new DeploymentBuilder().withNewMetadata().withName("d").endMetadata()
                 .withNewSpec().withReplicas(2).withNewSelector().addToMatchLabels("app", "d").endSelector()
                 .withTemplate(TestNamespace.template("d", "i:1")).endSpec().build());
-        eventually(() -> assertThat(here.pods("d")).hasSize(2));
+        eventuallyIgnoringExceptions(() -> assertThat(here.pods("d")).hasSize(2));
         return made;
     }
 
@@ -85,7 +85,7 @@ class GarbageCollectorConformanceTest {
     void podsGoWithTheirController() {
         ReplicationController owner = controller("rc", 5);
         delete(owner, DeletionPropagation.BACKGROUND);
-        eventually(() -> assertThat(allPods()).isEmpty());
+        eventuallyIgnoringExceptions(() -> assertThat(allPods()).isEmpty());
         assertThat(isGone(owner)).isTrue();
     }
 
@@ -94,7 +94,7 @@ class GarbageCollectorConformanceTest {
     void podsStayIfAsked() {
         ReplicationController owner = controller("rc", 5);
         delete(owner, DeletionPropagation.ORPHAN);
-        eventually(() -> assertThat(isGone(owner)).isTrue());
+        eventuallyIgnoringExceptions(() -> assertThat(isGone(owner)).isTrue());
         assertThat(here.pods("rc")).hasSize(5).allSatisfy(pod -> assertThat(TestNamespace.owners(pod)).isEmpty());
     }
 
@@ -108,14 +108,14 @@ class GarbageCollectorConformanceTest {
                 pod -> new PodBuilder(pod).editMetadata().addToFinalizers("test.example.com/hold")
                         .endMetadata().build());
         delete(owner, DeletionPropagation.FOREGROUND);
-        eventually(() -> assertThat(allPods()).singleElement()
+        eventuallyIgnoringExceptions(() -> assertThat(allPods()).singleElement()
                 .satisfies(pod -> assertThat(pod.getMetadata().getName()).isEqualTo(held.getMetadata().getName())));
         ReplicationController waiting = here.now(owner);
         assertThat(waiting.getMetadata().getDeletionTimestamp()).isNotNull();
         assertThat(waiting.getMetadata().getFinalizers()).containsExactly("foregroundDeletion");
         edited(here.client().pods().inNamespace(here.name()).withName(held.getMetadata().getName()),
                 pod -> new PodBuilder(pod).editMetadata().withFinalizers(List.of()).endMetadata().build());
-        eventually(() -> assertThat(isGone(owner)).isTrue());
+        eventuallyIgnoringExceptions(() -> assertThat(isGone(owner)).isTrue());
         assertThat(allPods()).isEmpty();
     }
 
@@ -123,8 +123,8 @@ class GarbageCollectorConformanceTest {
     @DisplayName("should delete RS created by deployment when not orphaning")
     void replicaSetsGoWithTheirDeployment() {
         delete(deployment(), DeletionPropagation.BACKGROUND);
-        eventually(() -> assertThat(sets()).isEmpty());
-        eventually(() -> assertThat(allPods()).isEmpty());
+        eventuallyIgnoringExceptions(() -> assertThat(sets()).isEmpty());
+        eventuallyIgnoringExceptions(() -> assertThat(allPods()).isEmpty());
     }
 
     @Test
@@ -132,7 +132,7 @@ class GarbageCollectorConformanceTest {
     void replicaSetsStayIfAsked() {
         Deployment owner = deployment();
         delete(owner, DeletionPropagation.ORPHAN);
-        eventually(() -> assertThat(isGone(owner)).isTrue());
+        eventuallyIgnoringExceptions(() -> assertThat(isGone(owner)).isTrue());
         assertThat(sets()).singleElement().satisfies(set -> assertThat(TestNamespace.owners(set)).isEmpty());
         assertThat(here.pods("d")).hasSize(2);
     }
@@ -150,7 +150,7 @@ class GarbageCollectorConformanceTest {
                             .addToOwnerReferences(owner(staying)).endMetadata().build());
         }
         delete(going, DeletionPropagation.FOREGROUND);
-        eventually(() -> assertThat(isGone(going)).isTrue());
+        eventuallyIgnoringExceptions(() -> assertThat(isGone(going)).isTrue());
         assertThat(allPods()).extracting(pod -> pod.getMetadata().getName())
                 .containsExactlyInAnyOrderElementsOf(shared);
         assertThat(allPods()).allSatisfy(pod -> {
@@ -172,6 +172,6 @@ class GarbageCollectorConformanceTest {
                             + here.client().getKubernetesSerialization().asJson(before) + "]}}");
         }
         delete(pods.getFirst(), DeletionPropagation.FOREGROUND);
-        eventually(() -> assertThat(allPods()).isEmpty());
+        eventuallyIgnoringExceptions(() -> assertThat(allPods()).isEmpty());
     }
 }

@@ -1,5 +1,6 @@
 package dev.highlander.controlplane.conformance;
 
+import static dev.highlander.testsupport.Waits.eventuallyIgnoringExceptions;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.controlplane.apiserver.ApiServer;
@@ -98,11 +99,11 @@ class InformedCopiesTest {
             Map<String, String> expected = contents(client.configMaps().inAnyNamespace().list().getItems());
             assertThat(expected).isNotEmpty();
             for (Informer<ConfigMap> copy : all) {
-                Patience.eventually(() -> assertThat(contents(copy.list())).isEqualTo(expected));
+                eventuallyIgnoringExceptions(() -> assertThat(contents(copy.list())).isEqualTo(expected));
             }
-            Patience.eventually(() -> assertThat(contents(blue.list()))
+            eventuallyIgnoringExceptions(() -> assertThat(contents(blue.list()))
                     .isEqualTo(contents(client.configMaps().inNamespace("blue").list().getItems())));
-            Patience.eventually(() -> assertThat(contents(odd.list())).isEqualTo(
+            eventuallyIgnoringExceptions(() -> assertThat(contents(odd.list())).isEqualTo(
                     contents(client.configMaps().inAnyNamespace().withLabel("odd", "true").list().getItems())));
         }
     }

@@ -3,11 +3,13 @@ package dev.highlander.controlplane.conformance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.batch.v1.CronJobBuilder;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** What people type about jobs, typed at the real {@code kubectl}. */
 @ExtendWith(SharedCluster.class)
+@Tag("integration")
 class KubectlJobTest {
     private final SimulatedCluster cluster;
 

@@ -1,7 +1,7 @@
 package dev.highlander.controlplane.conformance;
 
-import static dev.highlander.controlplane.conformance.TestNamespace.eventually;
 import static dev.highlander.controlplane.conformance.TestNamespace.template;
+import static dev.highlander.testsupport.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -12,12 +12,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What people type about a roll-out, typed at the real {@code kubectl}. */
 @ExtendWith(SharedCluster.class)
+@Tag("integration")
 class KubectlRolloutTest {
     private final SimulatedCluster cluster;
     private TestNamespace here;

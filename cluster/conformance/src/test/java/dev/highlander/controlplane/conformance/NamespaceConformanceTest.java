@@ -1,6 +1,6 @@
 package dev.highlander.controlplane.conformance;
 
-import static dev.highlander.controlplane.conformance.Patience.eventually;
+import static dev.highlander.testsupport.Waits.eventuallyIgnoringExceptions;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.Namespace;
@@ -47,10 +47,10 @@ class NamespaceConformanceTest {
                 .endSpec().build());
         assertThat(held.getSpec().getFinalizers()).containsExactlyInAnyOrder("kubernetes", "e2e.example.com/held");
         client.namespaces().withName(namespace).delete();
-        eventually(() -> assertThat(get().getSpec().getFinalizers()).containsExactly("e2e.example.com/held"));
+        eventuallyIgnoringExceptions(() -> assertThat(get().getSpec().getFinalizers()).containsExactly("e2e.example.com/held"));
         assertThat(get().getStatus().getPhase()).isEqualTo("Terminating");
         finish(new NamespaceBuilder(get()).editSpec().withFinalizers(List.of()).endSpec().build());
-        eventually(() -> assertThat(get()).isNull());
+        eventuallyIgnoringExceptions(() -> assertThat(get()).isNull());
     }
 
     @Test
@@ -84,7 +84,7 @@ class NamespaceConformanceTest {
         client.pods().inNamespace(namespace).resource(new PodBuilder().withNewMetadata().withName("p").endMetadata()
                 .withNewSpec().withTerminationGracePeriodSeconds(1L).addNewContainer().withName("main")
                 .withImage("i:1").endContainer().endSpec().build()).create();
-        eventually(() -> assertThat(client.pods().inNamespace(namespace).withName("p").get().getStatus().getPhase())
+        eventuallyIgnoringExceptions(() -> assertThat(client.pods().inNamespace(namespace).withName("p").get().getStatus().getPhase())
                 .isEqualTo("Running"));
         recreate();
         assertThat(client.pods().inNamespace(namespace).list().getItems()).isEmpty();
@@ -109,7 +109,7 @@ class NamespaceConformanceTest {
 
     private void recreate() {
         client.namespaces().withName(namespace).delete();
-        eventually(() -> assertThat(get()).isNull());
+        eventuallyIgnoringExceptions(() -> assertThat(get()).isNull());
         cluster.namespace(namespace);
     }
 

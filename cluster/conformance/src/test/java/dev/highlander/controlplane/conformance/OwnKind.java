@@ -1,6 +1,6 @@
 package dev.highlander.controlplane.conformance;
 
-import static dev.highlander.controlplane.conformance.Patience.eventually;
+import static dev.highlander.testsupport.Waits.eventuallyIgnoringExceptions;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
@@ -51,7 +51,7 @@ record OwnKind(KubernetesClient client, String group, String plural, String kind
     OwnKind define(String... versions) {
         client.resource(definition(versions)).create();
         String version = definition(versions).getSpec().getVersions().getFirst().getName();
-        eventually(() -> assertThat(client.raw(path(version, "default"))).isNotNull());
+        eventuallyIgnoringExceptions(() -> assertThat(client.raw(path(version, "default"))).isNotNull());
         return this;
     }
 

@@ -7,19 +7,12 @@ import io.fabric8.kubernetes.client.dsl.Resource;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.function.UnaryOperator;
-import org.awaitility.core.ThrowingRunnable;
 
 /** Waits for what a cluster does by itself. */
 final class Patience {
     private static final Duration BOUND = Duration.ofSeconds(30);
 
     private Patience() {}
-
-    /** Returns as soon as the assertion holds. */
-    static void eventually(ThrowingRunnable assertion) {
-        await().atMost(BOUND).pollInterval(Duration.ofMillis(20)).ignoreExceptions()
-                .untilAsserted(assertion);
-    }
 
     /** Changes an object that controllers write too: read and changed again when one of them came in between. */
     static <T> T edited(Resource<T> object, UnaryOperator<T> change) {

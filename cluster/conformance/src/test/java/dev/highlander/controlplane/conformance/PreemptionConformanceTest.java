@@ -1,9 +1,9 @@
 package dev.highlander.controlplane.conformance;
 
 import static dev.highlander.controlplane.conformance.Patience.edited;
-import static dev.highlander.controlplane.conformance.TestNamespace.eventually;
 import static dev.highlander.controlplane.conformance.TestNamespace.serves;
 import static dev.highlander.controlplane.conformance.TestNamespace.template;
+import static dev.highlander.testsupport.Waits.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fabric8.kubernetes.api.model.Pod;

@@ -1,7 +1,7 @@
 package dev.highlander.controlplane.conformance;
 
 import static dev.highlander.controlplane.conformance.Patience.edited;
-import static dev.highlander.controlplane.conformance.Patience.eventually;
+import static dev.highlander.testsupport.Waits.eventuallyIgnoringExceptions;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -54,7 +54,7 @@ class PublishedSchemaConformanceTest {
     }
 
     private void expectPublished(OwnKind kind, String version) {
-        eventually(() -> assertThat(published(kind, version)).isPresent());
+        eventuallyIgnoringExceptions(() -> assertThat(published(kind, version)).isPresent());
         assertThat(publishedByGroup(kind, version)).isPresent();
     }
 
@@ -157,7 +157,7 @@ class PublishedSchemaConformanceTest {
         expectPublished(kind, "v6alpha1");
         change(kind, OwnKind.version("v5", SCHEMA),
                 notStored(OwnKind.version("v6alpha1", SCHEMA)).replace("served: true", "served: false"));
-        eventually(() -> assertThat(published(kind, "v6alpha1")).isEmpty());
+        eventuallyIgnoringExceptions(() -> assertThat(published(kind, "v6alpha1")).isEmpty());
         assertThat(published(kind, "v5")).isPresent();
     }
 }

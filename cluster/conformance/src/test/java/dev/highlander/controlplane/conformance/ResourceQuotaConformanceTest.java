@@ -1,6 +1,6 @@
 package dev.highlander.controlplane.conformance;
 
-import static dev.highlander.controlplane.conformance.Patience.eventually;
+import static dev.highlander.testsupport.Waits.eventuallyIgnoringExceptions;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -35,6 +35,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Tag("conformance")
 @DisplayName("ResourceQuota")
 @ExtendWith(SharedCluster.class)
+@Tag("integration")
 class ResourceQuotaConformanceTest {
     private static final AtomicInteger NUMBER = new AtomicInteger();
     private static final String TEMPLATE = """
@@ -63,7 +64,7 @@ class ResourceQuotaConformanceTest {
                 .patch(PatchContext.of(PatchType.JSON_MERGE), "{\"status\":{\"hard\":{\"pods\":\"9\"}}}");
         assertThat(patched.getStatus().getHard()).containsEntry("pods", new Quantity("9"));
         // It is the controller's to say, and it says what is in the spec.
-        eventually(() -> assertThat(find("q").getStatus().getHard()).containsEntry("pods", new Quantity("5")));
+        eventuallyIgnoringExceptions(() -> assertThat(find("q").getStatus().getHard()).containsEntry("pods", new Quantity("5")));
     }
 
     @Test
@@ -72,7 +73,7 @@ class ResourceQuotaConformanceTest {
         quota("q", Map.of("cpu", "1", "memory", "500Mi"), List.of());
         client.resourceQuotas().inNamespace(namespace).withName("q").patch(PatchContext.of(PatchType.JSON_MERGE),
                 "{\"spec\":{\"hard\":{\"cpu\":\"2\"}}}");
-        eventually(() -> assertThat(find("q").getStatus().getHard()).containsEntry("cpu", new Quantity("2"))
+        eventuallyIgnoringExceptions(() -> assertThat(find("q").getStatus().getHard()).containsEntry("cpu", new Quantity("2"))
                 .containsEntry("memory", new Quantity("500Mi")));
         client.resourceQuotas().inNamespace(namespace).withName("q").delete();
         assertThat(find("q")).isNull();
@@ -81,7 +82,7 @@ class ResourceQuotaConformanceTest {
     @Test
     @DisplayName("should create a ResourceQuota and capture the life of a configMap.")
     void configMaps() {
-        eventually(() -> assertThat(client.configMaps().inNamespace(namespace).list().getItems()).hasSize(1));
+        eventuallyIgnoringExceptions(() -> assertThat(client.configMaps().inNamespace(namespace).list().getItems()).hasSize(1));
         quota("q", Map.of("configmaps", "2"), List.of());
         used("q", Map.of("configmaps", "1"));
         client.configMaps().inNamespace(namespace).resource(map("a")).create();
@@ -268,7 +269,7 @@ class ResourceQuotaConformanceTest {
         assertThat(added).containsAllEntriesOf(amounts(Map.of("pods", "1", "cpu", "3", "limits.cpu", "3", "memory",
                 "1536Mi", "requests.storage", "3Gi")));
         quota("second", hard, List.of());
-        eventually(() -> assertThat(find("second").getStatus().getUsed()).isEqualTo(added));
+        eventuallyIgnoringExceptions(() -> assertThat(find("second").getStatus().getUsed()).isEqualTo(added));
     }
 
     private static void join(Thread thread) {
@@ -296,7 +297,7 @@ class ResourceQuotaConformanceTest {
     }
 
     private void used(String quota, Map<String, String> amounts) {
-        eventually(() -> assertThat(find(quota).getStatus().getUsed()).containsAllEntriesOf(amounts(amounts)));
+        eventuallyIgnoringExceptions(() -> assertThat(find(quota).getStatus().getUsed()).containsAllEntriesOf(amounts(amounts)));
     }
 
     private static Map<String, Quantity> amounts(Map<String, String> texts) {

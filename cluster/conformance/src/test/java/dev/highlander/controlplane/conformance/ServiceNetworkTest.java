@@ -1,6 +1,6 @@
 package dev.highlander.controlplane.conformance;
 
-import static dev.highlander.controlplane.conformance.Patience.eventually;
+import static dev.highlander.testsupport.Waits.eventuallyIgnoringExceptions;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -16,6 +16,8 @@ import dev.highlander.controlplane.node.network.ServiceRange;
 import dev.highlander.controlplane.node.runtime.process.ProcessRuntime;
 import dev.highlander.ownership.time.SystemTime;
 import dev.highlander.testkit.TestCluster;
+import dev.highlander.testsupport.Ports;
+import dev.highlander.testsupport.Tools;
 import io.fabric8.kubernetes.api.model.NodeCondition;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
@@ -26,7 +28,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.ConnectException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -37,10 +38,12 @@ import java.time.InstantSource;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Pods that are real processes reach each other through services: API server, controllers, a node and its service network together. */
+@Tag("integration")
 class ServiceNetworkTest {
     private static final String NODE = "here";
     private static final String LEFT_BEHIND = "10.98.255.200";
@@ -60,7 +63,7 @@ class ServiceNetworkTest {
 
     @BeforeAll
     static void start(@TempDir Path directory) throws Exception {
-        assumeTrue(Files.isExecutable(Path.of("/usr/bin/curl")), "curl is not installed");
+        Tools.require("curl");
         // As a process leaves it that is killed.
         new ProcessBuilder("ip", "route", "replace", "local", LEFT_BEHIND, "dev", "lo", "proto", "72").start()
                 .waitFor();
@@ -76,21 +79,21 @@ class ServiceNetworkTest {
         network = ServiceNetwork.start(client, NODE, RANGE, InstantSource.system(), time);
         agent = NodeAgent.start(client, runtime, NodeOptions.local(NODE, directory, "v1.32.0").with(network),
                 InstantSource.system(), time);
-        eventually(() -> assertThat(reachability().getStatus()).isNotEmpty());
+        eventuallyIgnoringExceptions(() -> assertThat(reachability().getStatus()).isNotEmpty());
         assumeTrue(reachability().getStatus().equals("True"), () -> reachability().getMessage());
 
         scratch = directory.resolve("scratch");
-        int port = free();
+        int port = Ports.next();
         Files.writeString(directory.resolve("hello"), "hello");
         pod("web",
                 List.of(Path.of(System.getProperty("java.home"), "bin/jwebserver").toString(), "-b", "127.0.0.1", "-p",
                         Integer.toString(port), "-d", directory.toString()),
                 "app", "web");
         service("web", "NodePort", port);
-        eventually(() -> assertThat(client.endpoints().inNamespace("default").withName("web").get().getSubsets())
+        eventuallyIgnoringExceptions(() -> assertThat(client.endpoints().inNamespace("default").withName("web").get().getSubsets())
                 .isNotEmpty());
         // A container without a probe is ready as soon as it runs, which is before the server in it listens.
-        eventually(() -> new Socket(InetAddress.ofLiteral("127.0.0.1"), port).close());
+        eventuallyIgnoringExceptions(() -> new Socket(InetAddress.ofLiteral("127.0.0.1"), port).close());
     }
 
     @AfterAll
@@ -115,7 +118,7 @@ class ServiceNetworkTest {
                 + "curl -s --retry 20 --retry-connrefused --retry-delay 1 http://$host/hello; echo \" from $host\"; done";
         pod("client", List.of("sh", "-c", script), "app", "client");
         Service web = client.services().inNamespace("default").withName("web").get();
-        eventually(() -> assertThat(log("client")).isEqualTo("""
+        eventuallyIgnoringExceptions(() -> assertThat(log("client")).isEqualTo("""
                 hello from web
                 hello from web.default
                 hello from web.default.svc.cluster.local
@@ -133,7 +136,7 @@ class ServiceNetworkTest {
     void aPodReachesTheApiServerAsEveryClientLibraryDoes() throws Exception {
         pod("api", List.of("sh", "-c", "curl -sk --retry 20 --retry-connrefused --retry-delay 1 "
                 + "https://$KUBERNETES_SERVICE_HOST:$KUBERNETES_SERVICE_PORT/version"), "app", "api");
-        eventually(() -> assertThat(log("api")).contains("gitVersion"));
+        eventuallyIgnoringExceptions(() -> assertThat(log("api")).contains("gitVersion"));
     }
 
     @Test
@@ -146,7 +149,7 @@ class ServiceNetworkTest {
                         InstantSource.system(), time)) {
             Pod any = new PodBuilder().withNewMetadata().withNamespace("default").withName("p").endMetadata()
                     .withNewSpec().endSpec().build();
-            eventually(() -> assertThat(second.names(any, scratch)).isNotEmpty());
+            eventuallyIgnoringExceptions(() -> assertThat(second.names(any, scratch)).isNotEmpty());
             assertThat(routes()).contains("local " + names + " ");
         }
         assertThat(routes()).contains("local " + names + " ");
@@ -156,11 +159,11 @@ class ServiceNetworkTest {
     void aServiceWithoutPodsRefusesAtOnce() throws Exception {
         Service nobody = service("nobody", "ClusterIP", 1);
         String address = nobody.getSpec().getClusterIP();
-        eventually(() -> assertThat(routes()).contains("local " + address + " "));
+        eventuallyIgnoringExceptions(() -> assertThat(routes()).contains("local " + address + " "));
         assertThatThrownBy(() -> new Socket(address, 80).close())
                 .isInstanceOf(ConnectException.class).hasMessageContaining("refused");
         client.services().inNamespace("default").withName("nobody").delete();
-        eventually(() -> assertThat(routes()).doesNotContain("local " + address + " "));
+        eventuallyIgnoringExceptions(() -> assertThat(routes()).doesNotContain("local " + address + " "));
     }
 
     private static NodeCondition reachability() {
@@ -192,11 +195,5 @@ class ServiceNetworkTest {
     private static String routes() throws IOException {
         Process ip = new ProcessBuilder("ip", "-4", "route", "show", "table", "local").start();
         return new String(ip.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    }
-
-    private static int free() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"))) {
-            return socket.getLocalPort();
-        }
     }
 }

@@ -1,6 +1,6 @@
 package dev.highlander.controlplane.conformance;
 
-import static dev.highlander.controlplane.conformance.Patience.eventually;
+import static dev.highlander.testsupport.Waits.eventuallyIgnoringExceptions;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -47,12 +47,12 @@ class SettledNodesTest {
                 theOthersAreHeard(cluster, hurried);
             }
             expect(cluster, recorded.at("/node/after 65 s"));
-            eventually(() -> assertThat(SettledStates.texts(Likeness.of("pods", pods(cluster, here.namespace()))))
+            eventuallyIgnoringExceptions(() -> assertThat(SettledStates.texts(Likeness.of("pods", pods(cluster, here.namespace()))))
                     .isEqualTo(SettledStates.texts(Likeness.recorded("pods", recorded.path("its pods after 65 s")))));
 
             cluster.startNode(SILENT);
             expect(cluster, recorded.at("/node/back"));
-            eventually(() -> assertThat(here.missingEvents(recorded)).isEmpty());
+            eventuallyIgnoringExceptions(() -> assertThat(here.missingEvents(recorded)).isEmpty());
         }
     }
 
@@ -65,7 +65,7 @@ class SettledNodesTest {
     private static void theOthersAreHeard(SimulatedCluster cluster, HurriedTime hurried) {
         for (String node : SimulatedCluster.NODES) {
             if (!node.equals(SILENT)) {
-                eventually(() -> assertThat(cluster.client().leases().inNamespace("kube-node-lease").withName(node)
+                eventuallyIgnoringExceptions(() -> assertThat(cluster.client().leases().inNamespace("kube-node-lease").withName(node)
                         .get().getSpec().getRenewTime().toInstant())
                         .isAfter(now(hurried).minus(HEARTBEAT.plus(STRIDE))));
             }
@@ -82,7 +82,7 @@ class SettledNodesTest {
     }
 
     private static void expect(SimulatedCluster cluster, JsonNode recorded) {
-        eventually(() -> assertThat(Likeness.canonical(seen(cluster, recorded)))
+        eventuallyIgnoringExceptions(() -> assertThat(Likeness.canonical(seen(cluster, recorded)))
                 .isEqualTo(Likeness.canonical(recorded)));
     }
 

@@ -8,6 +8,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicNode;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
  *
  * <p>A node that falls silent takes time, and has {@link SettledNodesTest} for itself. Run one scenario alone with {@code -Dsettled=jobs}.
  */
+@Tag("integration")
 class SettledStatesTest {
     private static final List<String> SCENARIOS = List.of("daemonsets", "deployments", "jobs", "others", "replicasets",
             "services", "statefulsets");

@@ -1,6 +1,6 @@
 package dev.highlander.controlplane.conformance;
 
-import static dev.highlander.controlplane.conformance.Patience.eventually;
+import static dev.highlander.testsupport.Waits.eventuallyIgnoringExceptions;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.controlplane.conformance.RollOut.Wanted;
@@ -11,6 +11,7 @@ import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.custom.CustomResources;
 import io.fabric8.kubernetes.api.model.Event;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /** What somebody with kubectl sees of a singleton that is a custom resource. */
 @ExtendWith(SharedCluster.class)
 @Timeout(120)
+@Tag("integration")
 class SingletonKubectlTest {
     @Test
     void kubectlWaitsUntilItIsHealthyAndItsEventsTellItsStory(SimulatedCluster cluster) throws Exception {
@@ -31,7 +33,7 @@ class SingletonKubectlTest {
                 assertThat(kubectl.run("get", "wlp", "p")).contains("ACTIVE", "HEALTHY").contains("true");
                 leader.want(List.of(Wanted.P.running("2")));
                 leader.settles(List.of(Wanted.P.running("2")), false, "the change");
-                eventually(() -> assertThat(cluster.client().v1().events().inNamespace("watched-a").list().getItems())
+                eventuallyIgnoringExceptions(() -> assertThat(cluster.client().v1().events().inNamespace("watched-a").list().getItems())
                         .filteredOn(event -> event.getInvolvedObject().getKind().equals("WorkloadProcess"))
                         .extracting(Event::getReason).contains("Created", "Stopping"));
                 leader.want(List.of());

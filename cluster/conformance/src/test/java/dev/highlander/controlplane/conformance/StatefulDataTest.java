@@ -1,6 +1,6 @@
 package dev.highlander.controlplane.conformance;
 
-import static dev.highlander.controlplane.conformance.Patience.eventually;
+import static dev.highlander.testsupport.Waits.eventuallyIgnoringExceptions;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.contentOf;
 
@@ -24,10 +24,12 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Pods that are real processes keep their data: API server, scheduler, controllers, a node and its directories together. */
+@Tag("integration")
 class StatefulDataTest {
     private static final String NODE = "here";
     /** The place of the mount is in the variable where the machine does not allow private mounts. */
@@ -47,16 +49,16 @@ class StatefulDataTest {
                     NodeOptions.local(NODE, directory.resolve("node"), "v1.32.0"), clock, time);
             try {
                 KubernetesClient client = api.client();
-                eventually(() -> assertThat(client.storage().v1().storageClasses().withName("local-directory").get())
+                eventuallyIgnoringExceptions(() -> assertThat(client.storage().v1().storageClasses().withName("local-directory").get())
                         .isNotNull());
                 client.resource(set().build()).create();
-                eventually(() -> assertThat(lives(client)).isEqualTo(Map.of("data-db-0", 1, "data-db-1", 1)));
+                eventuallyIgnoringExceptions(() -> assertThat(lives(client)).isEqualTo(Map.of("data-db-0", 1, "data-db-1", 1)));
 
                 client.pods().inNamespace("default").withName("db-0").delete();
-                eventually(() -> assertThat(lives(client)).isEqualTo(Map.of("data-db-0", 2, "data-db-1", 1)));
+                eventuallyIgnoringExceptions(() -> assertThat(lives(client)).isEqualTo(Map.of("data-db-0", 2, "data-db-1", 1)));
 
                 client.apps().statefulSets().inNamespace("default").withName("db").delete();
-                eventually(() -> {
+                eventuallyIgnoringExceptions(() -> {
                     assertThat(client.persistentVolumeClaims().inNamespace("default").list().getItems()).isEmpty();
                     assertThat(client.persistentVolumes().list().getItems()).isEmpty();
                     assertThat(directory.resolve("volumes")).isEmptyDirectory();

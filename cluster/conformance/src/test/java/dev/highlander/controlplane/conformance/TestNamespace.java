@@ -1,23 +1,18 @@
 package dev.highlander.controlplane.conformance;
 
 import static java.util.Objects.requireNonNullElse;
-import static org.awaitility.Awaitility.await;
 
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.PodTemplateSpecBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.awaitility.core.ThrowingRunnable;
 
 /** The namespace of one test, and what tests of workloads do in it. */
 record TestNamespace(KubernetesClient client, String name) {
     private static final AtomicInteger NUMBER = new AtomicInteger();
-    private static final Duration BOUND = Duration.ofSeconds(30);
-
     /** A new one. */
     static TestNamespace in(SimulatedCluster cluster, String prefix) {
         return new TestNamespace(cluster.client(), cluster.namespace(prefix + "-" + NUMBER.incrementAndGet()));
@@ -57,10 +52,5 @@ record TestNamespace(KubernetesClient client, String name) {
                 && !requireNonNullElse(pod.getStatus().getPodIP(), "").isEmpty()
                 && pod.getStatus().getConditions().stream()
                         .anyMatch(one -> one.getType().equals("Ready") && one.getStatus().equals("True"));
-    }
-
-    /** Waits until something holds. */
-    static void eventually(ThrowingRunnable check) {
-        await().atMost(BOUND).pollInterval(Duration.ofMillis(20)).untilAsserted(check);
     }
 }

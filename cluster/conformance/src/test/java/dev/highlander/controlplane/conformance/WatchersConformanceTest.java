@@ -1,6 +1,6 @@
 package dev.highlander.controlplane.conformance;
 
-import static dev.highlander.controlplane.conformance.Patience.eventually;
+import static dev.highlander.testsupport.Waits.eventuallyIgnoringExceptions;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.testkit.HighlanderTest;
@@ -72,7 +72,7 @@ class WatchersConformanceTest {
     }
 
     private static void expect(Told told, String... events) {
-        eventually(() -> assertThat(told.events()).containsExactly(events));
+        eventuallyIgnoringExceptions(() -> assertThat(told.events()).containsExactly(events));
     }
 
     @Test
@@ -134,7 +134,7 @@ class WatchersConformanceTest {
             change("moves", "in", 4);
             delete("moves");
             // Who leaves is told of as it is now, like in Kubernetes.
-            eventually(() -> assertThat(told.events()).hasSize(5));
+            eventuallyIgnoringExceptions(() -> assertThat(told.events()).hasSize(5));
             assertThat(told.events()).extracting(event -> event.substring(0, event.indexOf(' ')))
                     .containsExactly("ADDED", "MODIFIED", "DELETED", "ADDED", "DELETED");
             assertThat(told.events()).contains("ADDED moves 4");
@@ -165,7 +165,7 @@ class WatchersConformanceTest {
         }
         writer.join();
         for (Told told : all) {
-            eventually(() -> assertThat(told.events()).hasSize(184));
+            eventuallyIgnoringExceptions(() -> assertThat(told.events()).hasSize(184));
             assertThat(told.versions()).isEqualTo(all.getFirst().versions());
         }
         watches.forEach(Watch::close);

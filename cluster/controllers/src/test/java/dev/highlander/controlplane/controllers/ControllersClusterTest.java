@@ -39,9 +39,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The controllers against an API server, on a clock that stands still unless a test moves it. */
+@Tag("integration")
 class ControllersClusterTest {
     private static final Duration BOUND = Duration.ofSeconds(20);
     private static final String PEM = "-----BEGIN CERTIFICATE-----\nMII=\n-----END CERTIFICATE-----\n";

@@ -10,12 +10,14 @@ import io.fabric8.kubernetes.api.model.Quantity;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a node does of its own accord: static pods, evictions, the order in which it shuts down. */
 @Timeout(120)
+@Tag("integration")
 class NodeLifeTest {
     private static final Duration BOUND = Duration.ofSeconds(30);
 

@@ -3,12 +3,12 @@ package dev.highlander.controlplane.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.highlander.testsupport.Ports;
 import io.fabric8.kubernetes.api.model.ContainerStateTerminated;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -80,12 +80,8 @@ abstract class PodFeaturesContract {
     @Test
     void aHostPortLeadsToOnePodAlsoAfterARestartOfTheNode() throws Exception {
         Assumptions.assumeTrue(Files.isExecutable(Path.of("/bin/busybox")), "needs busybox");
-        int hostPort;
-        int port;
-        try (ServerSocket one = new ServerSocket(0); ServerSocket other = new ServerSocket(0)) {
-            hostPort = one.getLocalPort();
-            port = other.getLocalPort();
-        }
+        int hostPort = Ports.next();
+        int port = Ports.next();
         world().create(server("first", hostPort, port));
         String node = world().awaitReady("first").getStatus().getHostIP();
         awaitResponse(node, hostPort, "first\n");

@@ -28,11 +28,13 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The scheduler against an API server. */
+@Tag("integration")
 class SchedulerClusterTest {
     private static final Logger log = LoggerFactory.getLogger(SchedulerClusterTest.class);
     private static final Duration BOUND = Duration.ofSeconds(20);

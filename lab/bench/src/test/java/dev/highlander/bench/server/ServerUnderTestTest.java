@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.highlander.bench.load.LoadException;
 import dev.highlander.ownership.time.SystemTime;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("integration")
 class ServerUnderTestTest {
     @Test
     void theBareServerRunsInAProcessOfItsOwnUntilItIsClosed() throws Exception {

@@ -1,6 +1,6 @@
 package dev.highlander.compatibility.fleet;
 
-import static dev.highlander.compatibility.RunningCluster.eventually;
+import static dev.highlander.testsupport.Waits.eventuallyIgnoringExceptions;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.compatibility.RunningCluster;
@@ -14,6 +14,7 @@ import java.io.InputStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /** Two operators of Java Operator SDK, of which one acts. */
 @Timeout(120)
 @ExtendWith(SharedCluster.class)
+@Tag("integration")
 class FleetOperatorTest {
     private final RunningCluster cluster;
     private final KubernetesClient client;
@@ -57,7 +59,7 @@ class FleetOperatorTest {
     }
 
     private void seen(String admiral, boolean harbour, String... ships) {
-        eventually(() -> {
+        eventuallyIgnoringExceptions(() -> {
             assertThat(client.configMaps().inNamespace(here).list().getItems())
                     .filteredOn(map -> map.getMetadata().getName().startsWith("f-"))
                     .extracting(map -> map.getData().get("name")).containsExactlyInAnyOrder(ships);
@@ -72,7 +74,7 @@ class FleetOperatorTest {
     @Test
     void theLeaderActsAndTheNextOneTakesOver() {
         Operator first = start("first");
-        eventually(() -> assertThat(client.leases().inNamespace(here).withName("fleets").get().getSpec()
+        eventuallyIgnoringExceptions(() -> assertThat(client.leases().inNamespace(here).withName("fleets").get().getSpec()
                 .getHolderIdentity()).isEqualTo("first"));
         Operator second = start("second");
         try {
@@ -86,7 +88,7 @@ class FleetOperatorTest {
             seen("second", true, "eve");
 
             client.resources(Fleet.class).inNamespace(here).withName("f").delete();
-            eventually(() -> {
+            eventuallyIgnoringExceptions(() -> {
                 assertThat(client.resources(Fleet.class).inNamespace(here).withName("f").get()).isNull();
                 assertThat(client.configMaps().inNamespace(here).withName("f-eve").get()).isNull();
                 assertThat(client.serviceAccounts().inNamespace(here).withName("f-harbour").get()).isNull();

@@ -1,6 +1,6 @@
 package dev.highlander.compatibility.rounds;
 
-import static dev.highlander.compatibility.RunningCluster.eventually;
+import static dev.highlander.testsupport.Waits.eventuallyIgnoringExceptions;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.bench.election.Child;
@@ -84,7 +84,7 @@ class ShardedOperatorTest {
 
     /** All objects are changed, and these replicas, and no others, answer them all. */
     private void allAnsweredBy(Changes changes, String... names) {
-        eventually(() -> {
+        eventuallyIgnoringExceptions(() -> {
             assertThat(owners()).containsExactlyInAnyOrder(names);
             active.clear();
             changes.all();
@@ -93,7 +93,7 @@ class ShardedOperatorTest {
         });
         // Later ones are always under way.
         long until = InstantSource.system().millis();
-        eventually(() -> assertThat(witness.waits(0, until, 0).unanswered()).isZero());
+        eventuallyIgnoringExceptions(() -> assertThat(witness.waits(0, until, 0).unanswered()).isZero());
     }
 
     private List<String> owners() {

@@ -1,6 +1,6 @@
 package dev.highlander.compatibility.site;
 
-import static dev.highlander.compatibility.RunningCluster.eventually;
+import static dev.highlander.testsupport.Waits.eventuallyIgnoringExceptions;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.compatibility.RunningCluster;
@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /** An operator of Java Operator SDK does on our control plane what it does on Kubernetes. */
 @Timeout(120)
 @ExtendWith(SharedCluster.class)
+@Tag("integration")
 class SiteOperatorTest {
     private final RunningCluster cluster;
     private final KubernetesClient client;
@@ -65,7 +67,7 @@ class SiteOperatorTest {
         spec.text = text;
         site.setSpec(spec);
         client.resource(site).create();
-        eventually(() -> assertThat(site(name).getStatus().ready).isEqualTo(1));
+        eventuallyIgnoringExceptions(() -> assertThat(site(name).getStatus().ready).isEqualTo(1));
     }
 
     private Site site(String name) {
@@ -87,7 +89,7 @@ class SiteOperatorTest {
     @Test
     void aSiteBecomesItsObjectsFollowsItsChangesAndTellsItsStatus() {
         make("one", "hello");
-        eventually(() -> assertThat(front("one").getSpec().getClusterIP()).isNotEmpty());
+        eventuallyIgnoringExceptions(() -> assertThat(front("one").getSpec().getClusterIP()).isNotEmpty());
         assertThat(page("one").getMetadata().getOwnerReferences()).singleElement()
                 .satisfies(owner -> assertThat(owner.getKind()).isEqualTo("Site"));
 
@@ -96,7 +98,7 @@ class SiteOperatorTest {
             site.getSpec().replicas = 2;
             return site;
         });
-        eventually(() -> assertThat(site("one").getStatus()).satisfies(status -> {
+        eventuallyIgnoringExceptions(() -> assertThat(site("one").getStatus()).satisfies(status -> {
             assertThat(status.text).isEqualTo("goodbye");
             assertThat(status.ready).isEqualTo(2);
         }));
@@ -107,7 +109,7 @@ class SiteOperatorTest {
         make("kept", "mine");
         client.configMaps().inNamespace(here).withName("kept-page").edit(page -> new ConfigMapBuilder(page)
                 .editMetadata().addToLabels("team", "other").endMetadata().addToData("text", "yours").build());
-        eventually(() -> assertThat(page("kept").getData()).containsEntry("text", "mine"));
+        eventuallyIgnoringExceptions(() -> assertThat(page("kept").getData()).containsEntry("text", "mine"));
         assertThat(page("kept").getMetadata().getLabels()).containsEntry("team", "other");
     }
 
@@ -120,11 +122,11 @@ class SiteOperatorTest {
             site.getSpec().secret = "key";
             return site;
         });
-        eventually(() -> assertThat(secretVersion("safe")).isNotEqualTo("none"));
+        eventuallyIgnoringExceptions(() -> assertThat(secretVersion("safe")).isNotEqualTo("none"));
         String before = secretVersion("safe");
         client.secrets().inNamespace(here).withName("key").edit(secret -> new SecretBuilder(secret)
                 .addToStringData("k", "2").build());
-        eventually(() -> assertThat(secretVersion("safe")).isNotEqualTo(before));
+        eventuallyIgnoringExceptions(() -> assertThat(secretVersion("safe")).isNotEqualTo(before));
     }
 
     private String secretVersion(String name) {
@@ -137,8 +139,8 @@ class SiteOperatorTest {
         make("same", "text");
         make("changed", "before");
         make("robbed", "text");
-        eventually(() -> assertThat(front("same")).isNotNull());
-        eventually(() -> assertThat(front("robbed")).isNotNull());
+        eventuallyIgnoringExceptions(() -> assertThat(front("same")).isNotNull());
+        eventuallyIgnoringExceptions(() -> assertThat(front("robbed")).isNotNull());
         operator.stop();
         List<String> versions = versions("same");
         client.resources(Site.class).inNamespace(here).withName("changed").edit(site -> {
@@ -148,8 +150,8 @@ class SiteOperatorTest {
         client.services().inNamespace(here).withName("robbed").delete();
 
         start();
-        eventually(() -> assertThat(site("changed").getStatus().text).isEqualTo("after"));
-        eventually(() -> assertThat(front("robbed").getMetadata().getDeletionTimestamp()).isNull());
+        eventuallyIgnoringExceptions(() -> assertThat(site("changed").getStatus().text).isEqualTo("after"));
+        eventuallyIgnoringExceptions(() -> assertThat(front("robbed").getMetadata().getDeletionTimestamp()).isNull());
         assertThat(versions("same")).isEqualTo(versions);
     }
 
@@ -163,9 +165,9 @@ class SiteOperatorTest {
         make("gone", "text");
         assertThat(site("gone").getMetadata().getFinalizers()).containsExactly("web.example.com/announced");
         client.resources(Site.class).inNamespace(here).withName("gone").delete();
-        eventually(() -> assertThat(client.resources(Site.class).inNamespace(here).withName("gone").get()).isNull());
+        eventuallyIgnoringExceptions(() -> assertThat(client.resources(Site.class).inNamespace(here).withName("gone").get()).isNull());
         assertThat(reconciler.farewells).contains("gone");
-        eventually(() -> {
+        eventuallyIgnoringExceptions(() -> {
             assertThat(client.configMaps().inNamespace(here).withName("gone-page").get()).isNull();
             assertThat(client.apps().deployments().inNamespace(here).withName("gone").get()).isNull();
             assertThat(client.pods().inNamespace(here).withLabel("site", "gone").list().getItems()).isEmpty();
@@ -179,7 +181,7 @@ class SiteOperatorTest {
         client.resources(Site.class).inNamespace(here).withName("late").delete();
         assertThat(site("late").getMetadata().getDeletionTimestamp()).isNotNull();
         start();
-        eventually(() -> assertThat(client.resources(Site.class).inNamespace(here).withName("late").get()).isNull());
+        eventuallyIgnoringExceptions(() -> assertThat(client.resources(Site.class).inNamespace(here).withName("late").get()).isNull());
         assertThat(reconciler.farewells).contains("late");
     }
 }

@@ -8,26 +8,25 @@ import dev.highlander.ownership.Epoch;
 import dev.highlander.ownership.Fence;
 import dev.highlander.ownership.Ownership;
 import dev.highlander.ownership.StaleEpochException;
+import dev.highlander.testsupport.server.RedisServer;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisCommandExecutionException;
 import io.lettuce.core.ScriptOutputType;
 import io.lettuce.core.api.StatefulRedisConnection;
-import java.io.IOException;
-import java.net.ServerSocket;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import redis.embedded.RedisServer;
 
 /** On a real Redis, through Lettuce. */
 @SuppressWarnings("NullAway.Init") // set before all tests
+@Tag("integration")
 class RedisFenceTest extends FenceContract {
     private static final String SET = RedisFence.guarded("return redis.call('SET', KEYS[2], ARGV[2])");
     private static final String REPORT = "report:{tenant/default}";
 
-    private static RedisServer server;
     private static RedisClient client;
     private static StatefulRedisConnection<String, String> connection;
 
@@ -35,18 +34,14 @@ class RedisFenceTest extends FenceContract {
             ScriptOutputType.MULTI, keys.toArray(String[]::new), values.toArray(String[]::new)));
 
     @BeforeAll
-    static void start() throws IOException {
-        int port = freePort();
-        server = RedisServer.newRedisServer().port(port).setting("save ''").build();
-        server.start();
-        client = RedisClient.create("redis://127.0.0.1:" + port);
+    static void start() {
+        client = RedisClient.create(RedisServer.shared().uri());
         connection = client.connect();
     }
 
     @AfterAll
-    static void stop() throws IOException {
+    static void stop() {
         client.shutdown();
-        server.stop();
     }
 
     @BeforeEach
@@ -98,12 +93,6 @@ class RedisFenceTest extends FenceContract {
         assertThat(connection.sync().ttl("highlander:fence:{tenant/default}")).isEqualTo(-1);
         assertThat(connection.sync().hgetall("highlander:fence:{tenant/default}"))
                 .containsEntry("epoch", "3").containsEntry("holder", "ann#1");
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0)) {
-            return socket.getLocalPort();
-        }
     }
 
     private static void set(List<String> keys, List<String> values) {

@@ -10,8 +10,7 @@ import dev.highlander.ownership.Epoch;
 import dev.highlander.ownership.Fence;
 import dev.highlander.ownership.HolderId;
 import dev.highlander.ownership.Ownership;
-import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
-import java.io.IOException;
+import dev.highlander.testsupport.server.PostgresServer;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -20,29 +19,25 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import javax.sql.DataSource;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.postgresql.ds.PGSimpleDataSource;
 
 /** On a real PostgreSQL. */
 @SuppressWarnings("NullAway.Init") // set before all tests
+@Tag("integration")
 class SqlFenceTest extends FenceContract {
-    private static EmbeddedPostgres server;
-    private static DataSource database;
+    private static PGSimpleDataSource database;
 
     private SqlFence fence;
 
     @BeforeAll
-    static void start() throws IOException {
-        server = EmbeddedPostgres.start();
-        database = server.getPostgresDatabase();
-    }
-
-    @AfterAll
-    static void stop() throws IOException {
-        server.close();
+    static void start() {
+        PostgresServer server = PostgresServer.shared();
+        database = new PGSimpleDataSource();
+        database.setUrl(server.jdbcUrl(server.emptyDatabase()));
     }
 
     @BeforeEach
@@ -86,7 +81,10 @@ class SqlFenceTest extends FenceContract {
     @Test
     void aRoleThatMayNotCreateTheTableIsToldTheStatement() throws Exception {
         execute("create role clerk login");
-        SqlFence limited = SqlFence.in(server.getDatabase("clerk", "postgres"), "other_fence", Runnable::run);
+        PGSimpleDataSource asClerk = new PGSimpleDataSource();
+        asClerk.setUrl(database.getUrl());
+        asClerk.setUser("clerk");
+        SqlFence limited = SqlFence.in(asClerk, "other_fence", Runnable::run);
 
         assertThatThrownBy(
                 () -> limited.raise(LEASE, HolderId.of("ann", "1"), new Epoch(1)).toCompletableFuture().join())

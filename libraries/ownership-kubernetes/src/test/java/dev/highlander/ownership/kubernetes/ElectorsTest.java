@@ -15,9 +15,11 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Electors over this store, as programs use them. */
+@Tag("integration")
 class ElectorsTest {
     private static final Duration TTL = Duration.ofSeconds(15);
 

@@ -20,6 +20,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.Test;
  *
  * <p>Time is the test's: it passes in small steps while the requests are real, so nothing here depends on the machine's speed.
  */
+@Tag("integration")
 class KnownFaultsTest {
     private static final Duration TTL = Duration.ofSeconds(15);
     private static final String LEASE = "leader";
@@ -122,8 +124,7 @@ class KnownFaultsTest {
             passUntil(() -> first.isOwner() || second.isOwner());
             Candidate owner = first.isOwner() ? first : second;
             Candidate next = first.isOwner() ? second : first;
-            var handedOver = owner.elector().handOver();
-            passUntil(() -> handedOver.toCompletableFuture().isDone() && next.isOwner());
+            handOver(owner, next);
         }
         assertThat(spec().getLeaseTransitions()).isGreaterThanOrEqualTo(7);
     }
@@ -159,10 +160,7 @@ class KnownFaultsTest {
 
         assertThat(first.losses).containsExactly(Loss.HANDED_OVER);
         passUntil(() -> first.elector().status().state() == ElectorState.WAITING);
-        // Who has handed over stands aside for a moment, longer for a named successor.
-        pass(Duration.ofSeconds(5));
-        var back = second.elector().handOver();
-        passUntil(() -> back.toCompletableFuture().isDone() && first.isOwner());
+        handOver(second, first);
         assertThat(first.gains).hasSizeGreaterThanOrEqualTo(2);
     }
 
@@ -209,14 +207,29 @@ class KnownFaultsTest {
         return new Candidate(ElectorConfig.builder(LEASE, name).ttl(TTL).build(), store, time, all);
     }
 
+    /**
+     * Hands over to no one in particular. The former owner competes again after a second, so the clock is slowed until that second
+     * outlasts the successor's real requests.
+     */
+    private void handOver(Candidate owner, Candidate successor) {
+        // The successor may still be holding back after a hand-over of its own, which takes longer if it named someone.
+        pass(Duration.ofSeconds(5));
+        var handedOver = owner.elector().handOver();
+        passUntil(Duration.ofNanos(500_000), () -> handedOver.toCompletableFuture().isDone() && successor.isOwner());
+    }
+
     /** Lets time pass until something has come true. */
     private void passUntil(Callable<Boolean> condition) {
+        passUntil(Duration.ofMillis(20), condition);
+    }
+
+    private void passUntil(Duration step, Callable<Boolean> condition) {
         await().atMost(Duration.ofMinutes(2)).pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(2))
                 .until(() -> {
                     if (condition.call()) {
                         return true;
                     }
-                    time.pass(Duration.ofMillis(20));
+                    time.pass(step);
                     return false;
                 });
     }

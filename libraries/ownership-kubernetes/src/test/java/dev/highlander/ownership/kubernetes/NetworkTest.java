@@ -26,9 +26,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Over TLS, through a network that is slow, cut, half open, and back. */
+@Tag("integration")
 class NetworkTest {
     private static final Duration TTL = Duration.ofSeconds(15);
 

@@ -6,8 +6,10 @@ import dev.highlander.testkit.ManualTime;
 import java.io.IOException;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 
 /** The contract, over TLS and HTTP/2 with the JDK's client. */
+@Tag("integration")
 class TlsKubernetesLeaseStoreTest extends LeaseStoreContract {
     private final World world = new World();
     private final ManualTime time = new ManualTime();

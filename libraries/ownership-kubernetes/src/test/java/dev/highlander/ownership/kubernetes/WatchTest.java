@@ -18,9 +18,11 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Wake-ups and observations by the one watch. */
+@Tag("integration")
 class WatchTest {
     private static final Duration TTL = Duration.ofSeconds(15);
 

@@ -14,6 +14,7 @@ import dev.highlander.ownership.LeaseAnswer;
 import dev.highlander.ownership.LeaseName;
 import dev.highlander.ownership.LeaseStoreException;
 import dev.highlander.ownership.time.SystemTime;
+import dev.highlander.testsupport.server.MariaDbServer;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -27,11 +28,13 @@ import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The contracts on a real MariaDB. Time passes by moving the rows' expiry back, except in the test of the server's clock. */
 @SuppressWarnings("NullAway.Init") // set before all tests
+@Tag("integration")
 class MySqlLeaseStoreTest extends JdbcLeaseStoreContract {
     private static final HolderId ANN = HolderId.of("ann", "1");
     private static final HolderId BOB = HolderId.of("bob", "1");

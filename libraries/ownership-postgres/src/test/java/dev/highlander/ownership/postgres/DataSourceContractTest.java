@@ -21,9 +21,11 @@ import java.util.List;
 import java.util.SplittableRandom;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The contracts on an application's pool, where the store has a fast path. Time passes by moving the rows' expiry back. */
+@Tag("integration")
 class DataSourceContractTest extends JdbcLeaseStoreContract {
     private static final String database = Server.shared().database();
     private static final String url = "jdbc:postgresql://127.0.0.1:" + Server.shared().port() + "/" + database

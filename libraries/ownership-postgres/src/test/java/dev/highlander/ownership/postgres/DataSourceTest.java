@@ -21,9 +21,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The store on an application's pool of one connection, with settings that do not suit it. */
+@Tag("integration")
 class DataSourceTest {
     private static final LeaseName LEASE = LeaseName.of("tenant/default");
     private static final HolderId ANN = HolderId.of("ann", "1");

@@ -14,9 +14,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A Go controller beside ours in the same table, played by the statements it sends. */
+@Tag("integration")
 class GoControllerTest {
     private static final Duration TTL = ofSeconds(30);
     private static final String KEY = "highlander-leader-lock:default";

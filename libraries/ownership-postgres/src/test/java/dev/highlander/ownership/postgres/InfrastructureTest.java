@@ -9,18 +9,20 @@ import dev.highlander.ownership.HolderId;
 import dev.highlander.ownership.LeaseAnswer;
 import dev.highlander.ownership.LeaseName;
 import dev.highlander.ownership.LeaseStoreException;
-import dev.highlander.ownership.server.AbsentStandby;
-import dev.highlander.ownership.server.PgBouncer;
+import dev.highlander.testsupport.server.AbsentStandby;
+import dev.highlander.testsupport.server.PgBouncer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A standby that is away, connections that die in silence, and a pooler. */
+@Tag("integration")
 class InfrastructureTest {
     private static final LeaseName LEASE = LeaseName.of("a");
     private static final HolderId ANN = HolderId.of("ann", "1");

@@ -15,8 +15,10 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("integration")
 class ManyLeasesTest {
     private static final Duration TTL = Duration.ofMinutes(5);
     private static final HolderId ANN = HolderId.of("ann", "1");

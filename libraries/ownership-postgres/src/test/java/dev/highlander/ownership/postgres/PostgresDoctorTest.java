@@ -5,13 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.highlander.ownership.LeaseName;
 import dev.highlander.ownership.postgres.PostgresDoctor.Finding;
 import dev.highlander.ownership.postgres.PostgresDoctor.Severity;
-import dev.highlander.ownership.server.AbsentStandby;
+import dev.highlander.testsupport.server.AbsentStandby;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("integration")
 class PostgresDoctorTest {
     private final Server server = Server.shared();
     private final String database = server.database();

@@ -18,9 +18,11 @@ import dev.highlander.ownership.Surroundings;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Electors on two stores of one database. */
+@Tag("integration")
 class PostgresElectorTest {
     private static final LeaseName LEASE = LeaseName.of("tenant/default");
 

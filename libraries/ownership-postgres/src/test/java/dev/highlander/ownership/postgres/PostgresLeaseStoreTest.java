@@ -15,9 +15,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What every store must do, on the real server. */
+@Tag("integration")
 class PostgresLeaseStoreTest extends LeaseStoreContract {
     private static final String database = Server.shared().database();
     private static final PostgresLeaseStore store = Server.shared().open(database);

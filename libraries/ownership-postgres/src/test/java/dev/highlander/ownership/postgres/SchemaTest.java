@@ -14,8 +14,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.flywaydb.core.Flyway;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("integration")
 class SchemaTest {
     private static final LeaseName LEASE = LeaseName.of("tenant/default");
     private static final HolderId ANN = HolderId.of("ann", "1");

@@ -7,9 +7,11 @@ import dev.highlander.ownership.LeaseAnswer;
 import dev.highlander.ownership.LeaseName;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Which schema the tables are in when none is configured. */
+@Tag("integration")
 class SearchPathTest {
     private static final LeaseName LEASE = LeaseName.of("a");
 

@@ -2,10 +2,8 @@ package dev.highlander.ownership.postgres;
 
 import static org.awaitility.Awaitility.await;
 
-import dev.highlander.ownership.server.PostgresServer;
 import dev.highlander.ownership.time.SystemTime;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import dev.highlander.testsupport.server.PostgresServer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -21,24 +19,20 @@ final class Server extends PostgresServer {
     static final SystemTime TIME = new SystemTime("test-timer");
     private static @Nullable Server shared;
 
-    private Server(@Nullable Path data) throws IOException {
+    private Server(@Nullable Path data) {
         super(data, Map.of());
     }
 
     /** The server that all tests share which don't disturb it. */
-    static synchronized Server shared() {
+    public static synchronized Server shared() {
         if (shared == null) {
-            try {
-                shared = new Server(null);
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
+            shared = new Server(null);
         }
         return shared;
     }
 
     /** A server of its own. */
-    static Server in(Path data) throws IOException {
+    static Server in(Path data) {
         return new Server(data.resolve("data"));
     }
 

@@ -23,11 +23,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 /** The death of a process, and everything that must not be taken for it. */
+@Tag("integration")
 class SessionTest {
     private static final OwnershipListener QUIET = new OwnershipListener() {
         @Override

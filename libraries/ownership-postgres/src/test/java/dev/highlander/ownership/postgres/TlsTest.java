@@ -20,11 +20,13 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Certificates and keys as OpenSSL makes them and libpq takes them. */
 @SuppressWarnings("NullAway.Init") // set before all tests
+@Tag("integration")
 class TlsTest {
     @TempDir
     static Path folder;

@@ -25,10 +25,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A database that is slow, away, read-only or closed to us. */
+@Tag("integration")
 class TroubleTest {
     private static final LeaseName LEASE = LeaseName.of("tenant/default");
     private static final HolderId ANN = HolderId.of("ann", "1");

@@ -2,20 +2,22 @@ package dev.highlander.ownership.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.highlander.ownership.raft.tls.LogOf;
 import dev.highlander.ownership.raft.election.ElectionLog;
 import dev.highlander.ownership.raft.election.LeadershipSigns;
+import dev.highlander.ownership.raft.tls.LogOf;
 import dev.highlander.ownership.time.SystemTime;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 /** What real nodes tell of their elections. */
+@Tag("integration")
 class ElectionLogTest {
     @TempDir
     @SuppressWarnings("NullAway.Init") // filled by JUnit

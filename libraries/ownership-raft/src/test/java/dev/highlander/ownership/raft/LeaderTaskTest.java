@@ -18,9 +18,11 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What becomes of a leader's task that ends, by a clock that the test moves. */
+@Tag("integration")
 class LeaderTaskTest {
     private static final Duration BOUND = Duration.ofSeconds(30);
     /** Long enough that no test ends it by letting the time pass in small steps: it is renewed on the way. */

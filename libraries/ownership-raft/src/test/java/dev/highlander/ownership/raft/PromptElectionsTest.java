@@ -13,12 +13,14 @@ import java.util.List;
 import java.util.Map;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.LoggerFactory;
 
+@Tag("integration")
 class PromptElectionsTest {
     /** Ends of logs are written as term:index; {@code others} as name=term:index. */
     @ParameterizedTest

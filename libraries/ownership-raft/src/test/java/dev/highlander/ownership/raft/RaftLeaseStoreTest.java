@@ -16,10 +16,12 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The contract on three nodes, and what is Raft's own. Leases expire by the test's clock; the nodes themselves live in real time. */
+@Tag("integration")
 class RaftLeaseStoreTest extends LeaseStoreContract {
     @TempDir
     @SuppressWarnings("NullAway.Init") // filled by JUnit

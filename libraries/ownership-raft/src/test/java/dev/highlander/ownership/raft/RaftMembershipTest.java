@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Who comes, goes, forgets and comes back. */
+@Tag("integration")
 class RaftMembershipTest {
     @TempDir
     @SuppressWarnings("NullAway.Init") // filled by JUnit

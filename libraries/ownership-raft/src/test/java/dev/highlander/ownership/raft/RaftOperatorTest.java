@@ -3,16 +3,14 @@ package dev.highlander.ownership.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.highlander.testsupport.Ports;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The program in {@code examples/raft-operator}, three times, each in a process of its own. */
+@Tag("integration")
 class RaftOperatorTest {
     private static final Duration BOUND = Duration.ofSeconds(90);
     private static final Pattern ACTED = Pattern
@@ -90,7 +89,7 @@ class RaftOperatorTest {
     @Test
     void oneAloneRunsInPlainTextIfItIsTold() throws Exception {
         compile();
-        int port = ports(1).getFirst();
+        int port = Ports.next(1).getFirst();
         start("a", Map.of("HIGHLANDER_RAFT_MEMBERS", "a=127.0.0.1:" + port, "HIGHLANDER_RAFT_INSECURE", "true",
                 "HIGHLANDER_RAFT_BIND", "127.0.0.1"));
 
@@ -128,21 +127,9 @@ class RaftOperatorTest {
     }
 
     private static String members() throws IOException {
-        List<Integer> ports = ports(3);
+        List<Integer> ports = Ports.next(3);
         return List.of("a", "b", "c").stream()
                 .map(id -> id + "=127.0.0.1:" + ports.get(id.charAt(0) - 'a')).collect(Collectors.joining(","));
-    }
-
-    private static List<Integer> ports(int count) throws IOException {
-        List<ServerSocket> sockets = new ArrayList<>();
-        for (int i = 0; i < count; i++) {
-            sockets.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
-        }
-        List<Integer> ports = sockets.stream().map(ServerSocket::getLocalPort).toList();
-        for (ServerSocket socket : sockets) {
-            socket.close();
-        }
-        return ports;
     }
 
     private void compile() throws IOException {

@@ -14,10 +14,12 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes that read version 1, and nodes that also read batches. */
+@Tag("integration")
 class RollingUpgradeTest {
     private static final int OLD = CommandCodec.OLDEST;
     private static final int NEW = CommandCodec.BATCHES;

@@ -3,9 +3,8 @@ package dev.highlander.ownership.raft;
 import dev.highlander.ownership.raft.membership.Discovery;
 import dev.highlander.ownership.raft.state.CommandCodec;
 import dev.highlander.ownership.time.TimeSource;
+import dev.highlander.testsupport.Ports;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -49,22 +48,10 @@ final class TestGroup implements AutoCloseable {
         this.time = time;
         this.authority = new TestAuthority("test authority");
         this.known = count;
-        List<Integer> ports = ports(count);
+        List<Integer> ports = Ports.next(count);
         for (int i = 0; i < count; i++) {
             members.add(new RaftMember("n" + i, "127.0.0.1", ports.get(i)));
         }
-    }
-
-    private static List<Integer> ports(int count) throws IOException {
-        List<ServerSocket> sockets = new ArrayList<>();
-        for (int i = 0; i < count; i++) {
-            sockets.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
-        }
-        List<Integer> ports = sockets.stream().map(ServerSocket::getLocalPort).toList();
-        for (ServerSocket socket : sockets) {
-            socket.close();
-        }
-        return ports;
     }
 
     /** Who is started from now on knows only so many members. */

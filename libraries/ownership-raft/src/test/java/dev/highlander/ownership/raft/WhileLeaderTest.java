@@ -9,10 +9,12 @@ import java.nio.file.Path;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A task that runs where the leader is, on real nodes. */
+@Tag("integration")
 class WhileLeaderTest {
     @TempDir
     @SuppressWarnings("NullAway.Init") // filled by JUnit

@@ -10,6 +10,7 @@ import dev.highlander.ownership.LeaseName;
 import dev.highlander.ownership.LeaseRequest;
 import dev.highlander.ownership.LeaseStore;
 import dev.highlander.ownership.time.SystemTime;
+import dev.highlander.testsupport.server.RedisServer;
 import io.lettuce.core.ScriptOutputType;
 import io.lettuce.core.SetArgs;
 import java.nio.file.Path;
@@ -20,10 +21,12 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A raw client plays k8-highlander's Go controller, which knows only the lock's key: each keeps the other out. */
+@Tag("integration")
 class GoControllerTest {
     /** As a Go controller writes it. */
     private static final String RECORDED = """
@@ -48,7 +51,7 @@ class GoControllerTest {
     static Path folder;
 
     @SuppressWarnings("NullAway.Init") // filled before every test
-    private static RedisProcess server;
+    private static RedisServer server;
 
     private final SystemTime time = new SystemTime("test-time");
     private final LeaseStore store = RedisLeaseStore
@@ -61,7 +64,7 @@ class GoControllerTest {
 
     @BeforeAll
     static void start() {
-        server = RedisProcess.start(folder);
+        server = RedisServer.start(folder);
     }
 
     @AfterAll

@@ -11,6 +11,8 @@ import dev.highlander.ownership.LeaseAnswer;
 import dev.highlander.ownership.LeaseName;
 import dev.highlander.ownership.LeaseRequest;
 import dev.highlander.ownership.time.SystemTime;
+import dev.highlander.testsupport.Ports;
+import dev.highlander.testsupport.server.RedisServer;
 import io.lettuce.core.SetArgs;
 import io.lettuce.core.codec.StringCodec;
 import io.lettuce.core.output.StatusOutput;
@@ -31,10 +33,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Users, passwords and certificates. */
+@Tag("integration")
 class RedisAccessTest {
     private static final Duration LONG = Duration.ofSeconds(30);
     private static final Duration TTL = Duration.ofSeconds(20);
@@ -55,7 +59,7 @@ class RedisAccessTest {
     @Test
     void aUserWithTheDocumentedRightsCanDoEverythingAndNothingElse() throws IOException {
         String rules = documentedRules();
-        try (RedisProcess server = RedisProcess.start(folder)) {
+        try (RedisServer server = RedisServer.start(folder)) {
             server.raw(raw -> raw.dispatch(CommandType.ACL,
                     new StatusOutput<>(StringCodec.UTF8),
                     new CommandArgs<>(StringCodec.UTF8).add("SETUSER")
@@ -94,7 +98,7 @@ class RedisAccessTest {
 
     @Test
     void aWrongPasswordIsSaidClearlyAndNotRepeated() {
-        try (RedisProcess server = RedisProcess.start(folder, "--requirepass", "right")) {
+        try (RedisServer server = RedisServer.start(folder, "--requirepass", "right")) {
             RedisLeaseStoreConfig wrong = RedisLeaseStoreConfig
                     .of("redis://:hidden-word@127.0.0.1:" + server.port());
             try (RedisLeaseStore store = RedisLeaseStore.open(wrong, time)) {
@@ -119,7 +123,7 @@ class RedisAccessTest {
 
     @Test
     void aPasswordThatIsMissingIsSaid() {
-        try (RedisProcess server = RedisProcess.start(folder, "--requirepass", "right");
+        try (RedisServer server = RedisServer.start(folder, "--requirepass", "right");
                 RedisLeaseStore store = RedisLeaseStore.open(RedisLeaseStoreConfig.of(server.uri()), time)) {
             CompletionStage<?> answer = store.read(lease);
             assertThatThrownBy(() -> Waiting.getOrThrow(answer)).hasMessageContaining("NOAUTH");
@@ -131,8 +135,8 @@ class RedisAccessTest {
         Path certificate = folder.resolve("cert.pem");
         Path key = folder.resolve("key.pem");
         makeCertificate(certificate, key, "ip:127.0.0.1");
-        int port = RedisProcess.freePort();
-        try (RedisProcess ignored = serverWithTls(port, certificate, key)) {
+        int port = Ports.next();
+        try (RedisServer ignored = serverWithTls(port, certificate, key)) {
             String uri = "rediss://127.0.0.1:" + port;
             try (RedisLeaseStore store = RedisLeaseStore.open(forSlowHandshake(uri)
                     .trustedCertificates(certificate).clientCertificate(certificate, key).build(), time)) {
@@ -149,8 +153,8 @@ class RedisAccessTest {
         Path certificate = folder.resolve("cert.pem");
         Path key = folder.resolve("key.pem");
         makeCertificate(certificate, key, "dns:elsewhere.example");
-        int port = RedisProcess.freePort();
-        try (RedisProcess ignored = serverWithTls(port, certificate, key)) {
+        int port = Ports.next();
+        try (RedisServer ignored = serverWithTls(port, certificate, key)) {
             RedisLeaseStoreConfig.Builder config = forSlowHandshake("rediss://127.0.0.1:" + port)
                     .trustedCertificates(certificate).clientCertificate(certificate, key);
             refused(RedisLeaseStoreConfig.builder("rediss://127.0.0.1:" + port).trustedCertificates(certificate)
@@ -190,9 +194,9 @@ class RedisAccessTest {
         }
     }
 
-    private RedisProcess serverWithTls(int port, Path certificate, Path key) {
-        assumeTrue(RedisProcess.knowsTls(folder), "this redis-server is built without TLS");
-        return RedisProcess.startEncrypted(port, folder, "--tls-cert-file", certificate.toString(), "--tls-key-file",
+    private RedisServer serverWithTls(int port, Path certificate, Path key) {
+        assumeTrue(RedisServer.knowsTls(folder), "this redis-server is built without TLS");
+        return RedisServer.startEncrypted(port, folder, "--tls-cert-file", certificate.toString(), "--tls-key-file",
                 key.toString(), "--tls-ca-cert-file", certificate.toString());
     }
 

@@ -12,6 +12,7 @@ import dev.highlander.ownership.LeaseRequest;
 import dev.highlander.ownership.LeaseStore;
 import dev.highlander.ownership.LeaseStoreContract;
 import dev.highlander.ownership.time.SystemTime;
+import dev.highlander.testsupport.server.RedisServer;
 import io.lettuce.core.cluster.SlotHash;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,10 +24,12 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The contract on a cluster of three primaries and a replica, and what a cluster does besides. */
+@Tag("integration")
 class RedisClusterTest extends LeaseStoreContract {
     private static final Duration LONG = Duration.ofSeconds(60);
     private static final int SLOTS = 16384;
@@ -35,7 +38,7 @@ class RedisClusterTest extends LeaseStoreContract {
     @SuppressWarnings("NullAway.Init") // filled by JUnit
     static Path folder;
 
-    private static final List<RedisProcess> nodes = new ArrayList<>();
+    private static final List<RedisServer> nodes = new ArrayList<>();
 
     private final SystemTime time = new SystemTime("test-time");
     private final RedisLeaseStore store = RedisLeaseStore.open(
@@ -48,7 +51,7 @@ class RedisClusterTest extends LeaseStoreContract {
     @BeforeAll
     static void start() {
         for (int i = 0; i < 4; i++) {
-            nodes.add(RedisProcess.startNode(folder));
+            nodes.add(RedisServer.startNode(folder));
         }
         for (int i = 0; i < 3; i++) {
             int first = SLOTS * i / 3;
@@ -68,7 +71,7 @@ class RedisClusterTest extends LeaseStoreContract {
 
     @AfterAll
     static void stop() {
-        nodes.forEach(RedisProcess::close);
+        nodes.forEach(RedisServer::close);
         nodes.clear();
     }
 

@@ -11,6 +11,7 @@ import dev.highlander.ownership.Ownership;
 import dev.highlander.ownership.OwnershipListener;
 import dev.highlander.ownership.Surroundings;
 import dev.highlander.ownership.time.SystemTime;
+import dev.highlander.testsupport.server.RedisServer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Electors of two processes, as far as the store can tell: each has a store of its own. */
+@Tag("integration")
 class RedisElectorTest {
     private static final Duration LONG = Duration.ofSeconds(60);
 
@@ -31,7 +33,7 @@ class RedisElectorTest {
     @Test
     void ownershipGoesBackAndForthAndEachTakesOverByTheWakeUp() throws Exception {
         LocalFence fence = new LocalFence();
-        try (RedisProcess server = RedisProcess.start(folder);
+        try (RedisServer server = RedisServer.start(folder);
                 SystemTime time = new SystemTime("test-time");
                 RedisLeaseStore one = RedisLeaseStore.open(RedisLeaseStoreConfig.of(server.uri()), time);
                 RedisLeaseStore other = RedisLeaseStore.open(RedisLeaseStoreConfig.of(server.uri()), time);
@@ -62,7 +64,7 @@ class RedisElectorTest {
     @Tag("long")
     void tenThousandElectorsLiveOnOneStoreAndAreRenewedTogether() {
         int count = 10_000;
-        try (RedisProcess server = RedisProcess.start(folder);
+        try (RedisServer server = RedisServer.start(folder);
                 SystemTime time = new SystemTime("test-time");
                 RedisLeaseStore store = RedisLeaseStore.open(RedisLeaseStoreConfig.builder(server.uri())
                         .commandTimeout(Duration.ofSeconds(8)).build(), time)) {
@@ -100,7 +102,7 @@ class RedisElectorTest {
         };
     }
 
-    private static long calls(RedisProcess server) {
+    private static long calls(RedisServer server) {
         return server.raw(raw -> raw.info("commandstats")).lines().filter(line -> line.startsWith("cmdstat_eval"))
                 .mapToLong(line -> Long.parseLong(line.replaceAll("[^:]*:calls=(\\d+),.*", "$1"))).sum();
     }

@@ -10,6 +10,7 @@ import dev.highlander.ownership.LeaseAnswer;
 import dev.highlander.ownership.LeaseName;
 import dev.highlander.ownership.LeaseStoreException;
 import dev.highlander.ownership.time.SystemTime;
+import dev.highlander.testsupport.server.RedisServer;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.cluster.SlotHash;
 import io.lettuce.core.codec.StringCodec;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A primary dies and its replica takes its place, by sentinels and in a cluster. */
+@Tag("integration")
 class RedisFailoverTest {
     private static final Duration LONG = Duration.ofSeconds(60);
     private static final Duration TTL = Duration.ofMinutes(5);
@@ -39,23 +41,23 @@ class RedisFailoverTest {
     Path folder;
 
     private final SystemTime time = new SystemTime("test-time");
-    private final List<RedisProcess> servers = new ArrayList<>();
+    private final List<RedisServer> servers = new ArrayList<>();
     private final LeaseName lease = LeaseName.of("highlander-leader-lock:default");
     private final HolderId ann = HolderId.of("ann", "1");
     private final HolderId bob = HolderId.of("bob", "1");
 
     @AfterEach
     void close() {
-        servers.forEach(RedisProcess::close);
+        servers.forEach(RedisServer::close);
         time.close();
     }
 
     @Test
     void sentinelsNameTheNewPrimaryAndLeaseEpochAndWakeUpsAreThere() {
-        RedisProcess primary = started(RedisProcess.start(folder));
-        RedisProcess replica = started(
-                RedisProcess.start(folder, "--replicaof", "127.0.0.1", Integer.toString(primary.port())));
-        RedisProcess sentinel = started(RedisProcess.startSentinel(folder, primary.port()));
+        RedisServer primary = started(RedisServer.start(folder));
+        RedisServer replica = started(
+                RedisServer.start(folder, "--replicaof", "127.0.0.1", Integer.toString(primary.port())));
+        RedisServer sentinel = started(RedisServer.startSentinel(folder, primary.port()));
         awaitReplication(replica);
         String uri = "redis-sentinel://127.0.0.1:" + sentinel.port() + "#main";
         try (RedisLeaseStore store = RedisLeaseStore.open(RedisLeaseStoreConfig.builder(uri).replicas(1).build(),
@@ -72,7 +74,7 @@ class RedisFailoverTest {
 
     @Test
     void inAClusterTheReplicaTakesTheSlotsAndLeaseEpochAndWakeUpsAreThere() {
-        List<RedisProcess> nodes = IntStream.range(0, 4).mapToObj(ignored -> started(RedisProcess.startNode(folder)))
+        List<RedisServer> nodes = IntStream.range(0, 4).mapToObj(ignored -> started(RedisServer.startNode(folder)))
                 .toList();
         for (int i = 0; i < 3; i++) {
             int[] slots = IntStream.range(16384 * i / 3, 16384 * (i + 1) / 3).toArray();
@@ -99,8 +101,8 @@ class RedisFailoverTest {
 
     @Test
     void afterARoleSwapBehindOneAddressTheStoreLeavesTheOldPrimary() throws IOException {
-        RedisProcess first = started(RedisProcess.start(folder, "--repl-diskless-sync-delay", "0"));
-        RedisProcess second = started(RedisProcess.start(folder, "--repl-diskless-sync-delay", "0", "--replicaof",
+        RedisServer first = started(RedisServer.start(folder, "--repl-diskless-sync-delay", "0"));
+        RedisServer second = started(RedisServer.start(folder, "--repl-diskless-sync-delay", "0", "--replicaof",
                 "127.0.0.1", Integer.toString(first.port())));
         awaitReplication(second);
         try (Forwarder address = new Forwarder(first.port());
@@ -120,12 +122,12 @@ class RedisFailoverTest {
     @Tag("long")
     void aSwitchBySentinelsIsFollowedThoughTheOldPrimaryStillAcceptsWrites() {
         // The sentinel is not allowed to demote it, as if it could not reach it.
-        RedisProcess old = started(RedisProcess.start(folder, "--repl-diskless-sync-delay", "0", "--rename-command",
+        RedisServer old = started(RedisServer.start(folder, "--repl-diskless-sync-delay", "0", "--rename-command",
                 "SLAVEOF", "", "--rename-command", "REPLICAOF", ""));
-        RedisProcess promoted = started(
-                RedisProcess.start(folder, "--replicaof", "127.0.0.1", Integer.toString(old.port())));
+        RedisServer promoted = started(
+                RedisServer.start(folder, "--replicaof", "127.0.0.1", Integer.toString(old.port())));
         awaitReplication(promoted);
-        RedisProcess sentinel = started(RedisProcess.startSentinel(folder, old.port(), "requirepass watcher-word",
+        RedisServer sentinel = started(RedisServer.startSentinel(folder, old.port(), "requirepass watcher-word",
                 "sentinel down-after-milliseconds main 30000"));
         RedisURI asAdmin = RedisURI.builder().withHost("127.0.0.1").withPort(sentinel.port())
                 .withPassword("watcher-word".toCharArray()).build();
@@ -135,10 +137,10 @@ class RedisFailoverTest {
         try (RedisLeaseStore store = RedisLeaseStore.open(config, time)) {
             awaitGranted(store);
             await().atMost(LONG).until(() -> promoted.raw(raw -> raw.exists(lease.value())) == 1);
-            await().atMost(LONG).until(() -> RedisProcess.raw(asAdmin, raw -> raw.clientList()).contains(" sub=1 "));
+            await().atMost(LONG).until(() -> RedisServer.raw(asAdmin, raw -> raw.clientList()).contains(" sub=1 "));
 
             // Refused until the sentinel has asked the replica how it stands.
-            await().atMost(LONG).ignoreExceptions().until(() -> RedisProcess.raw(asAdmin,
+            await().atMost(LONG).ignoreExceptions().until(() -> RedisServer.raw(asAdmin,
                     raw -> raw.dispatch(CommandType.SENTINEL, new StatusOutput<>(StringCodec.UTF8),
                             new CommandArgs<>(StringCodec.UTF8).add("FAILOVER").add("main")))
                     .equals("OK"));
@@ -153,7 +155,7 @@ class RedisFailoverTest {
 
     @Test
     void aConnectionWhosePacketsAreDroppedIsReplaced() throws IOException {
-        RedisProcess server = started(RedisProcess.start(folder));
+        RedisServer server = started(RedisServer.start(folder));
         try (Forwarder address = new Forwarder(server.port());
                 RedisLeaseStore store = RedisLeaseStore.open(
                         RedisLeaseStoreConfig.builder(address.uri()).commandTimeout(Duration.ofMillis(250)).build(),
@@ -171,8 +173,8 @@ class RedisFailoverTest {
     @Tag("long")
     void aServerThatIsLoadingIsReportedAndItsLeasesAreThereAfterwards() {
         // While it loads, the server looks at its connections after every 2 MiB.
-        RedisProcess server = started(
-                RedisProcess.start(folder, "--key-load-delay", "500000", "--rdbcompression", "no"));
+        RedisServer server = started(
+                RedisServer.start(folder, "--key-load-delay", "500000", "--rdbcompression", "no"));
         try (RedisLeaseStore store = RedisLeaseStore.open(
                 RedisLeaseStoreConfig.builder(server.uri()).connectTimeout(Duration.ofSeconds(20))
                         .commandTimeout(Duration.ofSeconds(20)).build(),
@@ -189,7 +191,7 @@ class RedisFailoverTest {
 
             // The delay cannot be changed while it loads.
             server.kill();
-            started(RedisProcess.startOn(server.port(), folder));
+            started(RedisServer.startOn(server.port(), folder));
             awaitRenewed(store);
             assertThat(store.isConnected()).isTrue();
         }
@@ -226,11 +228,11 @@ class RedisFailoverTest {
         assertThat(Waiting.get(store.read(lease)).epoch()).isEqualTo(new Epoch(1));
     }
 
-    private static void awaitReplication(RedisProcess replica) {
+    private static void awaitReplication(RedisServer replica) {
         await().atMost(LONG).until(() -> replica.raw(raw -> raw.info("replication")).contains("master_link_status:up"));
     }
 
-    private RedisProcess started(RedisProcess server) {
+    private RedisServer started(RedisServer server) {
         servers.add(server);
         return server;
     }

@@ -19,6 +19,8 @@ import dev.highlander.ownership.Ownership;
 import dev.highlander.ownership.OwnershipListener;
 import dev.highlander.ownership.Surroundings;
 import dev.highlander.ownership.time.SystemTime;
+import dev.highlander.testsupport.Ports;
+import dev.highlander.testsupport.server.RedisServer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -29,10 +31,12 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What happens when the server is away, stands still, or comes back with or without its data. */
+@Tag("integration")
 class RedisFaultsTest {
     private static final Duration LONG = Duration.ofSeconds(30);
     private static final Duration TTL = Duration.ofSeconds(20);
@@ -45,7 +49,7 @@ class RedisFaultsTest {
     private final LeaseName lease = LeaseName.of("faults");
     private final HolderId ann = HolderId.of("ann", "1");
     private final HolderId bob = HolderId.of("bob", "1");
-    private @Nullable RedisProcess server;
+    private @Nullable RedisServer server;
     private @Nullable RedisLeaseStore opened;
 
     @AfterEach
@@ -61,7 +65,7 @@ class RedisFaultsTest {
 
     @Test
     void aServerThatComesBackWithItsDataKeepsLeasesEpochsAndSpentClaims() {
-        RedisProcess redis = start("--appendonly", "yes", "--appendfsync", "always");
+        RedisServer redis = start("--appendonly", "yes", "--appendfsync", "always");
         RedisLeaseStore store = open(redis);
         LeaseName held = LeaseName.of("faults/held");
         Epoch epoch = grant(store, lease, ann);
@@ -80,7 +84,7 @@ class RedisFaultsTest {
 
     @Test
     void aServerThatLostItsDataIsFoundOutByTheFenceAndMendedByAnAdvance() {
-        RedisProcess redis = start();
+        RedisServer redis = start();
         RedisLeaseStore store = open(redis);
         awaitConnected(store);
         Waiting.get(store.advance(lease, new Epoch(41)));
@@ -117,7 +121,7 @@ class RedisFaultsTest {
 
     @Test
     void whileTheServerIsAwayRequestsFailAtOnceAndAreNotCarriedOutLater() {
-        RedisProcess redis = start();
+        RedisServer redis = start();
         RedisLeaseStore store = open(redis);
         awaitConnected(store);
         redis.kill();
@@ -136,7 +140,7 @@ class RedisFaultsTest {
 
     @Test
     void afterAReconnectEverybodyIsWokenAndHearsReleasesAgain() {
-        RedisProcess redis = start();
+        RedisServer redis = start();
         RedisLeaseStore store = open(redis);
         List<LeaseName> names = IntStream.range(0, 1000).mapToObj(i -> LeaseName.of("faults/" + i)).toList();
         List<AtomicInteger> woken = names.stream().map(ignored -> new AtomicInteger()).toList();
@@ -162,7 +166,7 @@ class RedisFaultsTest {
 
     @Test
     void aStoreMayBeOpenedBeforeItsServerIs() {
-        int port = RedisProcess.freePort();
+        int port = Ports.next();
         RedisLeaseStore store = opened(RedisLeaseStoreConfig.of("redis://127.0.0.1:" + port));
         AtomicInteger woken = new AtomicInteger();
         store.changes(List.of(lease), ignored -> woken.incrementAndGet());
@@ -172,7 +176,7 @@ class RedisFaultsTest {
                 .hasMessageContaining("not connected").hasMessageContaining(":" + port);
         assertThat(store.isConnected()).isFalse();
 
-        server = RedisProcess.startOn(port, folder);
+        server = RedisServer.startOn(port, folder);
         awaitConnected(store);
         await().atMost(LONG).until(() -> woken.get() > 0);
         assertThat(grant(store, lease, ann)).isEqualTo(new Epoch(1));
@@ -180,7 +184,7 @@ class RedisFaultsTest {
 
     @Test
     void aServerThatStandsStillIsToldAsATimeOutAndReplacedByANewConnection() {
-        RedisProcess redis = start();
+        RedisServer redis = start();
         RedisLeaseStore store = opened(RedisLeaseStoreConfig.builder(redis.uri())
                 .commandTimeout(Duration.ofMillis(200)).connectTimeout(Duration.ofMillis(500)).build());
         awaitConnected(store);
@@ -209,7 +213,7 @@ class RedisFaultsTest {
 
     @Test
     void aPausedServerAnswersLateAndNobodyIsMisled() {
-        RedisProcess redis = start();
+        RedisServer redis = start();
         RedisLeaseStore store = opened(RedisLeaseStoreConfig.builder(redis.uri())
                 .commandTimeout(Duration.ofMillis(300)).build());
         awaitConnected(store);
@@ -225,7 +229,7 @@ class RedisFaultsTest {
 
     @Test
     void withoutEnoughReplicasAGrantIsNotAnswered() {
-        RedisProcess redis = start();
+        RedisServer redis = start();
         RedisLeaseStore store = opened(RedisLeaseStoreConfig.builder(redis.uri()).replicas(1)
                 .commandTimeout(Duration.ofSeconds(4)).build());
         awaitConnected(store);
@@ -234,7 +238,7 @@ class RedisFaultsTest {
         assertThatThrownBy(() -> Waiting.getOrThrow(alone)).hasCauseInstanceOf(LeaseStoreException.class)
                 .hasMessageContaining("replicas within 2000 ms, expected 1");
 
-        try (RedisProcess ignored = RedisProcess.start(folder, "--replicaof", "127.0.0.1",
+        try (RedisServer ignored = RedisServer.start(folder, "--replicaof", "127.0.0.1",
                 Integer.toString(redis.port()))) {
             await().atMost(LONG).ignoreExceptions().untilAsserted(
                     () -> assertThat(Waiting.getOrThrow(store.acquire(lease, ann, TTL)))
@@ -244,8 +248,8 @@ class RedisFaultsTest {
 
     @Test
     void aReplicaInItsPrimarysPlaceIsSaidToBeOne() {
-        RedisProcess primary = start();
-        try (RedisProcess replica = RedisProcess.start(folder, "--replicaof", "127.0.0.1",
+        RedisServer primary = start();
+        try (RedisServer replica = RedisServer.start(folder, "--replicaof", "127.0.0.1",
                 Integer.toString(primary.port()))) {
             await().atMost(LONG).until(() -> replica.raw(raw -> raw.info("replication"))
                     .contains("master_link_status:up"));
@@ -265,7 +269,7 @@ class RedisFaultsTest {
 
     @Test
     void aServerWithoutMemoryRefusesAndStaysConsistent() {
-        RedisProcess redis = start();
+        RedisServer redis = start();
         RedisLeaseStore store = open(redis);
         Epoch epoch = grant(store, lease, ann);
         redis.raw(raw -> raw.configSet("maxmemory", "1"));
@@ -280,7 +284,7 @@ class RedisFaultsTest {
 
     @Test
     void aClosedStoreLeavesNoThreadAndFailsWhatIsUnderWay() {
-        RedisProcess redis = start();
+        RedisServer redis = start();
         RedisLeaseStore store = open(redis);
         awaitConnected(store);
         redis.freeze();
@@ -293,13 +297,13 @@ class RedisFaultsTest {
                 .noneMatch(thread -> thread.getName().startsWith("redis-leases")));
     }
 
-    private RedisProcess start(String... settings) {
-        RedisProcess started = RedisProcess.start(folder, settings);
+    private RedisServer start(String... settings) {
+        RedisServer started = RedisServer.start(folder, settings);
         server = started;
         return started;
     }
 
-    private RedisLeaseStore open(RedisProcess redis) {
+    private RedisLeaseStore open(RedisServer redis) {
         return opened(RedisLeaseStoreConfig.builder(redis.uri()).commandTimeout(Duration.ofSeconds(20)).build());
     }
 

@@ -13,6 +13,7 @@ import dev.highlander.ownership.LeaseStore;
 import dev.highlander.ownership.LeaseStoreContract;
 import dev.highlander.ownership.LeaseStoreException;
 import dev.highlander.ownership.time.SystemTime;
+import dev.highlander.testsupport.server.RedisServer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,17 +26,19 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The contract, and what is Redis' own, on one server. */
+@Tag("integration")
 class RedisLeaseStoreTest extends LeaseStoreContract {
     @TempDir
     @SuppressWarnings("NullAway.Init") // filled by JUnit
     static Path folder;
 
     @SuppressWarnings("NullAway.Init") // filled before every test
-    private static RedisProcess server;
+    private static RedisServer server;
 
     private final SystemTime time = new SystemTime("test-time");
     private final RedisLeaseStore store = RedisLeaseStore.open(
@@ -47,7 +50,7 @@ class RedisLeaseStoreTest extends LeaseStoreContract {
 
     @BeforeAll
     static void start() {
-        server = RedisProcess.start(folder);
+        server = RedisServer.start(folder);
     }
 
     @AfterAll

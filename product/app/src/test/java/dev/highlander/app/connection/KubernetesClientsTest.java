@@ -28,12 +28,14 @@ import java.util.Base64;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Clients against a real API server, over TLS and HTTP/2. */
+@Tag("integration")
 class KubernetesClientsTest {
     private static final Duration LONG = Duration.ofSeconds(60);
 

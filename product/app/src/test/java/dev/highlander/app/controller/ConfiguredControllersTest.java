@@ -29,12 +29,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Whole controllers with their files, before a real API server. */
 @Timeout(180)
+@Tag("integration")
 class ConfiguredControllersTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final String ONE = "workloads: {processes: [{name: p, image: busybox}]}\n";

@@ -7,11 +7,11 @@ import dev.highlander.ownership.LeaseAnswer;
 import dev.highlander.ownership.LeaseName;
 import dev.highlander.ownership.LeaseRequest;
 import dev.highlander.ownership.LeaseStore;
-import dev.highlander.ownership.mysql.MariaDbServer;
 import dev.highlander.ownership.time.SystemTime;
 import dev.highlander.resources.config.ConfigReader;
 import dev.highlander.resources.config.ConfigSources;
 import dev.highlander.resources.config.HighlanderConfig;
+import dev.highlander.testsupport.server.MariaDbServer;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,9 +19,11 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("integration")
 class MySqlStoreTest {
     @Test
     void controllersAndLocksShareTheLeasesOfAMySqlUrl(@TempDir Path folder) throws Exception {

@@ -10,11 +10,10 @@ import dev.highlander.ownership.raft.RaftConfig;
 import dev.highlander.ownership.raft.RaftMember;
 import dev.highlander.ownership.raft.RaftNode;
 import dev.highlander.ownership.time.SystemTime;
+import dev.highlander.testsupport.Ports;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -27,13 +26,16 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** What a command asks of controllers that agree by Raft: three nodes in plain text on loopback. */
+@Tag("integration")
 class RaftOwnershipTest {
     private static final Duration BOUND = Duration.ofSeconds(60);
 
@@ -49,16 +51,8 @@ class RaftOwnershipTest {
 
     @BeforeEach
     void start() throws IOException {
-        List<RaftMember> all = new ArrayList<>();
-        List<ServerSocket> taken = new ArrayList<>();
-        for (String id : List.of("a", "b", "c")) {
-            ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-            taken.add(socket);
-            all.add(new RaftMember(id, "127.0.0.1", socket.getLocalPort()));
-        }
-        for (ServerSocket socket : taken) {
-            socket.close();
-        }
+        List<RaftMember> all = Stream.of("a", "b", "c").map(id -> new RaftMember(id, "127.0.0.1", Ports.next()))
+                .toList();
         members = all.stream().map(RaftMember::toString).collect(Collectors.joining(","));
         for (RaftMember member : all) {
             nodes.put(member.id(), RaftNode.start(RaftConfig.builder(member.id(), all).insecure().bind("127.0.0.1")

@@ -40,6 +40,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** A controller with its elector before an API server that knows the fence. */
 @Timeout(120)
+@Tag("integration")
 class SingletonControllerTest {
     private static final LeaseName LEASE = SingletonController.lease("default");
 

@@ -43,11 +43,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Active and passive: two clusters with an API server each, and one store. */
 @Timeout(120)
+@Tag("integration")
 class TwoClustersTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

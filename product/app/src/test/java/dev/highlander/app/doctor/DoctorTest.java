@@ -2,7 +2,6 @@ package dev.highlander.app.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.highlander.app.Main;
 import dev.highlander.app.controller.Definitions;
@@ -15,17 +14,18 @@ import dev.highlander.resources.config.HighlanderConfig;
 import dev.highlander.resources.config.InvalidConfigException;
 import dev.highlander.resources.custom.CustomResources;
 import dev.highlander.testkit.TestCluster;
+import dev.highlander.testsupport.Ports;
+import dev.highlander.testsupport.Tools;
+import dev.highlander.testsupport.server.PostgresServer;
 import dev.highlander.workloads.KubernetesFence;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -73,9 +73,9 @@ class DoctorTest {
 
     @Test
     void aDatabaseThatDoesNotFlushIsNamed() throws Exception {
-        try (EmbeddedPostgres postgres = EmbeddedPostgres.builder().setServerConfig("fsync", "off").start()) {
+        try (PostgresServer postgres = PostgresServer.start()) {
             int _ = doctor(
-                    "storageType: db\ndatabaseURL: postgres://postgres@127.0.0.1:" + postgres.getPort() + "/postgres");
+                    "storageType: db\ndatabaseURL: postgres://postgres@127.0.0.1:" + postgres.port() + "/postgres");
         }
         assertThat(out.toString()).contains("fsync", "a lease can be taken, renewed and released");
     }
@@ -109,11 +109,8 @@ class DoctorTest {
 
     @Test
     void aRedisUserWithoutTheClusterKeysFailsUntilTheRemedyIsApplied() throws Exception {
-        assumeTrue(Files.isExecutable(Path.of("/usr/bin/redis-server")), "redis-server is not installed");
-        int port;
-        try (ServerSocket free = new ServerSocket(0)) {
-            port = free.getLocalPort();
-        }
+        String program = Tools.require("redis-server").toString();
+        int port = Ports.next();
         Path settings = Files.writeString(folder.resolve("redis.conf"), """
                 port %d
                 bind 127.0.0.1
@@ -121,7 +118,7 @@ class DoctorTest {
                 maxmemory-policy allkeys-lru
                 user me on >hidden-word ~highlander-leader-lock:* ~{highlander-leader-lock:* &* +@all
                 """.formatted(port));
-        Process redis = new ProcessBuilder("/usr/bin/redis-server", settings.toString()).directory(folder.toFile())
+        Process redis = new ProcessBuilder(program, settings.toString()).directory(folder.toFile())
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD).start();
         try {
             await().atMost(Duration.ofSeconds(30)).ignoreExceptions().until(() -> ask(port, "PING").equals("+PONG"));

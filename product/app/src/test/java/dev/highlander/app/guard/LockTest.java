@@ -1,5 +1,6 @@
 package dev.highlander.app.guard;
 
+import static dev.highlander.testsupport.Waits.awaitLong;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -12,10 +13,12 @@ import dev.highlander.ownership.LeaseRequest;
 import dev.highlander.ownership.redis.RedisLeaseStore;
 import dev.highlander.ownership.redis.RedisLeaseStoreConfig;
 import dev.highlander.ownership.time.SystemTime;
+import dev.highlander.testsupport.Ports;
+import dev.highlander.testsupport.Tools;
+import dev.highlander.testsupport.server.RedisServer;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,17 +26,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.Stream;
-import org.awaitility.Awaitility;
-import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import redis.embedded.RedisServer;
 
 /** {@code highlander lock} as a user starts it: from a shell, through the launcher, on Redis. */
+@Tag("integration")
 class LockTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     /** Notes each signal, and ends when the file {@code stop} appears. */
@@ -61,10 +63,8 @@ class LockTest {
     static void startRedis(@TempDir Path home) throws IOException {
         assumeTrue(NativeGate.isBuilt(), NativeGate.NOT_BUILT);
         bin = LockInstallation.install(home);
-        int port = freePort();
-        address = "127.0.0.1:" + port;
-        redis = RedisServer.newRedisServer().bind("127.0.0.1").port(port).setting("save \"\"").build();
-        redis.start();
+        redis = RedisServer.start(home);
+        address = "127.0.0.1:" + redis.port();
         time = new SystemTime("lock-test");
         store = RedisLeaseStore.open(
                 RedisLeaseStoreConfig.ofHighlander(address, "", 0).commandTimeout(Duration.ofMinutes(1)).build(),
@@ -72,11 +72,11 @@ class LockTest {
     }
 
     @AfterAll
-    static void stopRedis() throws IOException {
+    static void stopRedis() {
         if (store != null) {
             store.close();
             time.close();
-            redis.stop();
+            redis.close();
         }
     }
 
@@ -117,19 +117,19 @@ class LockTest {
 
     @Test
     void theLeaseIsRenewedThroughCtrlZAndCtrlCArrivesOnce() throws Exception {
-        assumeTrue(Files.isExecutable(Path.of("/usr/bin/script")), "needs script(1) for a terminal");
+        Tools.require("script");
         Process terminal = shell("exec script -qec 'env --default-signal bash --norc -i' /dev/null");
         type(terminal, "$LOCK -- sh witness\n");
         ProcessHandle command = command();
 
         type(terminal, "\032");
-        eventually().until(() -> read("log").contains("Stopped"));
+        awaitLong().until(() -> read("log").contains("Stopped"));
         awaitRenewal();
 
         type(terminal, "fg; exit\n");
-        eventually().until(() -> !Files.readString(Path.of("/proc/" + command.pid() + "/stat")).contains(") T"));
+        awaitLong().until(() -> !Files.readString(Path.of("/proc/" + command.pid() + "/stat")).contains(") T"));
         type(terminal, "\003");
-        eventually().until(() -> read("signals").contains("INT"));
+        awaitLong().until(() -> read("signals").contains("INT"));
         awaitRenewal();
         Files.createFile(work.resolve("stop"));
 
@@ -144,9 +144,9 @@ class LockTest {
         ProcessHandle _ = command();
 
         assertThat(exitCode(shell("kill -TERM -- -" + lock.pid()))).isZero();
-        eventually().until(() -> read("signals").contains("TERM"));
+        awaitLong().until(() -> read("signals").contains("TERM"));
         assertThat(exitCode(shell("kill -USR2 " + lock.pid()))).isZero();
-        eventually().until(() -> read("signals").contains("USR2"));
+        awaitLong().until(() -> read("signals").contains("USR2"));
         Files.createFile(work.resolve("stop"));
 
         assertThat(exitCode(lock)).isZero();
@@ -161,12 +161,12 @@ class LockTest {
         ProcessHandle jvm = lock.children().filter(child -> child.info().command().orElse("").endsWith("/java"))
                 .findFirst().orElseThrow();
         jvm.destroyForcibly();
-        eventually().until(() -> !jvm.isAlive());
+        awaitLong().until(() -> !jvm.isAlive());
         awaitRenewal();
         assertThat(command.isAlive()).isTrue();
 
         lock.destroyForcibly();
-        eventually().until(() -> lease().isFree());
+        awaitLong().until(() -> lease().isFree());
         assertThat(command.isAlive()).isFalse();
     }
 
@@ -202,7 +202,7 @@ class LockTest {
         assertThat(inProcess(name, "--init", "--redis-addr", address)).contains("exists already");
         assertThat(lease().holder()).isEqualTo(held.holder());
         assertThat(exitCode(shell("$LOCK --no-wait --store-error-exit-code 69 -- touch ran"))).isEqualTo(75);
-        assertThat(exitCode(shell("highlander lock job --redis-addr 127.0.0.1:" + freePort()
+        assertThat(exitCode(shell("highlander lock job --redis-addr 127.0.0.1:" + Ports.next()
                 + " --no-wait --store-error-exit-code 69 -- touch ran"))).isEqualTo(69);
         assertThat(work.resolve("ran")).doesNotExist();
         assertThat(read("log")).contains("held by first", "cannot reach the lease");
@@ -213,7 +213,7 @@ class LockTest {
 
     @Test
     void theTrainingRunsItsCommandWithoutTheConfiguredStore() throws Exception {
-        assertThat(exitCode(shell("HIGHLANDER_REDIS_URI=redis://127.0.0.1:" + freePort()
+        assertThat(exitCode(shell("HIGHLANDER_REDIS_URI=redis://127.0.0.1:" + Ports.next()
                 + " highlander lock training --train --timeout 1m -- touch ran"))).isZero();
         assertThat(work.resolve("ran")).exists();
     }
@@ -254,13 +254,13 @@ class LockTest {
 
     /** Waits until the witness runs. */
     private ProcessHandle command() throws IOException {
-        eventually().untilAsserted(() -> assertThat(work.resolve("pid")).as(read("log")).exists());
+        awaitLong().untilAsserted(() -> assertThat(work.resolve("pid")).as(read("log")).exists());
         return ProcessHandle.of(Long.parseLong(read("pid").strip())).orElseThrow();
     }
 
     private void awaitRenewal() {
         Lease[] last = {lease()};
-        eventually().until(() -> {
+        awaitLong().until(() -> {
             Lease before = last[0];
             last[0] = lease();
             assertThat(last[0].holder()).isNotNull().isEqualTo(before.holder());
@@ -280,15 +280,5 @@ class LockTest {
     private static void type(Process terminal, String keys) throws IOException {
         terminal.getOutputStream().write(keys.getBytes(ISO_8859_1));
         terminal.getOutputStream().flush();
-    }
-
-    private static ConditionFactory eventually() {
-        return Awaitility.await().atMost(TIMEOUT);
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0)) {
-            return socket.getLocalPort();
-        }
     }
 }

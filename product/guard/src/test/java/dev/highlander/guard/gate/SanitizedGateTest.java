@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The gate under AddressSanitizer and UndefinedBehaviorSanitizer. */
 @EnabledOnOs(OS.LINUX)
+@Tag("integration")
 class SanitizedGateTest extends GateContract {
     private static final Path BUILD = Path.of("target/sanitized/highlander-gate");
 

@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The gate as it ships, also as PID 1 and with the privileges of a container. */
 @EnabledOnOs(OS.LINUX)
+@Tag("integration")
 class StaticGateTest extends GateContract {
     private static final List<String> AS_PID_1 = List.of("unshare", "--pid", "--fork", "--kill-child", "--mount-proc");
     private static final List<String> WITHOUT_CAP_KILL = List.of("setpriv", "--bounding-set", "-kill");

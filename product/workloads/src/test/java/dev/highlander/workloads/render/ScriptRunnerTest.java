@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @EnabledOnOs(OS.LINUX)
 @ParameterizedClass(name = "{0}")
 @ValueSource(strings = {"dash", "bash", "busybox"})
+@Tag("integration")
 class ScriptRunnerTest {
     /** Takes its time to stop, and leaves a file if it was given that time. */
     private static final String PROGRAM = "trap 'sleep 0.3; : >clean; exit 0' TERM; : >started; while :; do sleep 0.05; done";

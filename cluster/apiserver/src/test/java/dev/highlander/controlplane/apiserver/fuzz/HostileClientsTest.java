@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Clients that are slow, half gone, silent or too many: they are told or cut off, and nobody else notices. */
 @Timeout(120)
+@Tag("integration")
 class HostileClientsTest {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final String MAPS = "/api/v1/namespaces/fuzz/configmaps";

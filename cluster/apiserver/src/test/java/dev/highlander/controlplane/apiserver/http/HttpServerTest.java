@@ -6,14 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import java.io.ByteArrayOutputStream;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -368,12 +368,13 @@ class HttpServerTest {
     }
 
     @Test
-    void closingEndsWatchesAndIsQuick() throws Exception {
+    void closingEndsWatchesWithoutWaitingForItsTimeout() throws Exception {
+        server.close();
+        // Far beyond the test's own timeout.
+        server = HttpServer.start(loopback(0), null, LIMITS.withCloseTime(Duration.ofHours(1)), this::answer);
         try (RawClient client = new RawClient(server.port())) {
             client.send(stay("/watch")).until("first\n");
-            long before = System.nanoTime();
             server.close();
-            assertThat(Duration.ofNanos(System.nanoTime() - before)).isLessThan(Duration.ofSeconds(1));
             assertThat(client.untilClosed()).endsWith("0\r\n\r\n");
             assertThatThrownBy(() -> ask(get("/"))).isInstanceOf(IOException.class);
         }

@@ -1,7 +1,7 @@
 package dev.highlander.controlplane.controllers.autoscale;
 
+import static dev.highlander.testsupport.Waits.eventuallyIgnoringExceptions;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.highlander.controlplane.apiserver.streams.NodeStreams;
 import dev.highlander.controlplane.controllers.loop.ClusterView;
@@ -23,7 +23,6 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
-import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -68,11 +67,6 @@ class HorizontalAutoscalerTest {
         time.close();
     }
 
-    private static void eventually(ThrowingRunnable check) {
-        await().atMost(Duration.ofSeconds(30)).pollInterval(Duration.ofMillis(50)).ignoreExceptions()
-                .untilAsserted(check);
-    }
-
     private void busyPod() {
         client.resource(new NodeBuilder().withNewMetadata().withName("node-a").endMetadata().build()).create();
         Deployment deployment = new DeploymentBuilder().withNewMetadata().withName("app").withNamespace("default")
@@ -114,9 +108,9 @@ class HorizontalAutoscalerTest {
         assertThat(informers.awaitSync(Duration.ofSeconds(30))).isTrue();
         autoscaler.start();
         // 900m of 500m are 180 %, 3.6 times the target.
-        eventually(() -> assertThat(client.apps().deployments().inNamespace("default").withName("app").get().getSpec()
+        eventuallyIgnoringExceptions(() -> assertThat(client.apps().deployments().inNamespace("default").withName("app").get().getSpec()
                 .getReplicas()).isEqualTo(4));
-        eventually(() -> assertThat(condition("app", "AbleToScale")).isEqualTo("SucceededRescale"));
+        eventuallyIgnoringExceptions(() -> assertThat(condition("app", "AbleToScale")).isEqualTo("SucceededRescale"));
         var status = client.autoscaling().v2().horizontalPodAutoscalers().inNamespace("default").withName("app").get()
                 .getStatus();
         assertThat(status.getCurrentMetrics().getFirst().getResource().getCurrent().getAverageUtilization())
@@ -131,6 +125,6 @@ class HorizontalAutoscalerTest {
         client.resource(half("nobody")).create();
         assertThat(informers.awaitSync(Duration.ofSeconds(30))).isTrue();
         autoscaler.start();
-        eventually(() -> assertThat(condition("nobody", "AbleToScale")).isEqualTo("FailedGetScale"));
+        eventuallyIgnoringExceptions(() -> assertThat(condition("nobody", "AbleToScale")).isEqualTo("FailedGetScale"));
     }
 }

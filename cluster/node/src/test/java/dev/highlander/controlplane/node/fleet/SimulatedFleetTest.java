@@ -21,8 +21,10 @@ import java.util.Map;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("integration")
 class SimulatedFleetTest {
     private static final Duration BOUND = Duration.ofSeconds(30);
     private static final String STAGE = PodCourse.ANNOTATION;

@@ -8,6 +8,7 @@ import dev.highlander.controlplane.node.network.Front.Backend;
 import dev.highlander.controlplane.node.network.Front.Listen;
 import dev.highlander.controlplane.node.network.Front.Protocol;
 import dev.highlander.testkit.ManualTime;
+import dev.highlander.testsupport.Ports;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.DatagramPacket;
@@ -35,7 +36,7 @@ class ForwarderTest {
     @Test
     void eachDirectionEndsByItself() throws Exception {
         try (ServerSocket pod = new ServerSocket(0, 5, InetAddress.ofLiteral(HERE));
-                Forwarder _ = open(free(), List.of(pod.getLocalPort()))) {
+                Forwarder _ = open(Ports.next(), List.of(pod.getLocalPort()))) {
             Thread.startVirtualThread(() -> answerWhenAllHasCome(pod));
             try (Socket client = new Socket(InetAddress.ofLiteral(HERE), port)) {
                 client.getOutputStream().write("question".getBytes(StandardCharsets.US_ASCII));
@@ -48,9 +49,9 @@ class ForwarderTest {
 
     @Test
     void aPodThatDoesNotAnswerIsPassedOver() throws Exception {
-        int silent = free();
+        int silent = Ports.next();
         try (ServerSocket pod = new ServerSocket(0, 5, InetAddress.ofLiteral(HERE));
-                Forwarder _ = open(free(), List.of(silent, pod.getLocalPort()))) {
+                Forwarder _ = open(Ports.next(), List.of(silent, pod.getLocalPort()))) {
             for (int i = 0; i < 3; i++) {
                 Thread.startVirtualThread(() -> answerWhenAllHasCome(pod));
                 try (Socket client = new Socket(InetAddress.ofLiteral(HERE), port)) {
@@ -63,7 +64,7 @@ class ForwarderTest {
 
     @Test
     void whenNobodyAnswersTheClientIsRefused() throws Exception {
-        try (Forwarder _ = open(free(), List.of(free()));
+        try (Forwarder _ = open(Ports.next(), List.of(Ports.next()));
                 Socket client = new Socket(InetAddress.ofLiteral(HERE), port)) {
             assertThatThrownBy(() -> client.getInputStream().read()).isInstanceOf(SocketException.class);
         }
@@ -85,7 +86,7 @@ class ForwarderTest {
     void datagramsFindTheirWayBack() throws Exception {
         try (DatagramSocket pod = new DatagramSocket(new InetSocketAddress(InetAddress.ofLiteral(HERE), 0));
                 DatagramSocket client = new DatagramSocket(new InetSocketAddress(InetAddress.ofLiteral(HERE), 0))) {
-            port = free();
+            port = Ports.next();
             backends.set(List.of(new Backend(HERE, pod.getLocalPort())), Duration.ZERO);
             try (Forwarder _ = Forwarder.open(new Listen(Protocol.UDP, HERE, port), backends)) {
                 client.send(new DatagramPacket(new byte[]{1, 2}, 2,
@@ -134,12 +135,6 @@ class ForwarderTest {
             socket.getOutputStream().write(question);
         } catch (IOException e) {
             throw new AssertionError(e);
-        }
-    }
-
-    private static int free() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.ofLiteral(HERE))) {
-            return socket.getLocalPort();
         }
     }
 }

@@ -14,6 +14,7 @@ import dev.highlander.controlplane.store.Outcome;
 import dev.highlander.controlplane.store.Revision;
 import dev.highlander.controlplane.store.Store;
 import dev.highlander.controlplane.store.StoreOptions;
+import dev.highlander.testsupport.server.RedisServer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -30,6 +31,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -37,6 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Thousands of writers in conflict, and connections that are killed all the time, leave no gap at which a watch would wait: what froze
  * clusters on other logs in SQL databases.
  */
+@Tag("integration")
 class ConflictStormTest {
     private static final int SERVERS = 3;
     private static final int WRITERS = 24;
@@ -59,7 +62,7 @@ class ConflictStormTest {
         List<Follow> follows = new ArrayList<>();
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             for (int i = 0; i < SERVERS; i++) {
-                Store store = server.open(database, config -> redis ? config.events(Redis.shared().uri()) : config,
+                Store store = server.open(database, config -> redis ? config.events(RedisServer.shared().uri()) : config,
                         StoreOptions.defaults());
                 stores.add(store);
                 follows.add(new Follow(store, Revision.ZERO));

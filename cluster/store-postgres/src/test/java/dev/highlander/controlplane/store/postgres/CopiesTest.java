@@ -18,6 +18,7 @@ import dev.highlander.controlplane.store.StoreOptions;
 import dev.highlander.controlplane.store.View;
 import dev.highlander.controlplane.store.Watch;
 import dev.highlander.controlplane.store.memory.MemoryStore;
+import dev.highlander.testsupport.server.RedisServer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,6 +33,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,6 +44,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * break, the past is compacted, servers are replaced by new ones, and the database loses its newest changes.
  */
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("integration")
 class CopiesTest {
     private static final Range ALL = Range.collection("configmaps");
     private static final int STEPS = 50;
@@ -61,7 +64,7 @@ class CopiesTest {
         Server server = Server.shared();
         String database = server.database();
         Supplier<Store> start = () -> server.open(database,
-                config -> (redis ? config.events(Redis.shared().uri()) : config)
+                config -> (redis ? config.events(RedisServer.shared().uri()) : config)
                         .pollInterval(Duration.ofMillis(100)),
                 FORGETFUL);
         for (int i = 0; i < servers.length(); i++) {

@@ -14,9 +14,9 @@ import dev.highlander.controlplane.store.Revision;
 import dev.highlander.controlplane.store.Store;
 import dev.highlander.controlplane.store.StoreException;
 import dev.highlander.controlplane.store.StoreOptions;
-import dev.highlander.ownership.server.AbsentStandby;
-import dev.highlander.ownership.server.PgBouncer;
 import dev.highlander.testkit.FaultProxy;
+import dev.highlander.testsupport.server.AbsentStandby;
+import dev.highlander.testsupport.server.PgBouncer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A standby that is away, connections that die in silence, and a pooler. */
+@Tag("integration")
 class InfrastructureTest {
     private static final Duration LONG = Duration.ofSeconds(60);
 

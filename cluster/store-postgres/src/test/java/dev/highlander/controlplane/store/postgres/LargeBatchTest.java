@@ -20,10 +20,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** No limit on sizes is smaller than something that has to pass it. */
+@Tag("integration")
 class LargeBatchTest {
     private final Server server = Server.shared();
     private final String database = server.database();

@@ -22,6 +22,7 @@ import dev.highlander.testkit.history.History;
 import dev.highlander.testkit.history.HistoryCheck;
 import dev.highlander.testkit.history.Operation;
 import dev.highlander.testkit.history.Outcome;
+import dev.highlander.testsupport.server.RedisServer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -33,10 +34,12 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What clients of any server are told can be explained by one order of all they did, in which each did it between question and answer. */
+@Tag("integration")
 class LinearizabilityTest {
     private static final int CLIENTS = 8;
     private static final int OPERATIONS = 150;
@@ -71,9 +74,9 @@ class LinearizabilityTest {
         String database = server.database();
         List<Store> stores = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
-            stores.add(server.open(database, config -> config.events(Redis.shared().uri()), StoreOptions.defaults()));
+            stores.add(server.open(database, config -> config.events(RedisServer.shared().uri()), StoreOptions.defaults()));
         }
-        check(stores, () -> Redis.shared().raw(raw -> raw.flushall()));
+        check(stores, () -> RedisServer.shared().raw(raw -> raw.flushall()));
     }
 
     private static void check(List<Store> servers, Disturbance disturbance) throws Exception {

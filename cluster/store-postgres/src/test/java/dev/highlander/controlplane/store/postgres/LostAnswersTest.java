@@ -22,9 +22,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A change is made once, whatever becomes of the answer. */
+@Tag("integration")
 class LostAnswersTest {
     private final Server server = Server.shared();
     private final String database = server.database();

@@ -17,10 +17,12 @@ import dev.highlander.controlplane.store.Watch;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** While the database is away everybody is told the truth, and when it is back all goes on by itself. */
+@Tag("integration")
 class OutageTest {
     private static final Duration LONG = Duration.ofSeconds(60);
 

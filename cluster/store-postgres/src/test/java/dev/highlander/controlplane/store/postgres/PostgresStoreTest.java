@@ -8,8 +8,10 @@ import dev.highlander.controlplane.store.contract.ConcurrencyContract;
 import dev.highlander.controlplane.store.contract.ViewContract;
 import dev.highlander.controlplane.store.contract.WatchContract;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 
 /** The store on PostgreSQL, woken by the database itself, keeps the contract. */
+@Tag("integration")
 class PostgresStoreTest {
     private static Store newStore(StoreOptions options) {
         Server server = Server.shared();

@@ -7,13 +7,16 @@ import dev.highlander.controlplane.store.contract.CompactionContract;
 import dev.highlander.controlplane.store.contract.ConcurrencyContract;
 import dev.highlander.controlplane.store.contract.ViewContract;
 import dev.highlander.controlplane.store.contract.WatchContract;
+import dev.highlander.testsupport.server.RedisServer;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 
 /** The store on PostgreSQL, woken through Redis, keeps the contract. */
+@Tag("integration")
 class PostgresWithRedisTest {
     private static Store newStore(StoreOptions options) {
         Server server = Server.shared();
-        return server.open(server.database(), config -> config.events(Redis.shared().uri()), options);
+        return server.open(server.database(), config -> config.events(RedisServer.shared().uri()), options);
     }
 
     @Nested

@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import dev.highlander.controlplane.store.Revision;
 import dev.highlander.controlplane.store.Store;
 import dev.highlander.controlplane.store.StoreOptions;
+import dev.highlander.testsupport.server.RedisServer;
 import io.lettuce.core.Range;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.StreamMessage;
@@ -16,21 +17,28 @@ import io.lettuce.core.codec.ByteArrayCodec;
 import io.lettuce.core.codec.RedisCodec;
 import io.lettuce.core.codec.StringCodec;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Whatever becomes of the stream, every change is seen once and in order. */
+@Tag("integration")
 class RedisTroubleTest {
     private static final Duration LONG = Duration.ofSeconds(30);
 
     private final Server server = Server.shared();
     private final String database = server.database();
-    private final Redis redis = Redis.start();
+    @TempDir
+    static Path folder;
+
+    private final RedisServer redis = RedisServer.start(folder);
     private final Store writer = open();
     private final Store reader = open();
 
@@ -101,7 +109,8 @@ class RedisTroubleTest {
             write(6, 10);
             awaitReader();
 
-            redis.restart();
+            redis.kill();
+            redis.start();
             write(11, 15);
             awaitReader();
             write(16, 20);

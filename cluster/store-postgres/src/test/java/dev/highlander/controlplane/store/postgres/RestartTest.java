@@ -20,17 +20,19 @@ import dev.highlander.controlplane.store.Store;
 import dev.highlander.controlplane.store.StoreOptions;
 import dev.highlander.controlplane.store.Watch;
 import dev.highlander.testkit.FaultProxy;
-import org.junit.jupiter.api.io.TempDir;
-import java.nio.file.Path;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** What a server finds when it starts, or comes back: the newest snapshot, and the log after it. */
+@Tag("integration")
 class RestartTest {
     private static final Range ALL = Range.collection("configmaps");
     private static final Duration LONG = Duration.ofSeconds(30);

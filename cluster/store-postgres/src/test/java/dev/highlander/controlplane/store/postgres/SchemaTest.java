@@ -17,9 +17,11 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.flywaydb.core.Flyway;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The tables are made once, by whoever comes first, and serve roles that could not make them. */
+@Tag("integration")
 class SchemaTest {
     private final Server server = Server.shared();
 

@@ -2,9 +2,7 @@ package dev.highlander.controlplane.store.postgres;
 
 import dev.highlander.controlplane.store.Store;
 import dev.highlander.controlplane.store.StoreOptions;
-import dev.highlander.ownership.server.PostgresServer;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import dev.highlander.testsupport.server.PostgresServer;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -19,25 +17,21 @@ final class Server extends PostgresServer {
     private final AtomicInteger copies = new AtomicInteger();
     private boolean migrated;
 
-    private Server(@Nullable Path data) throws IOException {
+    private Server(@Nullable Path data) {
         // Nobody cuts the power here, and a shared machine's disk takes its time.
         super(data, Map.of("fsync", "off"));
     }
 
     /** The server that all tests share which don't disturb it. */
-    static synchronized Server shared() {
+    public static synchronized Server shared() {
         if (shared == null) {
-            try {
-                shared = new Server(null);
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
+            shared = new Server(null);
         }
         return shared;
     }
 
     /** A server of its own. */
-    static Server in(Path data) throws IOException {
+    static Server in(Path data) {
         return new Server(data.resolve("data"));
     }
 

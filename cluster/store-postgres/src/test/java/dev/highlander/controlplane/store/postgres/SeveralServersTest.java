@@ -18,6 +18,7 @@ import dev.highlander.controlplane.store.Range;
 import dev.highlander.controlplane.store.Revision;
 import dev.highlander.controlplane.store.Store;
 import dev.highlander.controlplane.store.StoreOptions;
+import dev.highlander.testsupport.server.RedisServer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,10 +26,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Several API servers on one database are one store. */
+@Tag("integration")
 class SeveralServersTest {
     private static final Key KEY = key("default", "a");
 
@@ -37,7 +40,7 @@ class SeveralServersTest {
 
     private Store open(boolean redis) {
         Store store = Server.shared().open(database,
-                config -> redis ? config.events(Redis.shared().uri()) : config, StoreOptions.defaults());
+                config -> redis ? config.events(RedisServer.shared().uri()) : config, StoreOptions.defaults());
         opened.add(store);
         return store;
     }
@@ -132,7 +135,7 @@ class SeveralServersTest {
     @ValueSource(booleans = {false, true})
     void newsThatNobodyTellsAreFoundNevertheless(boolean redis) throws Exception {
         Store one = open(redis);
-        Store deaf = Server.shared().open(database, config -> (redis ? config : config.events(Redis.shared().uri()))
+        Store deaf = Server.shared().open(database, config -> (redis ? config : config.events(RedisServer.shared().uri()))
                 .pollInterval(Duration.ofMillis(50)), StoreOptions.defaults());
         opened.add(deaf);
         // One listens where the other does not speak.

@@ -12,9 +12,11 @@ import java.sql.SQLException;
 import java.util.OptionalLong;
 import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** After a restore or a failover to a lagging standby, a server is ahead of the log until it notices. */
+@Tag("integration")
 class SnapshotOfLostChangesTest {
     private static final Revision LAST = new Revision(2);
 

@@ -16,11 +16,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Against a name server of the test's own, which answers as RFC 1035 and RFC 2782 say. */
+@Tag("integration")
 class DnsNamesTest {
     @Test
     void recordsAreReadAndSearchDomainsTried() throws IOException {

@@ -9,14 +9,13 @@ import dev.highlander.ownership.raft.RaftReplica;
 import dev.highlander.ownership.raft.TestAuthority;
 import dev.highlander.ownership.raft.state.MapEntry;
 import dev.highlander.ownership.time.SystemTime;
+import dev.highlander.testsupport.Ports;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -24,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
@@ -32,10 +32,12 @@ import javax.net.ssl.X509TrustManager;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three nodes whose certificates, and then whose authority, are replaced while they run. */
+@Tag("integration")
 class RotationTest {
     private static final Duration BOUND = Duration.ofSeconds(60);
 
@@ -100,18 +102,8 @@ class RotationTest {
         assertThat(log.lines("event=raft-certificate-unreadable")).isEmpty();
     }
 
-    private static List<RaftMember> members() throws IOException {
-        List<RaftMember> members = new ArrayList<>();
-        List<ServerSocket> sockets = new ArrayList<>();
-        for (String id : List.of("a", "b", "c")) {
-            ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-            sockets.add(socket);
-            members.add(new RaftMember(id, "127.0.0.1", socket.getLocalPort()));
-        }
-        for (ServerSocket socket : sockets) {
-            socket.close();
-        }
-        return members;
+    private static List<RaftMember> members() {
+        return Stream.of("a", "b", "c").map(id -> new RaftMember(id, "127.0.0.1", Ports.next())).toList();
     }
 
     private void start(String id) throws IOException {

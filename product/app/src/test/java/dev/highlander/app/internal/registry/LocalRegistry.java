@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.highlander.testsupport.Tools;
 import dev.highlander.tls.TlsMaterial;
 import java.io.IOException;
 import java.net.URI;
@@ -26,7 +27,6 @@ import javax.net.ssl.SSLContext;
 
 /** A {@code docker-registry} on loopback. Those of one folder share their images. */
 record LocalRegistry(Process process, String host) implements AutoCloseable {
-    static final Path PROGRAM = Path.of("/usr/bin/docker-registry");
     private static final Pattern LISTENING = Pattern.compile("listening on (127\\.0\\.0\\.1:[0-9]+)");
     private static final String MANIFEST = "application/vnd.oci.image.manifest.v1+json";
     private static final String INDEX = "application/vnd.oci.image.index.v1+json";
@@ -88,7 +88,7 @@ record LocalRegistry(Process process, String host) implements AutoCloseable {
                 "{version: 0.1, storage: {filesystem: {rootdirectory: "
                         + folder.resolve("images") + "}}, http: {addr: '127.0.0.1:0'" + http + "}" + more + "}");
         Path log = Files.createTempFile(folder, "registry", ".log");
-        Process process = new ProcessBuilder(PROGRAM.toString(), "serve", config.toString()).directory(folder.toFile())
+        Process process = new ProcessBuilder(Tools.require("docker-registry").toString(), "serve", config.toString()).directory(folder.toFile())
                 .redirectErrorStream(true).redirectOutput(log.toFile()).start();
         return new LocalRegistry(process, await().until(
                 () -> LISTENING.matcher(Files.readString(log)).results().map(match -> match.group(1)).findFirst(),

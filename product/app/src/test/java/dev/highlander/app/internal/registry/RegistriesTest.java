@@ -3,10 +3,10 @@ package dev.highlander.app.internal.registry;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
+import dev.highlander.testsupport.Tools;
 import dev.highlander.workloads.guard.internal.ImageConfig;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -20,11 +20,13 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Against Debian's {@code docker-registry} on loopback. */
 @SuppressWarnings("NullAway.Init") // set before the first test
+@Tag("integration")
 class RegistriesTest {
     private static final String SERVER = "{\"Entrypoint\": [\"/start\"], \"Cmd\": [\"serve\"], \"StopSignal\": \"SIGQUIT\"}";
     private static final String BASIC = Base64.getEncoder().encodeToString("reader:sesame".getBytes(UTF_8));
@@ -37,8 +39,7 @@ class RegistriesTest {
 
     @BeforeAll
     static void push() throws Exception {
-        assumeTrue(Files.isExecutable(LocalRegistry.PROGRAM) || "true".equals(System.getenv("CI")),
-                "needs docker-registry");
+        Tools.require("docker-registry");
         open = LocalRegistry.open(folder);
         digest = open.pushImage("team/web", "1", "amd64", SERVER);
     }

@@ -48,11 +48,13 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The contract, and what only images and an engine can do. */
 @Timeout(120)
+@Tag("integration")
 class DockerRuntimeTest extends RuntimeContract {
     private static @Nullable TestEngine engine;
     private static @Nullable Path directory;

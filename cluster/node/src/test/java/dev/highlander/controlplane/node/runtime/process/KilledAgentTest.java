@@ -22,10 +22,12 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The agent's JVM is killed again and again while it starts and replaces containers; never do two of one container live. */
+@Tag("integration")
 class KilledAgentTest {
     private static final List<String> CONTAINERS = List.of("a", "b", "c");
     private static final PodUid POD = new PodUid(

@@ -22,12 +22,14 @@ import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real processes in real network namespaces; skipped where the machine gives none. */
 @Timeout(120)
+@Tag("integration")
 class OwnNetworksTest {
     /** Room for 13 pods; set aside for tests by RFC 2544. */
     private static final AddressRange RANGE = AddressRange.parse("198.19.72.0/28");

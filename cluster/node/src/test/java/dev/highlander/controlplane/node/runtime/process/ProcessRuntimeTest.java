@@ -40,12 +40,14 @@ import java.util.OptionalLong;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Real processes on this machine. */
+@Tag("integration")
 class ProcessRuntimeTest {
     private final Path directory;
     private final PodUid pod = new PodUid(UUID.randomUUID().toString());

@@ -1,7 +1,6 @@
 package dev.highlander.bench.election.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.abort;
 
 import dev.highlander.bench.election.server.NotAvailableException;
 import dev.highlander.bench.election.server.RedisServer;
@@ -18,7 +17,6 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import redis.embedded.core.ExecutableProvider;
 
 /** The suite itself, with a real Redis, real processes and real signals; nothing here is about speed. */
 @Tag("long")
@@ -89,16 +87,7 @@ class FaultSuiteTest {
         };
     }
 
-    /** The server out of the jar, or that of the system if the jar has none that runs here. */
     private static StoreServer redis(TimeSource time) throws Exception {
-        try {
-            return RedisServer.start(ExecutableProvider.newJarResourceProvider().get().toPath(), time);
-        } catch (IOException | RuntimeException _) {
-            try {
-                return RedisServer.start(time);
-            } catch (NotAvailableException none) {
-                return abort("no redis-server runs here: neither the embedded one nor one on the PATH");
-            }
-        }
+        return RedisServer.start(dev.highlander.testsupport.server.RedisServer.executable(), time);
     }
 }

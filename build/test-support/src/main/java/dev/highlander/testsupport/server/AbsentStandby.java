@@ -1,4 +1,4 @@
-package dev.highlander.ownership.server;
+package dev.highlander.testsupport.server;
 
 import static org.awaitility.Awaitility.await;
 

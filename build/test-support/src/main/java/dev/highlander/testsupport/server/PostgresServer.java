@@ -1,10 +1,10 @@
-package dev.highlander.ownership.server;
+package dev.highlander.testsupport.server;
 
+import dev.highlander.testsupport.Ports;
+import dev.highlander.testsupport.Tier;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 import java.io.IOException;
-import java.net.BindException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -17,12 +17,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /** A real PostgreSQL server for tests, whose only user {@code postgres} needs no password. */
 public class PostgresServer implements AutoCloseable {
+    private static @Nullable PostgresServer shared;
+
     private final AtomicInteger databases = new AtomicInteger();
     private final @Nullable Path data;
     private final Map<String, String> settings;
@@ -34,10 +35,29 @@ public class PostgresServer implements AutoCloseable {
      * @param data where it keeps its data, so that it can be started again; null for a temporary place
      * @param settings besides the usual ones
      */
-    protected PostgresServer(@Nullable Path data, Map<String, String> settings) throws IOException {
+    protected PostgresServer(@Nullable Path data, Map<String, String> settings) {
+        Tier.rejectUnitTest("PostgreSQL");
         this.data = data;
         this.settings = new TreeMap<>(settings);
-        this.postgres = start(freePort());
+        try {
+            this.postgres = startOn(Ports.next());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** A server for one test. */
+    public static PostgresServer start() {
+        return new PostgresServer(null, Map.of());
+    }
+
+    /** This JVM's server for tests that only need an {@link #emptyDatabase()}. It runs until the JVM exits; do not close it. */
+    public static synchronized PostgresServer shared() {
+        Tier.rejectUnitTest("PostgreSQL");
+        if (shared == null) {
+            shared = start();
+        }
+        return shared;
     }
 
     /** Where it listens, also after it was started again. */
@@ -52,9 +72,14 @@ public class PostgresServer implements AutoCloseable {
         return name;
     }
 
+    /** The JDBC URL of a database, as the administrator. */
+    public final String jdbcUrl(String database) {
+        return "jdbc:postgresql://127.0.0.1:" + port() + "/" + database + "?user=postgres";
+    }
+
     /** A connection as the administrator. */
     public final Connection connect(String database) throws SQLException {
-        return DriverManager.getConnection("jdbc:postgresql://127.0.0.1:" + port() + "/" + database, "postgres", "");
+        return DriverManager.getConnection(jdbcUrl(database));
     }
 
     /** Runs a statement and returns how many rows it touched. */
@@ -89,7 +114,7 @@ public class PostgresServer implements AutoCloseable {
 
     /** Starts again on the same port and data. */
     public final void startAgain() throws IOException {
-        postgres = start(postgres.getPort());
+        postgres = startOn(postgres.getPort());
     }
 
     @Override
@@ -97,7 +122,7 @@ public class PostgresServer implements AutoCloseable {
         postgres.close();
     }
 
-    private EmbeddedPostgres start(int port) throws IOException {
+    private EmbeddedPostgres startOn(int port) throws IOException {
         Path log = Files.createTempFile("postgres", ".log");
         ProcessBuilder.Redirect toLog = ProcessBuilder.Redirect.appendTo(log.toFile());
         EmbeddedPostgres.Builder builder = EmbeddedPostgres.builder().setPGStartupWait(Duration.ofSeconds(60))
@@ -113,20 +138,6 @@ public class PostgresServer implements AutoCloseable {
             throw new IOException("PostgreSQL did not start on port " + port + ":\n" + Files.readString(log), e);
         } finally {
             Files.delete(log);
-        }
-    }
-
-    /** Below the ephemeral range, where any outgoing connection could take the port before the server binds it. */
-    private static int freePort() throws IOException {
-        for (int attempt = 1;; attempt++) {
-            int port = ThreadLocalRandom.current().nextInt(10_000, 20_000);
-            try (ServerSocket socket = new ServerSocket(port, 0, InetAddress.getLoopbackAddress())) {
-                return socket.getLocalPort();
-            } catch (BindException e) {
-                if (attempt == 100) {
-                    throw e;
-                }
-            }
         }
     }
 }

@@ -1,8 +1,10 @@
-package dev.highlander.ownership.redis;
+package dev.highlander.testsupport.server;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.abort;
 
+import dev.highlander.testsupport.Ports;
+import dev.highlander.testsupport.Tier;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.api.StatefulRedisConnection;
@@ -14,7 +16,6 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -28,42 +29,58 @@ import org.jspecify.annotations.Nullable;
 import redis.embedded.core.ExecutableProvider;
 
 /** A real {@code redis-server} in a process of its own. */
-final class RedisProcess implements AutoCloseable {
+public final class RedisServer implements AutoCloseable {
     private static @Nullable Path executable;
+    private static @Nullable RedisServer shared;
 
     private final Path folder;
     private final int port;
     private final List<String> command;
     private @Nullable Process process;
 
-    private RedisProcess(Path folder, int port, List<String> command) {
+    private RedisServer(Path folder, int port, List<String> command) {
         this.folder = folder;
         this.port = port;
         this.command = command;
     }
 
-    /** Starts a server without persistence. */
-    static RedisProcess start(Path folder, String... settings) {
-        return startOn(freePort(), folder, settings);
+    /** This JVM's server for tests that neither stop nor reconfigure it. It runs until the JVM exits; do not close it. */
+    public static synchronized RedisServer shared() {
+        Tier.rejectUnitTest("Redis");
+        if (shared == null) {
+            try {
+                RedisServer server = start(Files.createTempDirectory(Path.of("target").toAbsolutePath(), "redis"));
+                Runtime.getRuntime().addShutdownHook(new Thread(server::close, "shared-redis-shutdown"));
+                shared = server;
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+        return shared;
     }
 
-    static RedisProcess startOn(int port, Path folder, String... settings) {
+    /** Starts a server without persistence. */
+    public static RedisServer start(Path folder, String... settings) {
+        return startOn(Ports.next(), folder, settings);
+    }
+
+    public static RedisServer startOn(int port, Path folder, String... settings) {
         List<String> command = new ArrayList<>(List.of(executable().toString(), "--port", Integer.toString(port),
                 "--bind", "127.0.0.1", "--dir", folder.toString(), "--save", ""));
         command.addAll(List.of(settings));
-        return new RedisProcess(folder, port, command).start();
+        return new RedisServer(folder, port, command).start();
     }
 
     /** Starts a server that speaks TLS only, and asks for certificates; its plain port is another free one. */
-    static RedisProcess startEncrypted(int tlsPort, Path folder, String... settings) {
+    public static RedisServer startEncrypted(int tlsPort, Path folder, String... settings) {
         List<String> all = new ArrayList<>(List.of("--tls-port", Integer.toString(tlsPort)));
         all.addAll(List.of(settings));
         return start(folder, all.toArray(String[]::new));
     }
 
     /** Whether the binary is built with TLS. */
-    static boolean knowsTls(Path folder) {
-        try (RedisProcess trial = start(folder, "--tls-ciphersuites", "TLS_AES_128_GCM_SHA256")) {
+    public static boolean knowsTls(Path folder) {
+        try (RedisServer trial = start(folder, "--tls-ciphersuites", "TLS_AES_128_GCM_SHA256")) {
             return trial.raw(raw -> raw.configGet("tls-port")).containsKey("tls-port");
         } catch (IllegalStateException ignored) {
             return false;
@@ -71,15 +88,15 @@ final class RedisProcess implements AutoCloseable {
     }
 
     /** Starts a node of a cluster that has yet to meet the others. */
-    static RedisProcess startNode(Path folder) {
-        int port = freePort();
+    public static RedisServer startNode(Path folder) {
+        int port = Ports.next();
         return startOn(port, folder, "--cluster-enabled", "yes", "--cluster-config-file", "nodes-" + port + ".conf",
                 "--cluster-node-timeout", "1500", "--cluster-require-full-coverage", "no");
     }
 
     /** Starts a sentinel for a primary. */
-    static RedisProcess startSentinel(Path folder, int primaryPort, String... lines) {
-        int port = freePort();
+    public static RedisServer startSentinel(Path folder, int primaryPort, String... lines) {
+        int port = Ports.next();
         try {
             Path config = folder.resolve("sentinel-" + port + ".conf");
             Files.writeString(config, """
@@ -90,35 +107,35 @@ final class RedisProcess implements AutoCloseable {
                     sentinel down-after-milliseconds main 500
                     sentinel failover-timeout main 3000
                     """.formatted(port, folder, primaryPort) + String.join("\n", lines) + "\n");
-            return new RedisProcess(folder, port,
+            return new RedisServer(folder, port,
                     List.of(executable().toString(), config.toString(), "--sentinel")).start();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    int port() {
+    public int port() {
         return port;
     }
 
-    String uri() {
+    public String uri() {
         return "redis://127.0.0.1:" + port;
     }
 
     /** Starts it again with the same settings and whatever data its folder holds. */
-    RedisProcess start() {
+    public RedisServer start() {
         try {
             process = new ProcessBuilder(command).redirectErrorStream(true)
                     .redirectOutput(ProcessBuilder.Redirect.appendTo(folder.resolve("log-" + port).toFile())).start();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        await().atMost(Duration.ofSeconds(30)).pollInterval(Duration.ofMillis(20)).until(this::answers);
+        await().pollInterval(Duration.ofMillis(20)).until(this::answers);
         return this;
     }
 
     /** Ends it without a word, as {@code kill -9} does. */
-    void kill() {
+    public void kill() {
         Process running = process;
         if (running != null) {
             running.destroyForcibly();
@@ -131,21 +148,21 @@ final class RedisProcess implements AutoCloseable {
     }
 
     /** Lets it stand still, its connections open. */
-    void freeze() {
+    public void freeze() {
         signal("STOP");
     }
 
     /** Lets it go on. */
-    void thaw() {
+    public void thaw() {
         signal("CONT");
     }
 
     /** Does something by a client that is none of ours. */
-    <T> T raw(Function<RedisCommands<String, String>, T> action) {
+    public <T> T raw(Function<RedisCommands<String, String>, T> action) {
         return raw(RedisURI.create(uri()), action);
     }
 
-    static <T> T raw(RedisURI uri, Function<RedisCommands<String, String>, T> action) {
+    public static <T> T raw(RedisURI uri, Function<RedisCommands<String, String>, T> action) {
         RedisClient client = RedisClient.create(uri);
         try (StatefulRedisConnection<String, String> connection = client.connect()) {
             return action.apply(connection.sync());
@@ -154,7 +171,7 @@ final class RedisProcess implements AutoCloseable {
         }
     }
 
-    String log() {
+    public String log() {
         try {
             return Files.readString(folder.resolve("log-" + port));
         } catch (IOException e) {
@@ -165,20 +182,6 @@ final class RedisProcess implements AutoCloseable {
     @Override
     public void close() {
         kill();
-    }
-
-    static int freePort() {
-        for (int tries = 0; tries < 100; tries++) {
-            try (ServerSocket socket = new ServerSocket(0)) {
-                // A node of a cluster also listens at its port + 10000.
-                if (socket.getLocalPort() < 55_000) {
-                    return socket.getLocalPort();
-                }
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-        }
-        throw new IllegalStateException("no free port below 55000");
     }
 
     private void signal(String name) {
@@ -219,7 +222,8 @@ final class RedisProcess implements AutoCloseable {
      * The binary that {@code -Dredis.executable} names; else the one out of the jar, or that of the system if the jar has none that
      * runs here.
      */
-    static synchronized Path executable() {
+    public static synchronized Path executable() {
+        Tier.rejectUnitTest("Redis");
         Path known = executable;
         if (known != null) {
             return known;

@@ -1,0 +1,105 @@
+package dev.highlander.app;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.FileVisitResult;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** Every test runs in some tier of {@code docs/testing.md}. Tags only choose between tiers; these are the ways to be in none. */
+class TestTiersTest {
+    private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
+    private static final String SOURCES = "/src/test/java/";
+    /** Maven only compiles these tests; {@code scripts/e2e} runs every class of this package. */
+    private static final String E2E = "lab/e2e";
+
+    private final List<String> files = testSources();
+    private final List<String> modules = files.stream().map(file -> file.substring(0, file.indexOf(SOURCES)))
+            .distinct().toList();
+
+    TestTiersTest() throws IOException {}
+
+    @Test
+    void everyTestClassIsInATier() throws IOException {
+        List<String> sources = new ArrayList<>();
+        for (String file : files) {
+            sources.add(Files.readString(ROOT.resolve(file)));
+        }
+        TestSources all = new TestSources(sources);
+
+        assertThat(all.problems()).isEmpty();
+        assertThat(all.testClasses()).isGreaterThan(600);
+        assertThat(files).filteredOn(file -> file.startsWith(E2E + SOURCES))
+                .allMatch(file -> file.startsWith(E2E + SOURCES + "dev/highlander/e2e/"));
+    }
+
+    @Test
+    void aClassInNoTierIsFound() {
+        TestSources sources = new TestSources(List.of("abstract class StoreContract {\n    @Test\n",
+                "class DiskStoreTest extends StoreContract {\n", "final class MemoryStoreIT extends StoreContract {\n",
+                "class Checks {\n    @Property\n", "public interface ClockContract {\n    @Test\n",
+                "@Tag(\"slow\")\nclass SlowTest {\n    @Test\n"));
+
+        assertThat(sources.problems()).containsExactlyInAnyOrder(
+                "MemoryStoreIT has tests, but its name does not end in Test",
+                "Checks has tests, but its name does not end in Test",
+                "ClockContract has tests, but no class extends it",
+                "SlowTest has the tag \"slow\"; expected integration or long");
+    }
+
+    @Test
+    void everyModuleRunsItsTestsByTheCommonRules() throws Exception {
+        List<String> edges = ModuleGraph.read().all();
+        for (String module : modules) {
+            if (!module.equals(E2E) && !module.equals("build/test-support")) {
+                assertThat(edges).contains(module + " -> build/test-support");
+                assertThat(Files.readString(ROOT.resolve(module).resolve("pom.xml"))).as("the pom of %s", module)
+                        .doesNotContain("maven-surefire-plugin", "skipTests", "maven.test.skip", "<groups",
+                                "excludedGroups");
+            }
+        }
+    }
+
+    @Test
+    void theSlowTiersStartWhenEveryModuleIsBuilt() throws Exception {
+        List<String> edges = ModuleGraph.read().all();
+        Set<String> before = new HashSet<>(Set.of("build/test-tiers"));
+        for (boolean grew = true; grew;) {
+            grew = before.addAll(edges.stream().map(edge -> edge.split(" -> ", 2))
+                    .filter(ends -> before.contains(ends[0])).map(ends -> ends[1]).toList());
+        }
+
+        assertThat(before).as("what build/test-tiers/pom.xml depends on").containsAll(modules);
+    }
+
+    /** {@code scripts/examples} runs the examples. Other tests create and delete files in {@code target} meanwhile. */
+    private static List<String> testSources() throws IOException {
+        List<String> found = new ArrayList<>();
+        Files.walkFileTree(ROOT, new SimpleFileVisitor<>() {
+            @Override
+            public FileVisitResult preVisitDirectory(Path folder, BasicFileAttributes attributes) {
+                boolean skip = !folder.equals(ROOT) && (folder.equals(ROOT.resolve("examples"))
+                        || folder.endsWith("target") || String.valueOf(folder.getFileName()).startsWith("."));
+                return skip ? FileVisitResult.SKIP_SUBTREE : FileVisitResult.CONTINUE;
+            }
+
+            @Override
+            public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
+                String path = ROOT.relativize(file).toString();
+                if (path.contains(SOURCES) && path.endsWith(".java")) {
+                    found.add(path);
+                }
+                return FileVisitResult.CONTINUE;
+            }
+        });
+        return found;
+    }
+}
