@@ -8,5 +8,5 @@ metadata:
     config.kubernetes.io/function: |
       exec: {path: ./highlander-inject}
 spec:
-  image: registry.example.com/team/k8-highlander:0.3.0
+  image: registry.example.com/team/k8-highlander:0.4.0-SNAPSHOT
   leaseDuration: 15s
