@@ -96,7 +96,7 @@
     <shedlock.version>7.10.1</shedlock.version>
     <junit.version>6.1.3</junit.version>
     <lettuce.version>7.7.0.RELEASE</lettuce.version>
-    <logback.version>1.5.18</logback.version>
+    <logback.version>1.6.8</logback.version>
     <nullaway.version>0.14.3</nullaway.version>
     <operator-sdk.version>5.2.3</operator-sdk.version>
     <picocli.version>4.7.7</picocli.version>
