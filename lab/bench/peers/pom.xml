@@ -19,7 +19,6 @@
     <jetcd.version>0.8.6</jetcd.version>
     <netty.version>4.2.13.Final</netty.version>
     <redisson.version>4.0.0</redisson.version>
-    <shedlock.version>6.3.0</shedlock.version>
   </properties>
 
   <dependencyManagement>
