@@ -19,6 +19,8 @@
     <jetcd.version>0.8.6</jetcd.version>
     <netty.version>4.2.13.Final</netty.version>
     <redisson.version>4.0.0</redisson.version>
+    <!-- The plain JDBC provider; the root pom has the version for highlander-shedlock. -->
+    <shedlock.version>6.9.2</shedlock.version>
   </properties>
 
   <dependencyManagement>
