@@ -55,13 +55,29 @@ final class Child implements AutoCloseable {
         return match.group(1);
     }
 
+    boolean isAlive() {
+        return process.isAlive();
+    }
+
+    long pid() {
+        return process.pid();
+    }
+
     int awaitExit() throws InterruptedException {
-        assertThat(process.waitFor(TIMEOUT)).as("the process ends; its output:%n%s", output()).isTrue();
+        return awaitExit(TIMEOUT);
+    }
+
+    private int awaitExit(Duration timeout) throws InterruptedException {
+        assertThat(process.waitFor(timeout)).as("the process ends; its output:%n%s", output()).isTrue();
         return process.exitValue();
     }
 
     void awaitSuccess() throws InterruptedException {
-        assertThat(awaitExit()).as("exit code; the output:%n%s", output()).isZero();
+        awaitSuccess(TIMEOUT);
+    }
+
+    void awaitSuccess(Duration timeout) throws InterruptedException {
+        assertThat(awaitExit(timeout)).as("exit code; the output:%n%s", output()).isZero();
     }
 
     /** Sends SIGKILL. */

@@ -8,8 +8,11 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** A client of the console that a child process has announced. */
 final class ConsoleClient {
@@ -43,10 +46,24 @@ final class ConsoleClient {
         return workloads;
     }
 
-    /** Sends {@code run}, {@code restart}, {@code suspend} or {@code resume}. */
+    /** The periods in which a pod ran the workload, newest first. */
+    List<String> timeline(String workload) throws IOException, InterruptedException {
+        return detail(workload).at("/timeline/entries").valueStream()
+                .filter(entry -> entry.path("type").asText().equals("held"))
+                .map(entry -> Stream.of("slot", "pod", "node", "from", "to", "ongoing", "reason")
+                        .map(field -> field + "=" + entry.path(field).asText()).collect(Collectors.joining(" ")))
+                .toList();
+    }
+
+    JsonNode detail(String workload) throws IOException, InterruptedException {
+        return json("/api/workloads/default/" + workload + "/detail").path("data");
+    }
+
+    /** Sends an action such as {@code run} or {@code restart}, which a query may follow. */
     void post(String workload, String action) throws IOException, InterruptedException {
         send(HttpRequest.newBuilder(base.resolve("/api/workloads/" + workload + "/" + action))
-                .header("X-Highlander-Intent", action).POST(HttpRequest.BodyPublishers.noBody()));
+                .header("X-Highlander-Intent", action.replaceFirst("\\?.*", ""))
+                .POST(HttpRequest.BodyPublishers.noBody()));
     }
 
     private static String send(HttpRequest.Builder request) throws IOException, InterruptedException {

@@ -4,6 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.highlander.guard.lease.LeaseRecord;
+import dev.highlander.guard.lease.RemoteLeaseObject;
+import dev.highlander.resources.custom.RunHistory;
+import dev.highlander.resources.custom.WorkloadRecord;
+import dev.highlander.workloads.guard.ClientApi;
 import dev.highlander.workloads.guard.internal.BashGateTemplate;
 import dev.highlander.workloads.guard.internal.GateVersion;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
@@ -14,14 +19,18 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** Version 0.2.0 runs a guarded workload of every kind behind its Bash gate, and the working tree takes over. */
+/** A release runs a guarded workload of every kind, 0.2.0 behind its Bash gate, and the working tree takes over. */
 class GuardUpgradeTest {
     /** The lease outlasts the change of the API server. Each script notes the epoch with which it starts. */
     private static final String CONFIG = """
@@ -66,8 +75,36 @@ class GuardUpgradeTest {
                       livenessProbe: {exec: {command: ["true"]}}
                       lifecycle: {postStart: {exec: {command: ["true"]}}, preStop: {exec: {command: ["true"]}}}
             """;
+    /** Runs only in a backfill, and notes the scheduled time. */
+    private static final String REPORT = """
+            apiVersion: highlander.plexobject.io/v1
+            kind: WorkloadCronJob
+            metadata: {name: report, namespace: default}
+            spec:
+              image: busybox
+              schedule: "0 0 29 2 *"
+              timeZone: UTC
+              script: {commands: ["echo $HIGHLANDER_SCHEDULED_TIME >> '@DIRECTORY@/report'"]}
+            """;
+    private static final String TO_INJECT = """
+            apiVersion: apps/v1
+            kind: Deployment
+            metadata: {name: injected, namespace: default}
+            spec:
+              strategy: {type: Recreate}
+              selector: {matchLabels: {app: injected}}
+              template:
+                metadata: {labels: {app: injected}}
+                spec:
+                  terminationGracePeriodSeconds: 2
+                  containers:
+                    - name: main
+                      image: busybox
+                      command: [sh, -c, "echo $HIGHLANDER_EPOCH >> '@DIRECTORY@/injected'; exec sleep 1800"]
+            """;
     private static final List<String> ALL = List.of("process", "cron", "service", "set");
     private static final List<String> RESTARTED = List.of("process", "service", "set");
+    private static final List<String> WITH_INJECTED = List.of("process", "cron", "service", "set", "injected");
     private static final Duration OBSERVATION = Duration.ofSeconds(3);
 
     @TempDir
@@ -120,6 +157,90 @@ class GuardUpgradeTest {
         }
     }
 
+    @ParameterizedTest
+    @EnumSource(from = "V0_3_0")
+    void nativeGatesKeepRunningAndTheirRecordsContinue(Release release) throws Exception {
+        Cluster cluster = new Cluster(directory);
+        Files.writeString(cluster.config(), CONFIG.replace("@DIRECTORY@", directory.toString()));
+        String injected = InjectUpgradeTest.inject(release.build(), directory,
+                TO_INJECT.replace("@DIRECTORY@", directory.toString()), "--lease-duration", "5m");
+        Map<String, Object> before;
+        Map<String, Object> timelines;
+        Map<String, String> epochs = new TreeMap<>();
+        try (Child old = cluster.up(release.build()); KubernetesClient client = cluster.client()) {
+            ConsoleClient console = new ConsoleClient(old);
+            // An agent that finds no Lease waits for one lease duration.
+            assertThat(new RemoteLeaseObject(new ClientApi(client, Stores.TIMEOUT), "default",
+                    "guard.deployment.injected").write(LeaseRecord.fresh())).isPresent();
+            client.resourceList(injected).create();
+            client.resource(SERVICE.replace("@DIRECTORY@", directory.toString())).create();
+            client.resource(REPORT.replace("@DIRECTORY@", directory.toString())).create();
+            eventually().untilAsserted(() -> console.post("cron", "run"));
+            eventually().untilAsserted(() -> console.post("report", backfillFrom(2024)));
+            for (String name : WITH_INJECTED) {
+                eventually().untilAsserted(() -> assertThat(directory.resolve(name)).content().endsWith("\n"));
+                epochs.put(name, Files.readString(directory.resolve(name)).strip());
+            }
+            eventually().untilAsserted(() -> {
+                assertRunning(console, epochs);
+                assertThat(records(client)).filteredOn(record -> !record.timeline().isEmpty()
+                        && !record.timeline().getLast().lease().isEmpty()).hasSameSizeAs(WITH_INJECTED);
+                assertThat(records(client)).anyMatch(record -> !record.succeeded().isEmpty());
+            });
+            // From here on, only its WorkloadRecord says that this time has succeeded.
+            client.batch().v1().jobs().inNamespace("default").withLabel("app", "report").delete();
+            eventually().until(() -> pods(client, "report").isEmpty());
+            before = podsAndTemplates(client);
+            timelines = timelines(console);
+            old.kill();
+        }
+
+        try (Child up = cluster.up(Build.current()); KubernetesClient client = cluster.client()) {
+            ConsoleClient console = new ConsoleClient(up);
+            eventually().during(OBSERVATION).untilAsserted(() -> assertRunning(console, epochs));
+            assertThat(podsAndTemplates(client)).isEqualTo(before);
+            assertThat(timelines(console)).isEqualTo(timelines);
+            assertThat(ALL).allSatisfy(name -> assertThat(outdatedPods(console, name)).isEmpty());
+
+            console.post("report", backfillFrom(2020));
+            assertThat(client.batch().v1().jobs().inNamespace("default").withLabel("app", "report").list().getItems())
+                    .as("Jobs for 2020 and 2024, of which 2024 has succeeded").hasSize(1);
+            // The release's standby takes over, and the working tree's agent becomes its standby.
+            console.post("service", "switchover");
+            String epoch = Objects.requireNonNull(epochs.get("service"));
+            eventually().untilAsserted(() -> {
+                assertRunning(console, List.of("service"), epoch, Long.toString(Long.parseLong(epoch) + 1));
+                assertThat(directory.resolve("report")).hasContent("2024-02-29T00:00:00Z\n2020-02-29T00:00:00Z");
+            });
+        }
+    }
+
+    private static String backfillFrom(int year) {
+        return "backfill?from=" + year + "-01-01T00:00:00Z&to=2025-01-01T00:00:00Z";
+    }
+
+    private static List<RunHistory> records(KubernetesClient client) {
+        return client.resources(WorkloadRecord.class).inNamespace("default").list().getItems().stream()
+                .map(WorkloadRecord::getSpec).toList();
+    }
+
+    /** A controller that could not read a stored timeline would know it only since its own start. */
+    private static Map<String, Object> timelines(ConsoleClient console) throws IOException, InterruptedException {
+        Map<String, Object> timelines = new TreeMap<>();
+        for (String name : WITH_INJECTED) {
+            timelines.put(name, List.of(Instant.parse(console.detail(name).at("/timeline/knownSince").asText()),
+                    console.timeline(name)));
+        }
+        return timelines;
+    }
+
+    private void assertRunning(ConsoleClient console, Map<String, String> epochs)
+            throws IOException, InterruptedException {
+        for (Map.Entry<String, String> workload : epochs.entrySet()) {
+            assertRunning(console, List.of(workload.getKey()), workload.getValue());
+        }
+    }
+
     /** Each has started once with each of these epochs, and runs with the last. */
     private void assertRunning(ConsoleClient console, List<String> names, String... epochs)
             throws IOException, InterruptedException {
@@ -136,7 +257,7 @@ class GuardUpgradeTest {
 
     private static Map<String, Object> podsAndTemplates(KubernetesClient client) {
         Map<String, Object> all = new TreeMap<>();
-        ALL.forEach(name -> pods(client, name).forEach(pod -> all.put(pod.getMetadata().getName(),
+        WITH_INJECTED.forEach(name -> pods(client, name).forEach(pod -> all.put(pod.getMetadata().getName(),
                 List.of(pod.getMetadata().getUid(), pod.isMarkedForDeletion()))));
         all.put("Deployment",
                 client.apps().deployments().inNamespace("default").withName("service").get().getSpec().getTemplate());

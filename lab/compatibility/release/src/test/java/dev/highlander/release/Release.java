@@ -3,26 +3,16 @@ package dev.highlander.release;
 import static org.junit.jupiter.api.Assumptions.abort;
 
 import java.io.IOException;
-import java.nio.file.FileSystem;
-import java.nio.file.FileSystems;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 
-/** The releases, each compiled from git history by one javac run and cached under {@code target/}. */
+/** The releases, oldest first. */
 enum Release {
     V0_1_0("b08aa5fca66416f45e78c3d5747bce4fea29195a"),
-    V0_2_0("e93d3935969014c69557372be505c3ab50e29857");
+    V0_2_0("e93d3935969014c69557372be505c3ab50e29857"),
+    V0_3_0("5f4ff3f0f9d0fb66dc5856a781139334fbad60de");
 
-    static final Release LATEST = V0_2_0;
-
-    private static final String RESOURCES = "/src/main/resources/";
-    private static final String SERVICES = "META-INF/services/";
+    static final Release LATEST = V0_3_0;
 
     private final String commit;
 
@@ -34,18 +24,13 @@ enum Release {
         return commit;
     }
 
+    boolean isAtLeast(Release other) {
+        return compareTo(other) >= 0;
+    }
+
     /** Skips the calling test where the history is missing, or fails it if {@code CI=true}. */
-    synchronized Build build() throws IOException, InterruptedException {
-        Path home = Build.current().home();
-        Path cache = Files.createDirectories(home.resolve("lab/compatibility/release/target/release-" + commit));
-        Path sources = cache.resolve("sources");
-        Path classes = cache.resolve("classes");
-        Path complete = cache.resolve("complete");
-        if (!Files.exists(complete)) {
-            compile(extract(archive(home, cache, System.getenv()), sources, classes), classes, cache);
-            Files.createFile(complete);
-        }
-        return new Build(sources, List.of(classes));
+    Build build() throws IOException, InterruptedException {
+        return ReleaseCache.get(this);
     }
 
     /** Writes the release's files from the repository to a zip file in the given directory. */
@@ -56,7 +41,7 @@ enum Release {
         // The example projects and the benchmarks' adapters to other products are no API, and need other libraries.
         try (Child git = Child.start(new ProcessBuilder("git", "-C", repository.toString(), "archive", "--format=zip",
                 "-0", "--output=" + zip, commit, "*/src/main/*", "deploy", "examples", "highlander", ":!*bench/peers/*",
-                ":!examples/*/src/*"),
+                ":!*bench/locks/*", ":!examples/*/src/*"),
                 directory.resolve("git.log"))) {
             if (git.awaitExit() == 0) {
                 return zip;
@@ -72,48 +57,5 @@ enum Release {
         }
         System.err.println("Skipping a comparison with the release: " + message);
         return abort(message);
-    }
-
-    /** Unpacks the archive, copies its resources to the class directory, and returns the Java sources. */
-    private static List<Path> extract(Path zip, Path sources, Path classes) throws IOException {
-        List<Path> java = new ArrayList<>();
-        try (FileSystem archive = FileSystems.newFileSystem(zip);
-                Stream<Path> entries = Files.walk(archive.getPath("/"))) {
-            for (Path entry : entries.filter(Files::isRegularFile).toList()) {
-                String name = entry.toString().substring(1);
-                copy(entry, sources.resolve(name));
-                if (name.contains("/src/main/java/") && name.endsWith(".java")) {
-                    java.add(sources.resolve(name));
-                } else if (name.contains(RESOURCES)) {
-                    copyResource(entry, classes, name.substring(name.indexOf(RESOURCES) + RESOURCES.length()));
-                }
-            }
-        }
-        Files.delete(zip);
-        return java;
-    }
-
-    /** Several modules may provide the same service, so those files are joined. */
-    private static void copyResource(Path from, Path classes, String name) throws IOException {
-        Path to = classes.resolve(name);
-        if (name.startsWith(SERVICES) && Files.exists(to)) {
-            Files.writeString(to, "\n" + Files.readString(from), StandardOpenOption.APPEND);
-        } else {
-            copy(from, to);
-        }
-    }
-
-    private static void copy(Path from, Path to) throws IOException {
-        Files.createDirectories(to.resolve("..").normalize());
-        Files.copy(from, to, StandardCopyOption.REPLACE_EXISTING);
-    }
-
-    private static void compile(List<Path> java, Path classes, Path cache) throws IOException, InterruptedException {
-        Path list = Files.write(cache.resolve("sources.txt"), java.stream().map(file -> "\"" + file + "\"").toList());
-        try (Child javac = Child.start(new ProcessBuilder(Build.jdkTool("javac"), "-J-XX:TieredStopAtLevel=1",
-                "-J-XX:+UseSerialGC", "-proc:none", "-nowarn", "-parameters", "-g", "-d", classes.toString(), "-cp",
-                Build.join(Build.libraries()), "@" + list), cache.resolve("javac.log"))) {
-            javac.awaitSuccess();
-        }
     }
 }

@@ -32,7 +32,9 @@ final class RouteInventory {
             "GET /api/logs/sample?pod=a&container=b&previous=true&tail=1&timestamps=true&sinceSeconds=1",
             "GET /api/logs/sample?sinceTime=2026-01-01T00:00:00Z", "GET /dashboard", "GET /controllers",
             "GET /workloads/process/sample/sample", "GET /api/summary", "GET /api/overview", "GET /api/controllers",
-            "GET /api/events", "GET /api/workloads/sample/sample/detail", "POST /api/workloads/sample/switchover");
+            "GET /api/events", "GET /api/workloads/sample/sample/detail", "POST /api/workloads/sample/switchover",
+            "GET /api/timeline/sample",
+            "POST /api/workloads/sample/backfill?from=2026-01-01T00:00:00Z&to=2026-01-02T00:00:00Z&force=true");
 
     private RouteInventory() {}
 

@@ -87,6 +87,9 @@ final class StoredData {
             LeaseStore leases = stores.leases(kind);
             writeLeases(leases);
             expect(stores, kind.name(), describe(leases));
+            if (release.isAtLeast(Release.V0_3_0)) {
+                StoredRuns.write(stores.leases(kind));
+            }
         }
         acquire(stores.postgresLeases("with_sessions", true), HELD);
 
@@ -154,7 +157,7 @@ final class StoredData {
         }
     }
 
-    private static void writeLeases(LeaseStore leases) throws Exception {
+    static void writeLeases(LeaseStore leases) throws Exception {
         get(leases.advance(HELD, new Epoch(EPOCH.value() - 1)));
         acquire(leases, HELD);
         for (int i = 0; i < 2; i++) {

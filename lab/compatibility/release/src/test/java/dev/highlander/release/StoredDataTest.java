@@ -93,10 +93,13 @@ class StoredDataTest {
 
     @ParameterizedTest
     @EnumSource
-    void leasesKeepTheirHoldersAndEpochs(Stores.Leases kind) throws Exception {
+    void leasesKeepTheirHoldersEpochsAndScheduledRuns(Stores.Leases kind) throws Exception {
         try (LeaseStore leases = stores.leases(kind)) {
             assertThat(describe(leases)).isEqualTo(expected(kind.name()));
             assertLeasesContinue(leases);
+            if (release.isAtLeast(Release.V0_3_0)) {
+                StoredRuns.assertTheyContinue(leases);
+            }
         }
     }
 
@@ -147,7 +150,7 @@ class StoredDataTest {
                 .value()).isEqualTo(revision + 1);
     }
 
-    private static void assertLeasesContinue(LeaseStore leases) throws Exception {
+    static void assertLeasesContinue(LeaseStore leases) throws Exception {
         assertThat(get(leases.acquire(HELD, NEXT, TTL))).isInstanceOf(LeaseAnswer.Held.class);
         assertThat(get(leases.renew(HELD, HOLDER, EPOCH, TTL))).isInstanceOf(LeaseAnswer.Renewed.class);
         assertThat(get(leases.acquire(RELEASED, NEXT, TTL))).isEqualTo(new LeaseAnswer.Granted(new Epoch(3)));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.highlander.resources.custom.RunHistory;
 import dev.highlander.resources.custom.WorkloadRecord;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
@@ -70,10 +71,21 @@ class UpgradeTest {
 
     @Test
     void aNewControllerRestartsNoPodOfTheLatestRelease() throws Exception {
-        Build release = Release.LATEST.build();
+        assertANewControllerRestartsNoPodOf(Release.LATEST);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = "V0_2_0")
+    void aNewControllerRestartsNoPodOfAnEarlierRelease(Release release) throws Exception {
+        assertANewControllerRestartsNoPodOf(release);
+    }
+
+    private void assertANewControllerRestartsNoPodOf(Release release) throws Exception {
+        Build build = release.build();
+        Map<String, List<String>> timelines = new TreeMap<>();
         try (Child _ = cluster.up(Build.current(), "--controllers", 0); KubernetesClient client = cluster.client()) {
             Before before;
-            try (Child old = cluster.controller(release, "old")) {
+            try (Child old = cluster.controller(build, "old")) {
                 ConsoleClient console = new ConsoleClient(old);
                 run(console, client);
                 // From here on, only their WorkloadRecords say that these have completed.
@@ -82,10 +94,20 @@ class UpgradeTest {
                         .filteredOn(record -> !record.getSpec().completion().fingerprint().isEmpty()).hasSize(2));
                 names("done").forEach(name -> pods(client, name).forEach(pod -> client.resource(pod).delete()));
                 eventually().until(() -> names("done").stream().allMatch(name -> pods(client, name).isEmpty()));
+                if (release.isAtLeast(Release.V0_3_0)) {
+                    for (String name : names("done")) {
+                        timelines.put(name, awaitStoredTimeline(name, console, client));
+                    }
+                }
                 before = observe(console, client);
             }
             try (Child next = cluster.controller(Build.current(), "next")) {
-                assertUndisturbed(before, new ConsoleClient(next), client);
+                ConsoleClient console = new ConsoleClient(next);
+                assertUndisturbed(before, console, client);
+                for (Map.Entry<String, List<String>> stored : timelines.entrySet()) {
+                    assertThat(console.timeline(stored.getKey()))
+                            .as("the timeline of %s, whose pod is gone", stored.getKey()).isEqualTo(stored.getValue());
+                }
             }
         }
     }
@@ -159,6 +181,19 @@ class UpgradeTest {
             assertHealthy(console);
         });
         return observe(console, client);
+    }
+
+    /** For a process that has completed. */
+    private static List<String> awaitStoredTimeline(String workload, ConsoleClient console, KubernetesClient client)
+            throws IOException, InterruptedException {
+        eventually().untilAsserted(() -> assertThat(
+                client.resources(WorkloadRecord.class).inNamespace("default").list().getItems())
+                .filteredOn(record -> record.getMetadata().getName().startsWith("timeline.process." + workload + "."))
+                .flatExtracting(record -> record.getSpec().timeline()).extracting(RunHistory.Period::state)
+                .containsExactly("ENDED"));
+        List<String> timeline = console.timeline(workload);
+        assertThat(timeline).hasSize(1);
+        return timeline;
     }
 
     private Before observe(ConsoleClient console, KubernetesClient client) throws Exception {

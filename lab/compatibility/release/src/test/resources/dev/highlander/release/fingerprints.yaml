@@ -1,4 +1,4 @@
-# Each kind with the fewest fields, with a command instead of a script, with every field of 0.1.0, and with those that 0.2.0 added.
+# Each kind with the fewest fields, with a command instead of a script, with every field of 0.1.0, and with those that 0.2.0 and 0.3.0 added.
 workloads:
   processes:
     - &least {name: least, image: "busybox:1.36", script: {commands: ["echo $$ $(date)"]}}
@@ -52,6 +52,16 @@ workloads:
               lifecycle: {preStop: {exec: {command: [drain]}}}
               volumeMounts: [{name: scratch, mountPath: /scratch}]
           volumes: [{name: scratch, emptyDir: {}}]
+    - <<: *command
+      name: witnessed
+      restartOnChange: true
+      configMaps: [settings]
+      guard: &guard
+        enabled: true
+        outageTolerance: 10m
+        resources: {cpuRequest: 10m, memoryRequest: 64Mi, cpuLimit: 200m, memoryLimit: 128Mi}
+    - {<<: *command, name: unwitnessed, guard: {outageTolerance: 0s}}
+    - {<<: *command, name: unguarded, guard: {enabled: false}}
   cronJobs:
     - {<<: *least, schedule: "* * * * *"}
     - {<<: *command, schedule: "@daily", suspend: true}
@@ -64,6 +74,7 @@ workloads:
       backoffLimit: 2
       successfulJobsHistoryLimit: 5
       failedJobsHistoryLimit: 4
+    - {<<: *command, name: catching-up, schedule: "@hourly", catchUpPolicy: All, guard: *guard}
   services:
     - {<<: *least, name: least-service, replicas: 1}
     - {<<: *command, name: command-service, replicas: 1, suspend: true}
@@ -75,6 +86,7 @@ workloads:
       readinessTimeout: 7m
       updateStrategy: RollingUpdate
     - {<<: *template, name: template-service, replicas: 1, guard: {standbys: 2}, ports: [{name: http, containerPort: 80}]}
+    - {<<: *command, name: witnessed-service, replicas: 1, restartOnChange: true, configMaps: [settings], guard: *guard}
   persistentSets:
     - {<<: *least, name: least-set, replicas: 1}
     - {<<: *command, name: command-set, replicas: 1, suspend: true}
@@ -85,3 +97,4 @@ workloads:
       serviceName: other
       persistentVolumes: [{name: data, mountPath: /data, storageClassName: fast, size: 1Gi}]
     - {<<: *template, name: template-set, replicas: 2, guard: {}}
+    - {<<: *command, name: witnessed-set, replicas: 1, restartOnChange: true, configMaps: [settings], guard: *guard}

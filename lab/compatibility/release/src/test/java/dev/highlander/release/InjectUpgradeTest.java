@@ -1,0 +1,132 @@
+package dev.highlander.release;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.highlander.app.Main;
+import dev.highlander.app.internal.inject.Manifest;
+import dev.highlander.app.internal.inject.Uninjector;
+import dev.highlander.guard.internal.StandbyScaler;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** The annotations that {@code inject} reads and writes. {@link GuardUpgradeTest} runs what a release has injected. */
+class InjectUpgradeTest {
+    /** Has every annotation of 0.3.0, and nothing that {@code uninject} would change for safety. */
+    private static final String ORIGINAL = """
+            apiVersion: v1
+            kind: Service
+            metadata: {name: web}
+            spec: {selector: {app: web}, ports: [{port: 80}]}
+            ---
+            apiVersion: apps/v1
+            kind: Deployment
+            metadata:
+              name: web
+              annotations:
+                inject.highlander.plexobject.io/enabled: "true"
+                inject.highlander.plexobject.io/lease-duration: 21s
+                inject.highlander.plexobject.io/outage-tolerance: 7m
+                inject.highlander.plexobject.io/standbys: "2"
+                inject.highlander.plexobject.io/container: server
+                inject.highlander.plexobject.io/entrypoint: '["/entrypoint.sh", "serve"]'
+                inject.highlander.plexobject.io/tenant: team
+                inject.highlander.plexobject.io/keep-old-pod: "false"
+            spec:
+              replicas: 1
+              strategy: {type: Recreate}
+              selector: {matchLabels: {app: web}}
+              template:
+                metadata: {labels: {app: web}}
+                spec:
+                  containers:
+                    - {name: proxy, image: "localhost/proxy:1"}
+                    - name: server
+                      image: localhost/web:1
+                      args: [--quiet]
+                      env: [{name: A, value: b}]
+                      readinessProbe: {httpGet: {path: /, port: 80}}
+                      lifecycle: {preStop: {exec: {command: [drain]}}}
+            ---
+            apiVersion: apps/v1
+            kind: StatefulSet
+            metadata: {name: db, annotations: {inject.highlander.plexobject.io/enabled: "true"}}
+            spec:
+              replicas: 1
+              selector: {matchLabels: {app: db}}
+              template:
+                metadata: {labels: {app: db}}
+                spec: {containers: [{name: db, image: "localhost/db:1", command: [db]}]}
+            ---
+            apiVersion: batch/v1
+            kind: CronJob
+            metadata: {name: report, annotations: {inject.highlander.plexobject.io/enabled: "true"}}
+            spec:
+              schedule: "@daily"
+              concurrencyPolicy: Forbid
+              jobTemplate:
+                spec:
+                  template:
+                    spec: {restartPolicy: Never, containers: [{name: report, image: "localhost/report:1", command: [report]}]}
+            """;
+
+    @TempDir
+    Path directory;
+
+    @ParameterizedTest
+    @EnumSource(from = "V0_3_0")
+    void uninjectRestoresWhatAReleaseHasInjected(Release release) throws Exception {
+        String injected = inject(release.build(), directory, ORIGINAL);
+        assertAnnotationsWereRead(injected);
+        assertThat(objects(injected)).filteredOn(object -> object.at("/metadata/annotations")
+                .has("highlander.plexobject.io/original")).hasSize(3);
+
+        Manifest manifest = Manifest.read("injected", injected);
+        Uninjector.uninject(manifest, Set.of(), _ -> {});
+
+        assertThat(objects(manifest.text())).isEqualTo(objects(ORIGINAL));
+    }
+
+    @Test
+    void theReleasedAnnotationsKeepTheirMeaning() throws Exception {
+        assertAnnotationsWereRead(inject(Build.current(), directory, ORIGINAL));
+    }
+
+    /** What that version's {@code inject} prints, without its warnings. It asks no registry. */
+    static String inject(Build build, Path directory, String manifest, String... options)
+            throws IOException, InterruptedException {
+        Path file = Files.writeString(directory.resolve("manifest.yaml"), manifest);
+        try (Child inject = build.start(directory.resolve("inject.log"), Main.class,
+                Stream.concat(Stream.of("inject", "--offline", "-f", file.toString()), Stream.of(options)).toArray())) {
+            inject.awaitSuccess();
+            return inject.output().lines().filter(line -> !line.startsWith("highlander: warning: "))
+                    .collect(Collectors.joining("\n", "", "\n"));
+        }
+    }
+
+    private static void assertAnnotationsWereRead(String injected) {
+        JsonNode template = objects(injected).stream()
+                .filter(object -> object.path("kind").asText().equals("Deployment")).findFirst().orElseThrow()
+                .at("/spec/template");
+        assertThat(template.at("/metadata/labels").path("highlander.plexobject.io/tenant").asText()).isEqualTo("team");
+        assertThat(template.at("/metadata/annotations").path(StandbyScaler.REPLICAS).asText()).isEqualTo("3");
+        assertThat(template.at("/spec/containers/1/command").valueStream().map(JsonNode::asText))
+                .containsSequence("/entrypoint.sh", "serve").contains("--grant");
+        assertThat(template.at("/spec/initContainers").valueStream().flatMap(agent -> agent.path("env").valueStream())
+                .map(variable -> variable.path("name").asText() + "=" + variable.path("value").asText()))
+                .contains("GUARD_LEASE_MILLIS=21000", "GUARD_OUTAGE_MILLIS=420000");
+    }
+
+    private static List<JsonNode> objects(String manifest) {
+        return Stream.of(manifest.split("(?m)^---$")).filter(text -> !text.isBlank()).map(Inventory::yaml).toList();
+    }
+}

@@ -1,0 +1,55 @@
+package dev.highlander.release;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.highlander.guard.internal.witness.Witness;
+import dev.highlander.guard.internal.witness.WitnessServer;
+import dev.highlander.guard.internal.witness.WitnessedLease;
+import dev.highlander.testkit.TestCluster;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** In a rolling upgrade, holders, witnesses and takers of two versions share a Lease and exchange datagrams. */
+class WitnessUpgradeTest {
+    @TempDir
+    Path directory;
+
+    @ParameterizedTest
+    @EnumSource(from = "V0_3_0")
+    void aReleasedHolderAndTakerUseANewWitness(Release release) throws Exception {
+        Build build = release.build();
+        try (TestCluster cluster = TestCluster.start();
+                WitnessPeer current = new WitnessPeer(cluster.kubeconfig(), directory);
+                Child holder = start(build, "holder", cluster);
+                WitnessServer _ = current.witnessUntil(() -> !holder.isAlive())) {
+            holder.awaitSuccess();
+
+            current.assertARestartedAgentIsVouchedFor();
+            current.assertATakerNeedsTheWitness();
+            assertThat(current.waitAfterDeletion(WitnessPeer.VOUCHED)).isEqualTo(WitnessPeer.TOLERANCE);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(from = "V0_3_0")
+    void aNewHolderAndTakerUseAReleasedWitness(Release release) throws Exception {
+        Build build = release.build();
+        try (TestCluster cluster = TestCluster.start();
+                WitnessPeer current = new WitnessPeer(cluster.kubeconfig(), directory);
+                Child _ = start(build, "witness", cluster)) {
+            current.hold();
+
+            current.assertATakerNeedsTheWitness();
+            assertThat(new WitnessedLease(current.read(WitnessPeer.VOUCHED)).witnesses()).singleElement()
+                    .extracting(Witness::name, Witness::place, Witness::node, Witness::zone)
+                    .containsExactly("witness", "witness-uid", "node-b", "zone-b");
+        }
+    }
+
+    private Child start(Build build, String role, TestCluster cluster) throws IOException {
+        return build.start(directory.resolve(role + ".log"), WitnessPeer.class, role, cluster.kubeconfig(), directory);
+    }
+}
