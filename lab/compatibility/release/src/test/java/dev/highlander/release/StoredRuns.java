@@ -20,7 +20,7 @@ final class StoredRuns {
 
     /** Closes the store. */
     static void write(LeaseStore store) throws InterruptedException {
-        try (SystemTime time = new SystemTime("runs"); LeaseManager runs = LeaseManager.over(store, time).open()) {
+        try (SystemTime time = new SystemTime("runs"); LeaseManager runs = open(store, time)) {
             assertThat(runs.runOnce("succeeded", TIME, _ -> {})).isEqualTo(RunOutcome.RAN);
             assertThatThrownBy(() -> runs.runOnce("failed", TIME, _ -> {
                 throw new IOException("the task fails");
@@ -33,7 +33,7 @@ final class StoredRuns {
 
     /** Closes the store. */
     static void assertTheyContinue(LeaseStore store) throws InterruptedException {
-        try (SystemTime time = new SystemTime("runs"); LeaseManager runs = LeaseManager.over(store, time).open()) {
+        try (SystemTime time = new SystemTime("runs"); LeaseManager runs = open(store, time)) {
             assertThat(runs.lastRun("succeeded")).contains(firstRun(LastRun.Status.SUCCEEDED));
             assertThat(runs.lastRun("failed")).contains(firstRun(LastRun.Status.FAILED));
             assertThat(runs.lastRun("abandoned")).contains(firstRun(LastRun.Status.ABANDONED));
@@ -44,6 +44,10 @@ final class StoredRuns {
             assertThat(runs.runAtLeastOnce("abandoned", TIME, _ -> {})).isEqualTo(RunOutcome.RAN);
             assertThat(runs.runOnce("succeeded", TIME.plusMillis(1), _ -> {})).isEqualTo(RunOutcome.RAN);
         }
+    }
+
+    private static LeaseManager open(LeaseStore store, SystemTime time) {
+        return LeaseManager.over(store, time).as("scheduler").open();
     }
 
     private static LastRun firstRun(LastRun.Status status) {
