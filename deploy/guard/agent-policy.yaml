@@ -52,15 +52,40 @@ spec:
       expression: >-
         request.userInfo.username.startsWith('system:serviceaccount:' + request.namespace + ':')
         && !request.userInfo.username.endsWith(':' + request.name)
+  # A token tells only the name of its pod, so the whole name must be one that the workload's controller generates: a prefix would let the
+  # pods of db-backup pass for those of db.
   variables:
-    - name: workload
+    - name: kind
+      expression: request.name.split('.')[1]
+    - name: prefix
       expression: request.name.substring(request.name.indexOf('.', 6) + 1) + '-'
+    - name: generated
+      expression: "'[bcdfghjklmnpqrstvwxz2456789]'"
+    - name: random
+      expression: variables.generated + '{5}'
+    # What follows the prefix: an ordinal; a Job's scheduled minute and a completion index; or a ReplicaSet's hash, as Kubernetes or
+    # the embedded cluster writes it.
+    - name: suffix
+      expression: >-
+        variables.kind == 'process' ? 'pod'
+        : variables.kind in ['statefulset', 'persistent'] ? '[0-9]+'
+        : variables.kind == 'cronjob' ? '[0-9]{8}-([0-9]+-)?' + variables.random
+        : '([4-9bcdf]{5,9}|' + variables.generated + '{10})-' + variables.random
+    # Kubernetes cuts a generated name to 58 characters before it appends the random ones.
+    - name: cutPrefix
+      expression: "size(variables.prefix) > 58 ? variables.prefix.substring(0, 58) : variables.prefix"
+    - name: cutSuffix
+      expression: >-
+        variables.kind == 'cronjob' ? '[0-9]*(-[0-9]+-)?' + variables.random
+        : variables.kind in ['deployment', 'service'] ? variables.generated + '{5,15}'
+        : variables.suffix
   validations:
-    # Kubernetes shortens a long name before it appends a random suffix.
     - expression: >-
         has(request.userInfo.extra) && 'authentication.kubernetes.io/pod-name' in request.userInfo.extra
-        && request.userInfo.extra['authentication.kubernetes.io/pod-name'].all(pod,
-        pod.startsWith(size(variables.workload) > 50 ? variables.workload.substring(0, 50) : variables.workload))
+        && request.userInfo.extra['authentication.kubernetes.io/pod-name'].exists(pod,
+        (pod.startsWith(variables.prefix) && pod.substring(size(variables.prefix)).matches('^' + variables.suffix + '$'))
+        || (size(pod) == 63 && pod.startsWith(variables.cutPrefix)
+        && pod.substring(size(variables.cutPrefix)).matches('^' + variables.cutSuffix + '$')))
       message: only the pods of a guarded workload may request tokens of its agent
       reason: Forbidden
 ---

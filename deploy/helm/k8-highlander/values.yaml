@@ -54,7 +54,8 @@ guard:
   registryMirrors: []
   # -- The registries and mirrors that may be asked without TLS.
   plainHttpRegistries: []
-  # -- The admission policy that confines each agent to its own workload's pods. It belongs to the whole cluster, as those of `fencing`.
+  # -- The admission policies that confine each agent to its own workload's pods, and its tokens to those pods. They belong to the whole
+  #    cluster, as those of `fencing`.
   admissionPolicy: true
   # -- A priority level of the API server for renewals of Leases. It belongs to the whole cluster too.
   flowSchema: true

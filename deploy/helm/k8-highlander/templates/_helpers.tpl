@@ -77,6 +77,23 @@ controller's manifests left. Helm refuses to adopt it, so the chart leaves it in
 {{- end }}
 {{- end }}
 
+{{/* The text of a file of the chart, given as (list $ PATH). Files.Get alone returns nothing for a missing one. */}}
+{{- define "k8-highlander.file" -}}
+{{- $text := (first .).Files.Get (last .) }}
+{{- if not (trim $text) }}
+{{- fail (printf "the chart's file %s is missing or empty: get a complete copy of the chart, or run scripts/generate in a checkout" (last .)) }}
+{{- end }}
+{{- $text }}
+{{- end }}
+
+{{/*
+Not empty unless the given value is false. For a switch that is on by default and that an older release lacks: `helm upgrade --reuse-values`
+renders with the old chart's defaults, so the value is missing.
+*/}}
+{{- define "k8-highlander.onByDefault" -}}
+{{- if ne (toString .) "false" }}yes{{ end }}
+{{- end }}
+
 {{- define "k8-highlander.image" -}}
 {{- if .Values.image.digest }}{{ .Values.image.repository }}@{{ .Values.image.digest }}
 {{- else }}{{ .Values.image.repository }}:{{ default .Chart.AppVersion .Values.image.tag }}

@@ -70,7 +70,7 @@ spec:
     group: cert-manager.io
     kind: Issuer
     name: {{ $secret }}
-{{- else if eq (toString .Values.generateSecrets) "false" }}
+{{- else if not (include "k8-highlander.onByDefault" .Values.generateSecrets) }}
 {{- fail "generateSecrets is false, but Raft needs certificates: set raft.tls.existingSecret to a Secret with ca.crt, tls.crt and tls.key, or raft.tls.certManager to true" }}
 {{- else }}
 {{- /* Made once: an upgrade finds it. Ten years, as nobody renews it. */}}

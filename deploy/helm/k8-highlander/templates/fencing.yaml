@@ -2,9 +2,9 @@
 {{- /* The policies are the cluster's, under fixed names: the first release has them, later ones leave them to it. */}}
 {{- $there := lookup "admissionregistration.k8s.io/v1" "ValidatingAdmissionPolicy" "" "epoch.highlander.plexobject.io" }}
 {{- $owner := printf "%s/%s" (dig "metadata" "annotations" "meta.helm.sh/release-namespace" "" $there) (dig "metadata" "annotations" "meta.helm.sh/release-name" "" $there) }}
-{{- $fence := regexSplit "\n---\n" (.Files.Get "fencing/fence-policy.yaml") 2 }}
+{{- $fence := regexSplit "\r?\n---\r?\n" (include "k8-highlander.file" (list . "fencing/fence-policy.yaml")) 2 }}
 {{- if or (not $there) (eq $owner (printf "%s/%s" .Release.Namespace .Release.Name)) }}
-{{ .Files.Get "fencing/epoch-policy.yaml" }}
+{{ include "k8-highlander.file" (list . "fencing/epoch-policy.yaml") }}
 ---
 {{ index $fence 0 }}
 {{- end }}

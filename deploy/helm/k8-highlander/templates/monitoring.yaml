@@ -54,7 +54,7 @@ metadata:
     {{- toYaml . | nindent 4 }}
     {{- end }}
 spec:
-  {{- $.Files.Get "monitoring/alerts.yaml" | nindent 2 }}
+  {{- include "k8-highlander.file" (list $ "monitoring/alerts.yaml") | nindent 2 }}
 {{- end }}
 {{- end }}
 {{- with .Values.monitoring.dashboard }}
@@ -72,6 +72,6 @@ metadata:
     {{- end }}
 data:
   k8-highlander.json: |
-    {{- $.Files.Get "monitoring/dashboard.json" | nindent 4 }}
+    {{- include "k8-highlander.file" (list $ "monitoring/dashboard.json") | nindent 4 }}
 {{- end }}
 {{- end }}

@@ -136,7 +136,7 @@ rules:
   - apiGroups: ["rbac.authorization.k8s.io"]
     resources: ["rolebindings"]
     verbs: ["create"]
-  {{- if .Values.rbac.guardTokens }}
+  {{- if include "k8-highlander.onByDefault" .Values.rbac.guardTokens }}
   # To replace an agent's token after a change of the signing key, and to let it request its own: nobody can grant a right that they lack.
   - apiGroups: [""]
     resources: ["secrets"]

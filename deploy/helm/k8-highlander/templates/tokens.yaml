@@ -1,5 +1,5 @@
 {{- if and (include "k8-highlander.consoleReachable" .) (not .Values.console.existingSecret) }}
-{{- if eq (toString .Values.generateSecrets) "false" }}
+{{- if not (include "k8-highlander.onByDefault" .Values.generateSecrets) }}
 {{- fail "generateSecrets is false, but the console needs tokens: set console.existingSecret to a Secret with the keys read and operate, or console.bind to 127.0.0.1" }}
 {{- end }}
 {{- /* Made once: an upgrade finds them. */}}

@@ -36,7 +36,13 @@ record HelmRelease(TestCluster cluster, String name, String namespace) {
      * @throws IllegalStateException with what Helm has to say, if it refuses
      */
     static HelmRelease install(TestCluster cluster, String name, String namespace, Map<String, String> values) {
-        InstallCommand command = new Helm(CHART).install().withName(name).withNamespace(namespace).createNamespace()
+        return install(cluster, CHART, name, namespace, values);
+    }
+
+    /** The same for another chart, in a folder or a package. */
+    static HelmRelease install(TestCluster cluster, Path chart, String name, String namespace,
+            Map<String, String> values) {
+        InstallCommand command = new Helm(chart).install().withName(name).withNamespace(namespace).createNamespace()
                 .withKubeConfig(kubeconfig(cluster));
         values.forEach(command::set);
         Release release = command.call();

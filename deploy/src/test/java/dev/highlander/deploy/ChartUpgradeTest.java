@@ -1,0 +1,58 @@
+package dev.highlander.deploy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.highlander.testkit.TestCluster;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * {@code helm upgrade --reuse-values} renders the new templates with the old chart's defaults, so every value that was added since is missing. Of the
+ * old chart only those defaults matter; add each release's to {@code released-values}.
+ */
+class ChartUpgradeTest {
+    private static final Path RELEASED = Path.of("src", "test", "resources", "released-values");
+    private static final List<Map<String, String>> USER_VALUES = List.of(Map.of(),
+            Map.of("redis.addr", "redis:6379", "redis.password", "secret", "monitoring.dashboard.enabled", "true"),
+            Map.of("storageType", "raft", "raft.tls.existingSecret", "certificates", "rbac.namespaces[0]", "default"));
+
+    @TempDir
+    @SuppressWarnings("NullAway.Init") // filled by JUnit
+    private Path oldChart;
+
+    static List<Arguments> releasesAndValues() throws IOException {
+        try (Stream<Path> releases = Files.list(RELEASED)) {
+            return releases.sorted()
+                    .flatMap(defaults -> USER_VALUES.stream().map(values -> Arguments.of(defaults, values))).toList();
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("releasesAndValues")
+    void anUpgradeThatReusesValuesEqualsAFreshInstall(Path oldDefaults, Map<String, String> userValues)
+            throws IOException {
+        Files.copy(oldDefaults, oldChart.resolve("values.yaml"));
+        Files.writeString(oldChart.resolve("Chart.yaml"), "{apiVersion: v2, name: k8-highlander, version: 0.0.1}");
+        Map<String, String> values = new HashMap<>(userValues);
+        values.put("console.existingSecret", "tokens"); // generated ones are random
+
+        try (TestCluster cluster = TestCluster.start()) {
+            HelmRelease release = HelmRelease.install(cluster, oldChart, "release", "system", values);
+            release.upgrade(Map.of());
+            String upgraded = release.manifestText();
+            release.uninstall();
+
+            assertThat(upgraded).contains("serviceaccounts/token", "agent.guard.highlander", "kind: FlowSchema")
+                    .isEqualTo(HelmRelease.install(cluster, "release", "system", values).manifestText());
+        }
+    }
+}
