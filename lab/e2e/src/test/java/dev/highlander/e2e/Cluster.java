@@ -185,7 +185,8 @@ final class Cluster {
         deleteAllButBuiltIn("kube-system", "roles,rolebindings");
         kubectl("delete leases -n kube-system -l !apiserver.kubernetes.io/identity");
         deleteAllButBuiltIn("default", CLUSTER_SCOPED);
-        kubectl("uncordon " + NODE);
+        kubectl("delete flowschema,prioritylevelconfiguration highlander-leases --ignore-not-found");
+        kubectl("uncordon -l kubernetes.io/hostname");
         await("the namespaces are gone").until(
                 () -> namespaces.stream().allMatch(name -> client.namespaces().withName(name).get() == null));
     }
@@ -196,6 +197,14 @@ final class Cluster {
 
     static int restarts(Pod pod) {
         return pod.getStatus().getContainerStatuses().stream().mapToInt(ContainerStatus::getRestartCount).sum();
+    }
+
+    /** How many requests the guard's admission policies have denied since the API server started. */
+    long guardPolicyDenials() {
+        return kubectl("get --raw /metrics").lines()
+                .filter(line -> line.startsWith("apiserver_validating_admission_policy_check_total{")
+                        && line.contains("enforcement_action=\"deny\"") && line.contains(".guard.highlander."))
+                .mapToLong(line -> Long.parseLong(line.substring(line.lastIndexOf(' ') + 1))).sum();
     }
 
     private void deleteAllButBuiltIn(String namespace, String kinds) {

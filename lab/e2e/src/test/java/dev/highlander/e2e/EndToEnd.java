@@ -6,7 +6,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.List;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
@@ -16,15 +15,17 @@ import org.junit.jupiter.api.extension.ParameterResolver;
 
 /**
  * Gives a test, or its class's constructor, the {@link Cluster} and the shared {@link Release}. Prints progress, and saves the cluster's state when
- * a test fails.
+ * a test fails; {@code scripts/e2e} keeps the pods' logs.
  */
 final class EndToEnd implements ParameterResolver, BeforeEachCallback, AfterTestExecutionCallback {
     /** The tag of the tests that {@code scripts/e2e core} runs. */
     static final String CORE = "core";
     /** The tag of the tests that need several nodes, which {@code scripts/e2e nodes} runs. */
     static final String NODES = "nodes";
+    /** The {@link Order} of a class that uses the shared release, and leaves it disturbed. */
+    static final int LAST_SHARED = Order.DEFAULT + 1;
     /** The {@link Order} of classes that reset the cluster: after those that use the shared release. */
-    static final int AFTER_SHARED = Order.DEFAULT + 1;
+    static final int AFTER_SHARED = LAST_SHARED + 1;
     private static final ExtensionContext.Namespace STORE = ExtensionContext.Namespace.create(EndToEnd.class);
 
     private final InstantSource clock = InstantSource.system();
@@ -76,12 +77,6 @@ final class EndToEnd implements ParameterResolver, BeforeEachCallback, AfterTest
 
     private static void saveState(Cluster cluster, Path folder) throws IOException {
         Files.createDirectories(folder);
-        // The kubelet deletes a pod's logs with the pod.
-        for (String node : cluster.nodes()) {
-            // May fail for a pod that is deleted meanwhile.
-            Command _ = Command.run("",
-                    List.of("cp", "-r", cluster.folderOf(node).resolve("pod-logs").toString(), folder.toString()));
-        }
         Files.writeString(folder.resolve("events.txt"), cluster.kubectl("get events -A --sort-by=.lastTimestamp"));
         // Not "all": kubectl remembers the CRDs of earlier tests in that category.
         Files.writeString(folder.resolve("objects.yaml"),

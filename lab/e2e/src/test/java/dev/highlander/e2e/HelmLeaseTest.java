@@ -6,9 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** The chart with its default values. */
 @ExtendWith(EndToEnd.class)
+@Execution(ExecutionMode.SAME_THREAD)
 class HelmLeaseTest {
     @Test
     @Tag(EndToEnd.CORE)

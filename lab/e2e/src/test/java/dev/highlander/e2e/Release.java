@@ -11,7 +11,7 @@ record Release(Cluster cluster, String name, Controllers controllers) {
     private static final String SHARED = "shared";
 
     /** Two controllers with a Lease, installed on first use and left for the next test. Give workloads names that no other test has. */
-    static Release shared(Cluster cluster) {
+    static synchronized Release shared(Cluster cluster) {
         return cluster.client().namespaces().withName(SHARED + "-system").get() == null
                 ? install(cluster, SHARED, "{}")
                 : of(cluster, SHARED, "deployment");

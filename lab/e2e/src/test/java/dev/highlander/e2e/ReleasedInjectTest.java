@@ -10,26 +10,50 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** A manifest that release 0.2.0's {@code inject} wrote, with probes and a hook, in which only the image is new. */
+/** Manifests that the {@code inject} of a release wrote. */
 @ExtendWith(EndToEnd.class)
-@Tag(EndToEnd.CORE)
 class ReleasedInjectTest {
     private static final Path MANIFEST = Path.of("lab/e2e/src/test/resources/injected-by-0.2.0.yaml");
+    private static final String IMAGE_0_3_0 = "k8-highlander:released-5f4ff3f0";
 
+    /** Of 0.2.0, with probes and a hook, in which only the image is new. */
     @Test
+    @Tag(EndToEnd.CORE)
     void itsHolderServesAndHandsOverToItsStandby(Cluster cluster) throws IOException {
         try (TestNamespace namespace = new TestNamespace(cluster, "released-inject")) {
-            cluster.apply(namespace.name(), Files.readString(MANIFEST).replace("PRODUCT_IMAGE", Release.IMAGE));
-            cluster.kubectl("rollout status deployment/web --timeout=3m -n " + namespace.name());
-            long first = namespace.awaitServedEpochAbove(0);
-            List<Pod> holders = cluster.pods(namespace.name(), "highlander.plexobject.io/role=holder");
-            assertThat(holders).hasSize(1);
-
-            cluster.client().resource(holders.getFirst()).delete();
-
-            namespace.awaitServedEpochAbove(first);
-            assertThat(namespace.pods("web")).allMatch(pod -> Cluster.restarts(pod) == 0, "never restarted");
+            assertHandOver(namespace, Files.readString(MANIFEST).replace("PRODUCT_IMAGE", Release.IMAGE));
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {IMAGE_0_3_0, Release.IMAGE})
+    void aManifestOf030WorksUnderTheChartsPolicies(String agentImage, Release release) {
+        Cluster cluster = release.cluster();
+        long denials = cluster.guardPolicyDenials();
+        Witness witness = new Witness(cluster);
+        try (TestNamespace namespace = new TestNamespace(cluster, "released-inject")) {
+            assertHandOver(namespace,
+                    namespace.injectWith(IMAGE_0_3_0, EpochService.deployment("web", witness, false), "--keep-replicas")
+                            .replace(IMAGE_0_3_0, agentImage));
+        }
+        assertThat(witness.overlaps()).isZero();
+        assertThat(cluster.guardPolicyDenials()).isEqualTo(denials);
+    }
+
+    private static void assertHandOver(TestNamespace namespace, String manifest) {
+        Cluster cluster = namespace.cluster();
+        cluster.apply(namespace.name(), manifest);
+        cluster.kubectl("rollout status deployment/web --timeout=3m -n " + namespace.name());
+        long first = namespace.awaitServedEpochAbove(0);
+        List<Pod> holders = cluster.pods(namespace.name(), "highlander.plexobject.io/role=holder");
+        assertThat(holders).hasSize(1);
+
+        cluster.client().resource(holders.getFirst()).delete();
+
+        namespace.awaitServedEpochAbove(first);
+        assertThat(namespace.pods("web")).allMatch(pod -> Cluster.restarts(pod) == 0, "never restarted");
     }
 }

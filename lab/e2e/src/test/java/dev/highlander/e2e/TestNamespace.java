@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 /** A namespace with a generated name, which remembers the last state of each of its pods, also after their deletion. */
 final class TestNamespace implements AutoCloseable {
@@ -68,24 +69,19 @@ final class TestNamespace implements AutoCloseable {
 
     /** Guards a manifest with the product image's {@code highlander inject}. */
     String inject(String manifest) {
-        return Command.run(manifest,
-                List.of("kubectl", "run", "inject", "-n", name, "--image", Release.IMAGE, "--stdin",
-                        "--rm", "--quiet", "--restart=Never", "--pod-running-timeout=3m", "--command", "--",
-                        "highlander",
-                        "inject", "-f", "-", "--keep-replicas", "--image", Release.IMAGE))
-                .succeeded();
+        return injectWith(Release.IMAGE, manifest, "--keep-replicas");
+    }
+
+    /** The same with another image, which is also that of the agents, and with these options. */
+    String injectWith(String image, String manifest, String... options) {
+        return Command.run(manifest, Stream.concat(Stream.of("kubectl", "run", "inject", "-n", name, "--image", image,
+                "--stdin", "--rm", "--quiet", "--restart=Never", "--pod-running-timeout=3m", "--command", "--",
+                "highlander", "inject", "-f", "-", "--image", image), Stream.of(options)).toList()).succeeded();
     }
 
     /** Waits until port 8000 of the Service {@code web} responds with a higher epoch, and returns that. */
     long awaitServedEpochAbove(long epoch) {
-        String address = cluster.client().services().inNamespace(name).withName("web").require().getSpec()
-                .getClusterIP();
-        return Cluster.await("the Service answers with an epoch above " + epoch).until(() -> {
-            String page = Command
-                    .run("", List.of("curl", "-sf", "-m", "2", "--noproxy", "*", "http://" + address + ":8000/"))
-                    .output().strip();
-            return page.isEmpty() ? 0 : Long.parseLong(page);
-        }, served -> served > epoch);
+        return new EpochService(cluster, name, "web").awaitEpochAbove(epoch);
     }
 
     @Override

@@ -16,9 +16,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** What is promised of workloads, judged by a real kubelet and Kubernetes' own controllers. */
 @ExtendWith(EndToEnd.class)
+@Execution(ExecutionMode.SAME_THREAD)
 class WorkloadBehaviourTest {
     private static final String NEVER_DUE = "schedule: '0 0 1 1 *'";
     private static final Map<String, String> KINDS = new TreeMap<>(

@@ -1,0 +1,114 @@
+package dev.highlander.e2e;
+
+import static dev.highlander.e2e.Cluster.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.client.readiness.Readiness;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.parallel.Isolated;
+
+/** The node of a declared and an injected holder is cut off and keeps running, while clients send requests to their Services. */
+@ExtendWith(EndToEnd.class)
+@Tag(EndToEnd.CORE)
+@Tag(EndToEnd.NODES)
+@Order(EndToEnd.LAST_SHARED)
+@Isolated
+class NodeCutTest {
+    private static final String CUT_NODE = "node-2";
+    /** Three default leases. Without the guard, Kubernetes replaces the pod after more than five minutes. */
+    private static final Duration LONGEST_OUTAGE = Duration.ofSeconds(45);
+
+    private final Cluster cluster;
+
+    private record Guarded(String namespace, String name, Witness witness, ServiceClient client) {}
+
+    NodeCutTest(Cluster cluster) {
+        this.cluster = cluster;
+    }
+
+    @Test
+    void aStandbyServesAndNoProgramRunsTwice(Release release) {
+        assertThat(cluster.nodes()).as("scripts/e2e starts two nodes for this test")
+                .containsExactlyInAnyOrder(Cluster.NODE, CUT_NODE);
+        Witness declared = new Witness(cluster);
+        Witness injected = new Witness(cluster);
+        try (TestNamespace namespace = new TestNamespace(cluster, "node-cut")) {
+            // The standbys stay pending meanwhile, so both holders are on the other node.
+            cluster.kubectl("cordon " + Cluster.NODE);
+            try {
+                release.apply(EpochService.workload("declared", declared, true));
+                cluster.apply(namespace.name(), namespace.inject(EpochService.deployment("injected", injected, true)));
+                await("the holders").until(() -> declared.starts() == 1 && injected.starts() == 1);
+            } finally {
+                cluster.kubectl("uncordon " + Cluster.NODE);
+            }
+            try (ServiceClient first = new ServiceClient(new EpochService(cluster, release.namespace(), "declared"));
+                    ServiceClient second = new ServiceClient(new EpochService(cluster, namespace.name(), "injected"))) {
+                assertFailover(List.of(new Guarded(release.namespace(), "declared", declared, first),
+                        new Guarded(namespace.name(), "injected", injected, second)));
+            }
+        }
+    }
+
+    private void assertFailover(List<Guarded> workloads) {
+        for (Guarded workload : workloads) {
+            await("a holder and a standby of " + workload.name)
+                    .until(() -> workload.client.responses() > 0 && hasTwoReadyPods(workload));
+            assertThat(holderNodes(workload)).containsExactly(CUT_NODE);
+        }
+        List<String> uids = workloads.stream().flatMap(workload -> readyPods(workload).stream())
+                .map(pod -> pod.getMetadata().getUid()).toList();
+
+        cluster.script("cut", List.of(CUT_NODE));
+        try {
+            await("responses of the standbys")
+                    .until(() -> workloads.stream().allMatch(workload -> workload.client.epochs().size() > 1));
+        } finally {
+            cluster.script("reconnect", List.of(CUT_NODE));
+        }
+
+        // A node that returns must not resume its programs, or get requests again.
+        for (Guarded workload : workloads) {
+            await("the old holder of " + workload.name + " is a standby, or replaced by one")
+                    .until(() -> hasTwoReadyPods(workload)
+                            && readyPods(workload).stream().anyMatch(pod -> isBack(pod, uids)));
+            int responses = workload.client.responses();
+            await("more responses").until(() -> workload.client.responses() > responses + 10);
+            System.out.printf("%s: %d responses of the epochs %s, longest gap %d ms%n", workload.name,
+                    workload.client.responses(), workload.client.epochs(), workload.client.longestGap().toMillis());
+        }
+        assertThat(workloads).allSatisfy(workload -> {
+            assertThat(workload.client.epochs()).as("epochs that the client saw").hasSize(2).isSorted();
+            assertThat(workload.client.longestGap()).isLessThan(LONGEST_OUTAGE);
+            assertThat(workload.witness.starts()).as("instances with heartbeats").isEqualTo(2);
+            assertThat(workload.witness.overlaps()).as("interleaved heartbeats").isZero();
+            assertThat(holderNodes(workload)).containsExactly(Cluster.NODE);
+        });
+    }
+
+    /** Whether the kubelet that was cut off has reported this pod since: as a new one, or with the restart after the gate's kill. */
+    private static boolean isBack(Pod pod, List<String> uidsBeforeCut) {
+        return CUT_NODE.equals(pod.getSpec().getNodeName())
+                && (Cluster.restarts(pod) > 0 || !uidsBeforeCut.contains(pod.getMetadata().getUid()));
+    }
+
+    private boolean hasTwoReadyPods(Guarded workload) {
+        return readyPods(workload).size() == 2;
+    }
+
+    private List<Pod> readyPods(Guarded workload) {
+        return cluster.pods(workload.namespace, "app=" + workload.name).stream()
+                .filter(pod -> Readiness.isPodReady(pod) && !pod.isMarkedForDeletion()).toList();
+    }
+
+    private List<String> holderNodes(Guarded workload) {
+        return cluster.pods(workload.namespace, "highlander.plexobject.io/role=holder,app=" + workload.name).stream()
+                .map(pod -> pod.getSpec().getNodeName()).toList();
+    }
+}
