@@ -10,6 +10,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -25,9 +27,22 @@ class ChartUpgradeTest {
             Map.of("redis.addr", "redis:6379", "redis.password", "secret", "monitoring.dashboard.enabled", "true"),
             Map.of("storageType", "raft", "raft.tls.existingSecret", "certificates", "rbac.namespaces[0]", "default"));
 
+    @SuppressWarnings("NullAway.Init") // filled before all tests
+    private static TestCluster cluster;
+
     @TempDir
     @SuppressWarnings("NullAway.Init") // filled by JUnit
     private Path oldChart;
+
+    @BeforeAll
+    static void start() {
+        cluster = TestCluster.start();
+    }
+
+    @AfterAll
+    static void stop() {
+        cluster.close();
+    }
 
     static List<Arguments> releasesAndValues() throws IOException {
         try (Stream<Path> releases = Files.list(RELEASED)) {
@@ -45,14 +60,14 @@ class ChartUpgradeTest {
         Map<String, String> values = new HashMap<>(userValues);
         values.put("console.existingSecret", "tokens"); // generated ones are random
 
-        try (TestCluster cluster = TestCluster.start()) {
-            HelmRelease release = HelmRelease.install(cluster, oldChart, "release", "system", values);
-            release.upgrade(Map.of());
-            String upgraded = release.manifestText();
-            release.uninstall();
+        HelmRelease release = HelmRelease.install(cluster, oldChart, "release", "system", values);
+        release.upgrade(Map.of());
+        String upgraded = release.manifestText();
+        release.uninstall();
+        String fresh = HelmRelease.install(cluster, "release", "system", values).manifestText();
+        release.uninstall();
 
-            assertThat(upgraded).contains("serviceaccounts/token", "agent.guard.highlander", "kind: FlowSchema")
-                    .isEqualTo(HelmRelease.install(cluster, "release", "system", values).manifestText());
-        }
+        assertThat(upgraded).contains("serviceaccounts/token", "agent.guard.highlander", "kind: FlowSchema")
+                .isEqualTo(fresh);
     }
 }

@@ -57,7 +57,7 @@ class GuardPoliciesTest {
     @Test
     void eachSwitchTurnsItsObjectsOff() {
         try (TestCluster own = TestCluster.start()) {
-            HelmRelease release = HelmRelease.install(own, "off", "off", Map.of("guard.admissionPolicy", "false"));
+            HelmRelease release = HelmRelease.install(own, "less", "less", Map.of("guard.admissionPolicy", "false"));
             assertThat(guardKinds(release)).containsExactlyInAnyOrder("FlowSchema", "PriorityLevelConfiguration");
 
             release.upgrade(Map.of("guard.flowSchema", "false", "rbac.guardTokens", "false"));

@@ -71,11 +71,14 @@ class GuardPolicyTest {
     @CsvSource({"plain", "db-backup"})
     void anAgentCannotPatchAForeignPod(String app) {
         String path = "pods/" + pod(app);
+        long denials = cluster.guardPolicyDenials();
 
         Response response = send(token(AGENT), "PATCH", path, LABEL);
 
         System.out.printf("as %s: PATCH %s %s%n%d %s%n", AGENT, path(path), LABEL, response.status, response.body);
         assertDenied(response, "a guard's agent may change only the pods of its own workload");
+        assertThat(cluster.guardPolicyDenials()).as("the count by which other tests see no denial")
+                .isGreaterThan(denials);
     }
 
     @Test
