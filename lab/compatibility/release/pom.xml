@@ -62,13 +62,6 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>dev.highlander</groupId>
-      <artifactId>highlander-ownership-mysql</artifactId>
-      <version>${project.version}</version>
-      <type>test-jar</type>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>com.github.codemonstur</groupId>
       <artifactId>embedded-redis</artifactId>
       <scope>test</scope>

@@ -39,12 +39,14 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The chart, installed by Helm in our own API server with many values, and read by the controller. */
+@Tag("integration")
 class ChartTest {
     @SuppressWarnings("NullAway.Init") // filled before all tests
     private static TestCluster cluster;

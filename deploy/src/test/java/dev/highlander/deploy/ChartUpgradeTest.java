@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * {@code helm upgrade --reuse-values} renders the new templates with the old chart's defaults, so every value that was added since is missing. Of the
  * old chart only those defaults matter; add each release's to {@code released-values}.
  */
+@Tag("integration")
 class ChartUpgradeTest {
     private static final Path RELEASED = Path.of("src", "test", "resources", "released-values");
     private static final List<Map<String, String>> USER_VALUES = List.of(Map.of(),

@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * the files that it was made of: everywhere the test sees that nothing has changed since and that an API server takes it, and where
  * {@code kubectl} is installed, that Kustomize still makes the same.
  */
+@Tag("integration")
 class KustomizeTest {
     private static final Path RECORDED = Path.of("src", "test", "resources", "kustomized");
     private static final String HEAD = "# Rendered by `kubectl kustomize` from files with this digest; with -Dhighlander.deploy=write the test does it anew.\n# ";

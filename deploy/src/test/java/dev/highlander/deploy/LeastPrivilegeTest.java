@@ -3,7 +3,6 @@ package dev.highlander.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.highlander.resources.custom.CustomResources;
 import dev.highlander.app.controller.Definitions;
 import dev.highlander.app.controller.OwnershipStore;
 import dev.highlander.app.controller.OwnershipStores;
@@ -15,6 +14,7 @@ import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.config.ConfigReader;
 import dev.highlander.resources.config.ConfigSources;
 import dev.highlander.resources.config.HighlanderConfig;
+import dev.highlander.resources.custom.CustomResources;
 import dev.highlander.testkit.TestCluster;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
@@ -34,12 +34,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A controller, as the account that the chart makes for it: it may do all that it does, and does all that it may. */
 @Timeout(180)
+@Tag("integration")
 class LeastPrivilegeTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final String GROUP = "highlander.plexobject.io";

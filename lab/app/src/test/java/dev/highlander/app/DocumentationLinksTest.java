@@ -48,12 +48,22 @@ class DocumentationLinksTest {
         }
     }
 
+    @Test
+    void theIndexOfScriptsListsEveryScript() throws IOException {
+        String index = Files.readString(ROOT.resolve("scripts/README.md"));
+        try (Stream<Path> files = Files.list(ROOT.resolve("scripts"))) {
+            assertThat(files.filter(Files::isRegularFile).map(file -> String.valueOf(file.getFileName()))
+                    .filter(name -> !name.equals("README.md")))
+                    .allMatch(name -> index.contains("(" + name + ")"), "linked from scripts/README.md");
+        }
+    }
+
     /** Not the modules' folders, in which other tests create and delete files meanwhile. */
     private static List<Path> pages() throws IOException {
         try (Stream<Path> root = Files.list(ROOT);
                 Stream<Path> docs = Files.walk(ROOT.resolve("docs"));
                 Stream<Path> examples = Files.walk(ROOT.resolve("examples"), 2)) {
-            return Stream.of(root, docs, examples, Stream.of(ROOT.resolve("deploy/README.md"))).flatMap(files -> files)
+            return Stream.of(root, docs, examples, Stream.of(ROOT.resolve("deploy/README.md"), ROOT.resolve("scripts/README.md"))).flatMap(files -> files)
                     .filter(file -> file.toString().endsWith(".md")).toList();
         }
     }

@@ -21,7 +21,7 @@ record Build(Path home, List<Path> classes) {
     private static final List<Path> CLASS_PATH = Stream
             .of(System.getProperty("java.class.path").split(File.pathSeparator, -1)).filter(entry -> !entry.isEmpty())
             .map(entry -> Path.of(entry).toAbsolutePath()).filter(Files::exists)
-            .filter(entry -> !isOtherModulesTests(entry)).toList();
+            .filter(entry -> !contains(entry, "dev/highlander/testsupport/")).toList();
     private static final List<Path> PRODUCT = CLASS_PATH.stream()
             .filter(entry -> contains(entry, "dev/highlander/") && !contains(entry, "dev/highlander/release/"))
             .toList();
@@ -66,12 +66,6 @@ record Build(Path home, List<Path> classes) {
         ProcessBuilder builder = new ProcessBuilder(command);
         builder.environment().keySet().removeIf(name -> name.startsWith("HIGHLANDER_") || name.equals("KUBECONFIG"));
         return Child.start(builder, log);
-    }
-
-    /** They supply servers to this JVM, and are part of no version. */
-    private static boolean isOtherModulesTests(Path entry) {
-        return (entry.endsWith("test-classes") || entry.toString().endsWith("-tests.jar"))
-                && !contains(entry, "dev/highlander/release/");
     }
 
     private static boolean contains(Path entry, String directory) {

@@ -5,8 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,13 +27,6 @@ final class Child implements AutoCloseable {
 
     static Child start(ProcessBuilder builder, Path log) throws IOException {
         return new Child(builder.redirectErrorStream(true).redirectOutput(log.toFile()).start(), log);
-    }
-
-    /** For a server that cannot be given port 0. */
-    static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
     }
 
     String output() {

@@ -1,6 +1,7 @@
 package dev.highlander.release;
 
 import dev.highlander.app.Main;
+import dev.highlander.testsupport.Ports;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
@@ -19,7 +20,7 @@ final class Cluster {
 
     Cluster(Path directory) throws IOException {
         this.directory = directory;
-        this.apiPort = Child.freePort();
+        this.apiPort = Ports.next();
     }
 
     Path config() {

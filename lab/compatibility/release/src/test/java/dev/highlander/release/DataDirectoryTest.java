@@ -11,11 +11,13 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The released {@code up} is stopped in good order, and the working tree's starts on its data directory. */
+@Tag("integration")
 class DataDirectoryTest {
     /** Where volumes cannot be mounted, the variable names the volume's directory. */
     private static final String CONFIG = """

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** A release's gate and probes share their files with the working tree's agent and watchdog, as after a restart of the agent's container with a newer image. */
 @ParameterizedClass
 @EnumSource(value = Release.class, from = "V0_3_0")
+@Tag("integration")
 class GateUpgradeTest {
     private static final long EPOCH = 42;
     /** An hour, in the gate's hundredths of a second. */

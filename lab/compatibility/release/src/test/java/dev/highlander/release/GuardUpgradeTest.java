@@ -1,7 +1,7 @@
 package dev.highlander.release;
 
+import static dev.highlander.testsupport.Waits.awaitLong;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.highlander.guard.lease.LeaseRecord;
@@ -24,13 +24,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A release runs a guarded workload of every kind, 0.2.0 behind its Bash gate, and the working tree takes over. */
+@Tag("integration")
 class GuardUpgradeTest {
     /** The lease outlasts the change of the API server. Each script notes the epoch with which it starts. */
     private static final String CONFIG = """
@@ -118,15 +119,15 @@ class GuardUpgradeTest {
         try (Child old = cluster.up(Release.V0_2_0.build()); KubernetesClient client = cluster.client()) {
             ConsoleClient console = new ConsoleClient(old);
             client.resource(SERVICE.replace("@DIRECTORY@", directory.toString())).create();
-            eventually().untilAsserted(() -> console.post("cron", "run"));
-            eventually().untilAsserted(() -> assertRunning(console, ALL, "1"));
+            awaitLong().untilAsserted(() -> console.post("cron", "run"));
+            awaitLong().untilAsserted(() -> assertRunning(console, ALL, "1"));
             before = podsAndTemplates(client);
             old.kill();
         }
 
         try (Child up = cluster.up(Build.current()); KubernetesClient client = cluster.client()) {
             ConsoleClient console = new ConsoleClient(up);
-            eventually().during(OBSERVATION).untilAsserted(() -> {
+            awaitLong().during(OBSERVATION).untilAsserted(() -> {
                 assertRunning(console, ALL, "1");
                 for (String name : ALL) {
                     assertThat(outdatedPods(console, name)).isNotEmpty().isEqualTo(names(pods(client, name)));
@@ -140,16 +141,16 @@ class GuardUpgradeTest {
             for (String name : RESTARTED) {
                 console.post(name, "suspend");
             }
-            eventually().until(() -> RESTARTED.stream().allMatch(name -> pods(client, name).isEmpty()));
+            awaitLong().until(() -> RESTARTED.stream().allMatch(name -> pods(client, name).isEmpty()));
             for (String name : RESTARTED) {
                 console.post(name, "resume");
             }
-            eventually().untilAsserted(() -> assertRunning(console, RESTARTED, "1", "2"));
+            awaitLong().untilAsserted(() -> assertRunning(console, RESTARTED, "1", "2"));
             for (String name : RESTARTED) {
                 assertThat(pods(client, name)).noneMatch(pod -> GateVersion.hasBashCommand(pod.getSpec()));
                 assertThat(outdatedPods(console, name)).isEmpty();
             }
-            eventually().untilAsserted(() -> assertThat(guardStatus(client).fieldNames()).toIterable()
+            awaitLong().untilAsserted(() -> assertThat(guardStatus(client).fieldNames()).toIterable()
                     .contains("holder").doesNotContain("outdatedPods", "remedy"));
             assertThat(
                     BashGateTemplate.isIn(client.batch().v1().cronjobs().inNamespace("default").withName("cron").get()))
@@ -175,13 +176,13 @@ class GuardUpgradeTest {
             client.resourceList(injected).create();
             client.resource(SERVICE.replace("@DIRECTORY@", directory.toString())).create();
             client.resource(REPORT.replace("@DIRECTORY@", directory.toString())).create();
-            eventually().untilAsserted(() -> console.post("cron", "run"));
-            eventually().untilAsserted(() -> console.post("report", backfillFrom(2024)));
+            awaitLong().untilAsserted(() -> console.post("cron", "run"));
+            awaitLong().untilAsserted(() -> console.post("report", backfillFrom(2024)));
             for (String name : WITH_INJECTED) {
-                eventually().untilAsserted(() -> assertThat(directory.resolve(name)).content().endsWith("\n"));
+                awaitLong().untilAsserted(() -> assertThat(directory.resolve(name)).content().endsWith("\n"));
                 epochs.put(name, Files.readString(directory.resolve(name)).strip());
             }
-            eventually().untilAsserted(() -> {
+            awaitLong().untilAsserted(() -> {
                 assertRunning(console, epochs);
                 assertThat(records(client)).filteredOn(record -> !record.timeline().isEmpty()
                         && !record.timeline().getLast().lease().isEmpty()).hasSameSizeAs(WITH_INJECTED);
@@ -189,7 +190,7 @@ class GuardUpgradeTest {
             });
             // From here on, only its WorkloadRecord says that this time has succeeded.
             client.batch().v1().jobs().inNamespace("default").withLabel("app", "report").delete();
-            eventually().until(() -> pods(client, "report").isEmpty());
+            awaitLong().until(() -> pods(client, "report").isEmpty());
             before = podsAndTemplates(client);
             timelines = timelines(console);
             old.kill();
@@ -197,7 +198,7 @@ class GuardUpgradeTest {
 
         try (Child up = cluster.up(Build.current()); KubernetesClient client = cluster.client()) {
             ConsoleClient console = new ConsoleClient(up);
-            eventually().during(OBSERVATION).untilAsserted(() -> assertRunning(console, epochs));
+            awaitLong().during(OBSERVATION).untilAsserted(() -> assertRunning(console, epochs));
             assertThat(podsAndTemplates(client)).isEqualTo(before);
             assertThat(timelines(console)).isEqualTo(timelines);
             assertThat(ALL).allSatisfy(name -> assertThat(outdatedPods(console, name)).isEmpty());
@@ -208,7 +209,7 @@ class GuardUpgradeTest {
             // The release's standby takes over, and the working tree's agent becomes its standby.
             console.post("service", "switchover");
             String epoch = Objects.requireNonNull(epochs.get("service"));
-            eventually().untilAsserted(() -> {
+            awaitLong().untilAsserted(() -> {
                 assertRunning(console, List.of("service"), epoch, Long.toString(Long.parseLong(epoch) + 1));
                 assertThat(directory.resolve("report")).hasContent("2024-02-29T00:00:00Z\n2020-02-29T00:00:00Z");
             });
@@ -285,9 +286,5 @@ class GuardUpgradeTest {
 
     private static List<String> names(List<Pod> pods) {
         return pods.stream().map(pod -> pod.getMetadata().getName()).sorted().toList();
-    }
-
-    private static ConditionFactory eventually() {
-        return await().atMost(Child.TIMEOUT).pollInterval(Duration.ofMillis(500));
     }
 }

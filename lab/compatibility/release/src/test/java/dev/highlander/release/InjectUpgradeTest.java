@@ -14,12 +14,14 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The annotations that {@code inject} reads and writes. {@link GuardUpgradeTest} runs what a release has injected. */
+@Tag("integration")
 class InjectUpgradeTest {
     /** Has every annotation of 0.3.0, and nothing that {@code uninject} would change for safety. */
     private static final String ORIGINAL = """

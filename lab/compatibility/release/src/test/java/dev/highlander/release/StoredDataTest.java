@@ -21,7 +21,9 @@ import dev.highlander.ownership.LeaseStore;
 import dev.highlander.ownership.raft.RaftNode;
 import dev.highlander.ownership.raft.RaftReplica;
 import dev.highlander.testkit.TestCluster;
-import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
+import dev.highlander.testsupport.Ports;
+import dev.highlander.testsupport.server.PostgresServer;
+import dev.highlander.testsupport.server.RedisServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,6 +31,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,12 +41,12 @@ import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import redis.embedded.core.ExecutableProvider;
 
 /** Each release fills every store and crashes. The working tree must read the same content and continue its revisions and epochs. */
 @ParameterizedClass
 @EnumSource(Release.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("integration")
 class StoredDataTest {
     private static final HolderId NEXT = HolderId.of("new", "2");
 
@@ -58,11 +61,10 @@ class StoredDataTest {
     @BeforeParameterizedClassInvocation(injectArguments = false)
     void writeWithTheRelease(@TempDir Path directory) throws Exception {
         Build build = release.build();
-        EmbeddedPostgres postgres = closeLater(EmbeddedPostgres.builder().setServerConfig("fsync", "off")
-                .setPGStartupWait(Child.TIMEOUT).start());
+        PostgresServer postgres = closeLater(PostgresServer.start());
         TestCluster cluster = closeLater(TestCluster.start());
         stores = closeLater(
-                new Stores(directory, postgres.getPort(), startRedis(directory), Child.freePort(),
+                new Stores(directory, postgres.port(), closeLater(RedisServer.start(directory)).port(), Ports.next(),
                         cluster.kubeconfig()));
         try (Child writer = build.start(directory.resolve("writer.log"), StoredData.class,
                 Stream.concat(Stream.of(stores.arguments()), Stream.of(release)).toArray())) {
@@ -158,14 +160,6 @@ class StoredDataTest {
 
     private List<String> expected(String name) throws IOException {
         return Files.readAllLines(stores.directory().resolve(name + ".expected"));
-    }
-
-    private int startRedis(Path directory) throws IOException {
-        int port = Child.freePort();
-        closeLater(Child.start(new ProcessBuilder(ExecutableProvider.newJarResourceProvider().get().getPath(), "--bind",
-                "127.0.0.1", "--port", String.valueOf(port), "--save", "").directory(directory.toFile()),
-                directory.resolve("redis.log"))).awaitOutput("(?i)(ready to accept connections)");
-        return port;
     }
 
     private <T extends AutoCloseable> T closeLater(T resource) {

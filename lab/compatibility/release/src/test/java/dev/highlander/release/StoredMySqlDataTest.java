@@ -3,16 +3,18 @@ package dev.highlander.release;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.ownership.LeaseStore;
-import dev.highlander.ownership.mysql.MariaDbServer;
 import dev.highlander.ownership.mysql.MySqlLeaseStore;
 import dev.highlander.ownership.time.SystemTime;
+import dev.highlander.testsupport.server.MariaDbServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A release creates and fills the MySQL table, and the working tree continues with it. */
+@Tag("integration")
 class StoredMySqlDataTest {
     @ParameterizedTest
     @EnumSource(from = "V0_3_0")
@@ -20,7 +22,7 @@ class StoredMySqlDataTest {
         Build build = release.build();
         Path expected = directory.resolve("expected");
         try (MariaDbServer server = new MariaDbServer(directory); SystemTime time = new SystemTime("mysql")) {
-            String url = "jdbc:mariadb://" + server.address() + "/shop?user=test";
+            String url = server.url();
             try (Child writer = build.start(directory.resolve("writer.log"), StoredMySqlData.class, url, expected)) {
                 writer.awaitSuccess();
             }

@@ -1,8 +1,8 @@
 package dev.highlander.release;
 
 import static dev.highlander.release.Workloads.names;
+import static dev.highlander.testsupport.Waits.awaitLong;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.highlander.resources.custom.RunHistory;
@@ -30,7 +30,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.assertj.core.api.SoftAssertions;
-import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -40,6 +39,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A release runs workloads of every kind with real processes, and the working tree takes over. */
+@Tag("integration")
 class UpgradeTest {
     private static final String PROGRAM = "highlander.plexobject.io/program";
     /** These name the leader, so their values change with it. */
@@ -89,11 +89,11 @@ class UpgradeTest {
                 ConsoleClient console = new ConsoleClient(old);
                 run(console, client);
                 // From here on, only their WorkloadRecords say that these have completed.
-                eventually().untilAsserted(() -> assertThat(
+                awaitLong().untilAsserted(() -> assertThat(
                         client.resources(WorkloadRecord.class).inNamespace("default").list().getItems())
                         .filteredOn(record -> !record.getSpec().completion().fingerprint().isEmpty()).hasSize(2));
                 names("done").forEach(name -> pods(client, name).forEach(pod -> client.resource(pod).delete()));
-                eventually().until(() -> names("done").stream().allMatch(name -> pods(client, name).isEmpty()));
+                awaitLong().until(() -> names("done").stream().allMatch(name -> pods(client, name).isEmpty()));
                 if (release.isAtLeast(Release.V0_3_0)) {
                     for (String name : names("done")) {
                         timelines.put(name, awaitStoredTimeline(name, console, client));
@@ -166,14 +166,14 @@ class UpgradeTest {
     /** Waits until the release runs everything, including one run of each cron job. */
     private Before run(ConsoleClient console, KubernetesClient client) throws Exception {
         workloads.createResources(client);
-        eventually().untilAsserted(() -> assertHealthy(console));
+        awaitLong().untilAsserted(() -> assertHealthy(console));
         for (String cron : names("cron")) {
             console.post(cron, "run");
         }
         Map<String, Integer> starts = new TreeMap<>();
         names("daemon", "always", "done", "cron", "service", "set").forEach(name -> starts.put(name, 1));
         names("rolling").forEach(name -> starts.put(name, 2));
-        eventually().untilAsserted(() -> {
+        awaitLong().untilAsserted(() -> {
             assertThat(workloads.starts()).isEqualTo(starts);
             assertThat(names("done")).extracting(phases(console)::get).containsOnly("Completed");
             assertThat(names("cron"))
@@ -186,7 +186,7 @@ class UpgradeTest {
     /** For a process that has completed. */
     private static List<String> awaitStoredTimeline(String workload, ConsoleClient console, KubernetesClient client)
             throws IOException, InterruptedException {
-        eventually().untilAsserted(() -> assertThat(
+        awaitLong().untilAsserted(() -> assertThat(
                 client.resources(WorkloadRecord.class).inNamespace("default").list().getItems())
                 .filteredOn(record -> record.getMetadata().getName().startsWith("timeline.process." + workload + "."))
                 .flatExtracting(record -> record.getSpec().timeline()).extracting(RunHistory.Period::state)
@@ -202,8 +202,8 @@ class UpgradeTest {
     }
 
     private void assertUndisturbed(Before before, ConsoleClient console, KubernetesClient client) throws Exception {
-        eventually().until(() -> console.json("/status").path("isLeader").asBoolean());
-        eventually().during(OBSERVATION).untilAsserted(() -> assertHealthy(console));
+        awaitLong().until(() -> console.json("/status").path("isLeader").asBoolean());
+        awaitLong().during(OBSERVATION).untilAsserted(() -> assertHealthy(console));
         SoftAssertions softly = new SoftAssertions();
         softly.assertThat(console.json("/status").path("epoch").asLong()).isGreaterThan(before.epoch());
         SortedSet<String> objects = objects(client);
@@ -223,7 +223,7 @@ class UpgradeTest {
             KubernetesClient client) throws IOException {
         Map<String, Integer> starts = new TreeMap<>(before.starts());
         replaced.forEach(name -> starts.computeIfPresent(name, (_, replicas) -> 2 * replicas));
-        eventually().untilAsserted(() -> {
+        awaitLong().untilAsserted(() -> {
             assertThat(replaced.stream().filter(name -> pods(client, name).isEmpty()
                     || !pods(client, name).stream().allMatch(pod -> hasNewRendering(pod) && Readiness.isPodReady(pod))))
                     .as("workloads without ready pods of the new rendering").isEmpty();
@@ -293,9 +293,5 @@ class UpgradeTest {
     /** Since 0.2.0. */
     private static boolean hasNewRendering(Pod pod) {
         return pod.getMetadata().getAnnotations().containsKey(PROGRAM);
-    }
-
-    private static ConditionFactory eventually() {
-        return await().atMost(Child.TIMEOUT).pollInterval(Duration.ofMillis(500));
     }
 }

@@ -8,11 +8,13 @@ import dev.highlander.guard.internal.witness.WitnessedLease;
 import dev.highlander.testkit.TestCluster;
 import java.io.IOException;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** In a rolling upgrade, holders, witnesses and takers of two versions share a Lease and exchange datagrams. */
+@Tag("integration")
 class WitnessUpgradeTest {
     @TempDir
     Path directory;
