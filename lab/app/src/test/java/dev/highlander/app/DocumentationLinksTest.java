@@ -63,7 +63,10 @@ class DocumentationLinksTest {
         try (Stream<Path> root = Files.list(ROOT);
                 Stream<Path> docs = Files.walk(ROOT.resolve("docs"));
                 Stream<Path> examples = Files.walk(ROOT.resolve("examples"), 2)) {
-            return Stream.of(root, docs, examples, Stream.of(ROOT.resolve("deploy/README.md"), ROOT.resolve("scripts/README.md"))).flatMap(files -> files)
+            return Stream
+                    .of(root, docs, examples,
+                            Stream.of(ROOT.resolve("deploy/README.md"), ROOT.resolve("scripts/README.md")))
+                    .flatMap(files -> files)
                     .filter(file -> file.toString().endsWith(".md")).toList();
         }
     }

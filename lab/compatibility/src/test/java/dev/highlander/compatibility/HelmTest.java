@@ -60,8 +60,9 @@ class HelmTest {
 
         Helm.uninstall("greet").withNamespace(here).withCascade(UninstallCommand.Cascade.FOREGROUND)
                 .withKubeConfig(cluster.kubeconfig()).call();
-        eventuallyIgnoringExceptions(() -> assertThat(client.pods().inNamespace(here).withLabel("app", "greet").list().getItems())
-                .isEmpty());
+        eventuallyIgnoringExceptions(
+                () -> assertThat(client.pods().inNamespace(here).withLabel("app", "greet").list().getItems())
+                        .isEmpty());
         assertThat(client.configMaps().inNamespace(here).withName("greet").get()).isNull();
     }
 }

@@ -258,8 +258,9 @@ class OfficialJavaClientTest {
                   containers:
                     - {name: main, image: none, command: [sh, -c, 'echo one; while true; do sleep 1; done']}
                 """, V1Pod.class)).execute();
-        eventuallyIgnoringExceptions(() -> assertThat(core.readNamespacedPod("talker", here).execute().getStatus().getPhase())
-                .isEqualTo("Running"));
+        eventuallyIgnoringExceptions(
+                () -> assertThat(core.readNamespacedPod("talker", here).execute().getStatus().getPhase())
+                        .isEqualTo("Running"));
         try (BufferedReader log = new BufferedReader(
                 new InputStreamReader(new PodLogs(client).streamNamespacedPodLog(pod), UTF_8))) {
             assertThat(log.readLine()).isEqualTo("one");

@@ -74,8 +74,9 @@ class CustomResourceConformanceTest {
                 }
                 kind.objects("v1").inNamespace("default").withName("name1").delete();
                 kind.objects("v1").inNamespace("default").withName("name2").delete();
-                eventuallyIgnoringExceptions(() -> assertThat(told).containsExactly("ADDED name1", "MODIFIED name1", "ADDED name2",
-                        "MODIFIED name2", "DELETED name1", "DELETED name2"));
+                eventuallyIgnoringExceptions(
+                        () -> assertThat(told).containsExactly("ADDED name1", "MODIFIED name1", "ADDED name2",
+                                "MODIFIED name2", "DELETED name1", "DELETED name2"));
             }
         }
     }
@@ -91,8 +92,9 @@ class CustomResourceConformanceTest {
         void comesAndGoes() {
             OwnKind kind = OwnKind.of(client, "Simple").define(OwnKind.OPEN);
             definitions.withName(kind.name()).delete();
-            eventuallyIgnoringExceptions(() -> assertThat(requests.get(kind.path("v1", "default"), "application/json").status())
-                    .isEqualTo(404));
+            eventuallyIgnoringExceptions(
+                    () -> assertThat(requests.get(kind.path("v1", "default"), "application/json").status())
+                            .isEqualTo(404));
         }
 
         @Test
@@ -106,7 +108,8 @@ class CustomResourceConformanceTest {
             }
             assertThat(definitions.withLabel("list", "these").list().getItems()).hasSize(5);
             definitions.withLabel("list", "these").delete();
-            eventuallyIgnoringExceptions(() -> assertThat(definitions.withLabel("list", "these").list().getItems()).isEmpty());
+            eventuallyIgnoringExceptions(
+                    () -> assertThat(definitions.withLabel("list", "these").list().getItems()).isEmpty());
         }
 
         @Test
@@ -157,8 +160,9 @@ class CustomResourceConformanceTest {
                         .getVersions());
                 return found;
             });
-            eventuallyIgnoringExceptions(() -> assertThat(kind.objects("v1").inNamespace("default").withName("one").require()
-                    .<String>get("b")).isEqualTo("B"));
+            eventuallyIgnoringExceptions(
+                    () -> assertThat(kind.objects("v1").inNamespace("default").withName("one").require()
+                            .<String>get("b")).isEqualTo("B"));
         }
     }
 

@@ -57,7 +57,8 @@ class DisruptionConformanceTest {
         var all = client.policy().v1().podDisruptionBudget();
         assertThat(all.inAnyNamespace().withLabel("of", namespace).list().getItems()).hasSize(3);
         all.inNamespace(namespace).withLabel("of", namespace).delete();
-        eventuallyIgnoringExceptions(() -> assertThat(all.inAnyNamespace().withLabel("of", namespace).list().getItems()).isEmpty());
+        eventuallyIgnoringExceptions(
+                () -> assertThat(all.inAnyNamespace().withLabel("of", namespace).list().getItems()).isEmpty());
     }
 
     @Test
@@ -192,7 +193,8 @@ class DisruptionConformanceTest {
                 .withTerminationGracePeriodSeconds(1L).addNewContainer().withName("main").withImage("i:1")
                 .endContainer().endSpec().build()).create();
         if (outcome.isEmpty()) {
-            eventuallyIgnoringExceptions(() -> assertThat(client.pods().resource(pod).get().getStatus().getPhase()).isEqualTo("Running"));
+            eventuallyIgnoringExceptions(
+                    () -> assertThat(client.pods().resource(pod).get().getStatus().getPhase()).isEqualTo("Running"));
         }
         return pod;
     }

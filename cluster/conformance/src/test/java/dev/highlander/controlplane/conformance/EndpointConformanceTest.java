@@ -102,8 +102,9 @@ class EndpointConformanceTest {
         }));
         edited(client.endpoints().inNamespace(namespace).withName("s"), _ -> new EndpointsBuilder(endpoints())
                 .withSubsets(handMade("10.2.3.4").getSubsets()).build());
-        eventuallyIgnoringExceptions(() -> assertThat(slices()).singleElement().satisfies(slice -> assertThat(slice.getEndpoints())
-                .flatExtracting(Endpoint::getAddresses).containsExactly("10.2.3.4")));
+        eventuallyIgnoringExceptions(
+                () -> assertThat(slices()).singleElement().satisfies(slice -> assertThat(slice.getEndpoints())
+                        .flatExtracting(Endpoint::getAddresses).containsExactly("10.2.3.4")));
         client.endpoints().inNamespace(namespace).withName("s").delete();
         eventuallyIgnoringExceptions(() -> assertThat(slices()).isEmpty());
     }

@@ -13,8 +13,9 @@ import java.util.concurrent.TimeUnit;
 record Kubectl(SimulatedCluster cluster, TestNamespace here) {
     /** Runs a command that has to succeed, and returns what it said. */
     String run(String... words) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(List.of(Tools.require("kubectl").toString(), "--kubeconfig", cluster.kubeconfig().toString(),
-                "--namespace", here.name()));
+        List<String> command = new ArrayList<>(
+                List.of(Tools.require("kubectl").toString(), "--kubeconfig", cluster.kubeconfig().toString(),
+                        "--namespace", here.name()));
         command.addAll(List.of(words));
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

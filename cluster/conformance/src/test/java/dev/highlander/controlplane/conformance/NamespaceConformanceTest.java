@@ -47,7 +47,8 @@ class NamespaceConformanceTest {
                 .endSpec().build());
         assertThat(held.getSpec().getFinalizers()).containsExactlyInAnyOrder("kubernetes", "e2e.example.com/held");
         client.namespaces().withName(namespace).delete();
-        eventuallyIgnoringExceptions(() -> assertThat(get().getSpec().getFinalizers()).containsExactly("e2e.example.com/held"));
+        eventuallyIgnoringExceptions(
+                () -> assertThat(get().getSpec().getFinalizers()).containsExactly("e2e.example.com/held"));
         assertThat(get().getStatus().getPhase()).isEqualTo("Terminating");
         finish(new NamespaceBuilder(get()).editSpec().withFinalizers(List.of()).endSpec().build());
         eventuallyIgnoringExceptions(() -> assertThat(get()).isNull());
@@ -84,8 +85,9 @@ class NamespaceConformanceTest {
         client.pods().inNamespace(namespace).resource(new PodBuilder().withNewMetadata().withName("p").endMetadata()
                 .withNewSpec().withTerminationGracePeriodSeconds(1L).addNewContainer().withName("main")
                 .withImage("i:1").endContainer().endSpec().build()).create();
-        eventuallyIgnoringExceptions(() -> assertThat(client.pods().inNamespace(namespace).withName("p").get().getStatus().getPhase())
-                .isEqualTo("Running"));
+        eventuallyIgnoringExceptions(
+                () -> assertThat(client.pods().inNamespace(namespace).withName("p").get().getStatus().getPhase())
+                        .isEqualTo("Running"));
         recreate();
         assertThat(client.pods().inNamespace(namespace).list().getItems()).isEmpty();
     }

@@ -64,7 +64,8 @@ class ResourceQuotaConformanceTest {
                 .patch(PatchContext.of(PatchType.JSON_MERGE), "{\"status\":{\"hard\":{\"pods\":\"9\"}}}");
         assertThat(patched.getStatus().getHard()).containsEntry("pods", new Quantity("9"));
         // It is the controller's to say, and it says what is in the spec.
-        eventuallyIgnoringExceptions(() -> assertThat(find("q").getStatus().getHard()).containsEntry("pods", new Quantity("5")));
+        eventuallyIgnoringExceptions(
+                () -> assertThat(find("q").getStatus().getHard()).containsEntry("pods", new Quantity("5")));
     }
 
     @Test
@@ -73,8 +74,9 @@ class ResourceQuotaConformanceTest {
         quota("q", Map.of("cpu", "1", "memory", "500Mi"), List.of());
         client.resourceQuotas().inNamespace(namespace).withName("q").patch(PatchContext.of(PatchType.JSON_MERGE),
                 "{\"spec\":{\"hard\":{\"cpu\":\"2\"}}}");
-        eventuallyIgnoringExceptions(() -> assertThat(find("q").getStatus().getHard()).containsEntry("cpu", new Quantity("2"))
-                .containsEntry("memory", new Quantity("500Mi")));
+        eventuallyIgnoringExceptions(
+                () -> assertThat(find("q").getStatus().getHard()).containsEntry("cpu", new Quantity("2"))
+                        .containsEntry("memory", new Quantity("500Mi")));
         client.resourceQuotas().inNamespace(namespace).withName("q").delete();
         assertThat(find("q")).isNull();
     }
@@ -82,7 +84,8 @@ class ResourceQuotaConformanceTest {
     @Test
     @DisplayName("should create a ResourceQuota and capture the life of a configMap.")
     void configMaps() {
-        eventuallyIgnoringExceptions(() -> assertThat(client.configMaps().inNamespace(namespace).list().getItems()).hasSize(1));
+        eventuallyIgnoringExceptions(
+                () -> assertThat(client.configMaps().inNamespace(namespace).list().getItems()).hasSize(1));
         quota("q", Map.of("configmaps", "2"), List.of());
         used("q", Map.of("configmaps", "1"));
         client.configMaps().inNamespace(namespace).resource(map("a")).create();
@@ -297,7 +300,8 @@ class ResourceQuotaConformanceTest {
     }
 
     private void used(String quota, Map<String, String> amounts) {
-        eventuallyIgnoringExceptions(() -> assertThat(find(quota).getStatus().getUsed()).containsAllEntriesOf(amounts(amounts)));
+        eventuallyIgnoringExceptions(
+                () -> assertThat(find(quota).getStatus().getUsed()).containsAllEntriesOf(amounts(amounts)));
     }
 
     private static Map<String, Quantity> amounts(Map<String, String> texts) {

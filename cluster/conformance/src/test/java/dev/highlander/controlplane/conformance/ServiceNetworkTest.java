@@ -90,8 +90,9 @@ class ServiceNetworkTest {
                         Integer.toString(port), "-d", directory.toString()),
                 "app", "web");
         service("web", "NodePort", port);
-        eventuallyIgnoringExceptions(() -> assertThat(client.endpoints().inNamespace("default").withName("web").get().getSubsets())
-                .isNotEmpty());
+        eventuallyIgnoringExceptions(
+                () -> assertThat(client.endpoints().inNamespace("default").withName("web").get().getSubsets())
+                        .isNotEmpty());
         // A container without a probe is ready as soon as it runs, which is before the server in it listens.
         eventuallyIgnoringExceptions(() -> new Socket(InetAddress.ofLiteral("127.0.0.1"), port).close());
     }

@@ -47,8 +47,10 @@ class SettledNodesTest {
                 theOthersAreHeard(cluster, hurried);
             }
             expect(cluster, recorded.at("/node/after 65 s"));
-            eventuallyIgnoringExceptions(() -> assertThat(SettledStates.texts(Likeness.of("pods", pods(cluster, here.namespace()))))
-                    .isEqualTo(SettledStates.texts(Likeness.recorded("pods", recorded.path("its pods after 65 s")))));
+            eventuallyIgnoringExceptions(
+                    () -> assertThat(SettledStates.texts(Likeness.of("pods", pods(cluster, here.namespace()))))
+                            .isEqualTo(SettledStates
+                                    .texts(Likeness.recorded("pods", recorded.path("its pods after 65 s")))));
 
             cluster.startNode(SILENT);
             expect(cluster, recorded.at("/node/back"));
@@ -65,9 +67,10 @@ class SettledNodesTest {
     private static void theOthersAreHeard(SimulatedCluster cluster, HurriedTime hurried) {
         for (String node : SimulatedCluster.NODES) {
             if (!node.equals(SILENT)) {
-                eventuallyIgnoringExceptions(() -> assertThat(cluster.client().leases().inNamespace("kube-node-lease").withName(node)
-                        .get().getSpec().getRenewTime().toInstant())
-                        .isAfter(now(hurried).minus(HEARTBEAT.plus(STRIDE))));
+                eventuallyIgnoringExceptions(
+                        () -> assertThat(cluster.client().leases().inNamespace("kube-node-lease").withName(node)
+                                .get().getSpec().getRenewTime().toInstant())
+                                .isAfter(now(hurried).minus(HEARTBEAT.plus(STRIDE))));
             }
         }
     }

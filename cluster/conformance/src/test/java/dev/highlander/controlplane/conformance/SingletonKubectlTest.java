@@ -33,9 +33,10 @@ class SingletonKubectlTest {
                 assertThat(kubectl.run("get", "wlp", "p")).contains("ACTIVE", "HEALTHY").contains("true");
                 leader.want(List.of(Wanted.P.running("2")));
                 leader.settles(List.of(Wanted.P.running("2")), false, "the change");
-                eventuallyIgnoringExceptions(() -> assertThat(cluster.client().v1().events().inNamespace("watched-a").list().getItems())
-                        .filteredOn(event -> event.getInvolvedObject().getKind().equals("WorkloadProcess"))
-                        .extracting(Event::getReason).contains("Created", "Stopping"));
+                eventuallyIgnoringExceptions(
+                        () -> assertThat(cluster.client().v1().events().inNamespace("watched-a").list().getItems())
+                                .filteredOn(event -> event.getInvolvedObject().getKind().equals("WorkloadProcess"))
+                                .extracting(Event::getReason).contains("Created", "Stopping"));
                 leader.want(List.of());
                 kubectl.run("wait", "--for=delete", "--timeout=30s", "workloadprocess/p");
             }

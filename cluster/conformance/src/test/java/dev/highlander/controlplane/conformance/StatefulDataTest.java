@@ -49,13 +49,16 @@ class StatefulDataTest {
                     NodeOptions.local(NODE, directory.resolve("node"), "v1.32.0"), clock, time);
             try {
                 KubernetesClient client = api.client();
-                eventuallyIgnoringExceptions(() -> assertThat(client.storage().v1().storageClasses().withName("local-directory").get())
-                        .isNotNull());
+                eventuallyIgnoringExceptions(
+                        () -> assertThat(client.storage().v1().storageClasses().withName("local-directory").get())
+                                .isNotNull());
                 client.resource(set().build()).create();
-                eventuallyIgnoringExceptions(() -> assertThat(lives(client)).isEqualTo(Map.of("data-db-0", 1, "data-db-1", 1)));
+                eventuallyIgnoringExceptions(
+                        () -> assertThat(lives(client)).isEqualTo(Map.of("data-db-0", 1, "data-db-1", 1)));
 
                 client.pods().inNamespace("default").withName("db-0").delete();
-                eventuallyIgnoringExceptions(() -> assertThat(lives(client)).isEqualTo(Map.of("data-db-0", 2, "data-db-1", 1)));
+                eventuallyIgnoringExceptions(
+                        () -> assertThat(lives(client)).isEqualTo(Map.of("data-db-0", 2, "data-db-1", 1)));
 
                 client.apps().statefulSets().inNamespace("default").withName("db").delete();
                 eventuallyIgnoringExceptions(() -> {

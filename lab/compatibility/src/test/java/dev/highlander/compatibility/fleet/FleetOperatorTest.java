@@ -74,8 +74,9 @@ class FleetOperatorTest {
     @Test
     void theLeaderActsAndTheNextOneTakesOver() {
         Operator first = start("first");
-        eventuallyIgnoringExceptions(() -> assertThat(client.leases().inNamespace(here).withName("fleets").get().getSpec()
-                .getHolderIdentity()).isEqualTo("first"));
+        eventuallyIgnoringExceptions(
+                () -> assertThat(client.leases().inNamespace(here).withName("fleets").get().getSpec()
+                        .getHolderIdentity()).isEqualTo("first"));
         Operator second = start("second");
         try {
             want(true, "ada", "bee", "cat");

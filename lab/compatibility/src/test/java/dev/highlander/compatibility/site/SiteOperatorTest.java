@@ -165,7 +165,8 @@ class SiteOperatorTest {
         make("gone", "text");
         assertThat(site("gone").getMetadata().getFinalizers()).containsExactly("web.example.com/announced");
         client.resources(Site.class).inNamespace(here).withName("gone").delete();
-        eventuallyIgnoringExceptions(() -> assertThat(client.resources(Site.class).inNamespace(here).withName("gone").get()).isNull());
+        eventuallyIgnoringExceptions(
+                () -> assertThat(client.resources(Site.class).inNamespace(here).withName("gone").get()).isNull());
         assertThat(reconciler.farewells).contains("gone");
         eventuallyIgnoringExceptions(() -> {
             assertThat(client.configMaps().inNamespace(here).withName("gone-page").get()).isNull();
@@ -181,7 +182,8 @@ class SiteOperatorTest {
         client.resources(Site.class).inNamespace(here).withName("late").delete();
         assertThat(site("late").getMetadata().getDeletionTimestamp()).isNotNull();
         start();
-        eventuallyIgnoringExceptions(() -> assertThat(client.resources(Site.class).inNamespace(here).withName("late").get()).isNull());
+        eventuallyIgnoringExceptions(
+                () -> assertThat(client.resources(Site.class).inNamespace(here).withName("late").get()).isNull());
         assertThat(reconciler.farewells).contains("late");
     }
 }

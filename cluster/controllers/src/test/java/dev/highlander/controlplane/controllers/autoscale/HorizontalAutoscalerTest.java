@@ -108,8 +108,9 @@ class HorizontalAutoscalerTest {
         assertThat(informers.awaitSync(Duration.ofSeconds(30))).isTrue();
         autoscaler.start();
         // 900m of 500m are 180 %, 3.6 times the target.
-        eventuallyIgnoringExceptions(() -> assertThat(client.apps().deployments().inNamespace("default").withName("app").get().getSpec()
-                .getReplicas()).isEqualTo(4));
+        eventuallyIgnoringExceptions(
+                () -> assertThat(client.apps().deployments().inNamespace("default").withName("app").get().getSpec()
+                        .getReplicas()).isEqualTo(4));
         eventuallyIgnoringExceptions(() -> assertThat(condition("app", "AbleToScale")).isEqualTo("SucceededRescale"));
         var status = client.autoscaling().v2().horizontalPodAutoscalers().inNamespace("default").withName("app").get()
                 .getStatus();

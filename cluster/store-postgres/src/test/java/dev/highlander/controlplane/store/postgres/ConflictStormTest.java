@@ -62,7 +62,8 @@ class ConflictStormTest {
         List<Follow> follows = new ArrayList<>();
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             for (int i = 0; i < SERVERS; i++) {
-                Store store = server.open(database, config -> redis ? config.events(RedisServer.shared().uri()) : config,
+                Store store = server.open(database,
+                        config -> redis ? config.events(RedisServer.shared().uri()) : config,
                         StoreOptions.defaults());
                 stores.add(store);
                 follows.add(new Follow(store, Revision.ZERO));

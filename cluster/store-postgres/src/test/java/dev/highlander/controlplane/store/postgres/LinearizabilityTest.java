@@ -74,7 +74,8 @@ class LinearizabilityTest {
         String database = server.database();
         List<Store> stores = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
-            stores.add(server.open(database, config -> config.events(RedisServer.shared().uri()), StoreOptions.defaults()));
+            stores.add(server.open(database, config -> config.events(RedisServer.shared().uri()),
+                    StoreOptions.defaults()));
         }
         check(stores, () -> RedisServer.shared().raw(raw -> raw.flushall()));
     }

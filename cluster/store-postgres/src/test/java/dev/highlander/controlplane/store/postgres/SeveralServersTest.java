@@ -135,8 +135,10 @@ class SeveralServersTest {
     @ValueSource(booleans = {false, true})
     void newsThatNobodyTellsAreFoundNevertheless(boolean redis) throws Exception {
         Store one = open(redis);
-        Store deaf = Server.shared().open(database, config -> (redis ? config : config.events(RedisServer.shared().uri()))
-                .pollInterval(Duration.ofMillis(50)), StoreOptions.defaults());
+        Store deaf = Server.shared().open(database,
+                config -> (redis ? config : config.events(RedisServer.shared().uri()))
+                        .pollInterval(Duration.ofMillis(50)),
+                StoreOptions.defaults());
         opened.add(deaf);
         // One listens where the other does not speak.
         try (Follow follow = new Follow(deaf, Revision.ZERO)) {

@@ -88,7 +88,8 @@ record LocalRegistry(Process process, String host) implements AutoCloseable {
                 "{version: 0.1, storage: {filesystem: {rootdirectory: "
                         + folder.resolve("images") + "}}, http: {addr: '127.0.0.1:0'" + http + "}" + more + "}");
         Path log = Files.createTempFile(folder, "registry", ".log");
-        Process process = new ProcessBuilder(Tools.require("docker-registry").toString(), "serve", config.toString()).directory(folder.toFile())
+        Process process = new ProcessBuilder(Tools.require("docker-registry").toString(), "serve", config.toString())
+                .directory(folder.toFile())
                 .redirectErrorStream(true).redirectOutput(log.toFile()).start();
         return new LocalRegistry(process, await().until(
                 () -> LISTENING.matcher(Files.readString(log)).results().map(match -> match.group(1)).findFirst(),
