@@ -121,6 +121,8 @@
     <!-- The tier that Surefire runs, as a JUnit tag expression, and the folder of its reports (docs/testing.md). -->
     <groups>!integration &amp; !long</groups>
     <test.tier>unit</test.tier>
+    <!-- How many JVMs share a module's integration and long tests. The modules that run last, beside few others, raise it. -->
+    <test.forks>1</test.forks>
     <!-- Whether simulations run more seeds. -->
     <test.long>false</test.long>
   </properties>
@@ -748,6 +750,19 @@
       </modules>
       <properties>
         <test.long>true</test.long>
+      </properties>
+    </profile>
+    <profile>
+      <!-- To divide a module's tests among JVMs, Maven itself must be able to load their classes. -->
+      <id>several-forks</id>
+      <activation>
+        <jdk>[25,)</jdk>
+        <property>
+          <name>test.tier</name>
+        </property>
+      </activation>
+      <properties>
+        <forkCount>${test.forks}</forkCount>
       </properties>
     </profile>
     <profile>

@@ -91,6 +91,9 @@
             <arguments>
               <argument>--batch-mode</argument>
               <argument>--no-transfer-progress</argument>
+              <!-- These tests mostly wait: three modules keep two cores busy. -->
+              <argument>--threads=3</argument>
+              <argument>--fail-at-end</argument>
               <argument>-Dmaven.repo.local=${settings.localRepository}</argument>
               <argument>-Dmaven.main.skip</argument>
               <argument>-Dmaven.resources.skip</argument>

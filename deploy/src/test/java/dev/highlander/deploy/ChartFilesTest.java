@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Helm reads only the chart's own folder, and Git may check out a symbolic link as a text file. So the chart has copies of the manifests that it
  * shares with kubectl users, which {@code scripts/generate} writes.
  */
+@Tag("integration")
 class ChartFilesTest {
     @TempDir
     @SuppressWarnings("NullAway.Init") // filled by JUnit

@@ -14,11 +14,13 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The objects of {@code deploy/guard} as the chart installs them on the embedded API server. {@code lab/e2e} tries them on Kubernetes. */
+@Tag("integration")
 class GuardPoliciesTest {
     /** The accounts of these tests pass RBAC, so that only a policy can deny them. */
     private static final String UNRESTRICTED = "system:masters";

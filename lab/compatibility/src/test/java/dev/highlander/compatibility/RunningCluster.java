@@ -1,5 +1,6 @@
 package dev.highlander.compatibility;
 
+import static dev.highlander.testsupport.Waits.eventuallyIgnoringExceptions;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -98,7 +99,8 @@ public final class RunningCluster implements AutoCloseable {
     public String namespace(String prefix) {
         String name = name(prefix);
         client.resource(new NamespaceBuilder().withNewMetadata().withName(name).endMetadata().build()).create();
-        eventually(() -> assertThat(client.serviceAccounts().inNamespace(name).withName("default").get()).isNotNull());
+        eventuallyIgnoringExceptions(
+                () -> assertThat(client.serviceAccounts().inNamespace(name).withName("default").get()).isNotNull());
         return name;
     }
 
