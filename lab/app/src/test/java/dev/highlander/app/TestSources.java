@@ -1,6 +1,7 @@
 package dev.highlander.app;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -14,11 +15,13 @@ final class TestSources {
             "(?m)^    @(Test|ParameterizedTest|RepeatedTest|TestFactory|TestTemplate|Nested|Property|Example)\\b");
     private static final Pattern DECLARATION = Pattern
             .compile("(?m)^(?:public |final )*(abstract class|interface|class) (\\w+)([^{]*)\\{");
+    private static final Pattern NESTED_SUPERTYPE = Pattern.compile("@Nested\\s+class \\w+ extends (\\w+)");
     private static final Pattern TEXT_BLOCK = Pattern.compile("(?s)\"\"\".*?\"\"\"");
 
     private record Type(String name, boolean concrete, List<String> supertypes, boolean declaresTests) {}
 
     private final List<Type> types = new ArrayList<>();
+    private final Set<String> extended = new HashSet<>();
     private final List<String> problems = new ArrayList<>();
 
     TestSources(List<String> sources) {
@@ -27,8 +30,7 @@ final class TestSources {
             if (type.concrete && hasTests(type) && !type.name.endsWith("Test")) {
                 problems.add(type.name + " has tests, but its name does not end in Test");
             }
-            if (!type.concrete && type.declaresTests
-                    && types.stream().noneMatch(other -> other.supertypes.contains(type.name))) {
+            if (!type.concrete && type.declaresTests && !extended.contains(type.name)) {
                 problems.add(type.name + " has tests, but no class extends it");
             }
         }
@@ -48,8 +50,10 @@ final class TestSources {
             return;
         }
         String name = declaration.group(2);
-        types.add(new Type(name, declaration.group(1).equals("class"), List.of(declaration.group(3).split("\\W+", -1)),
-                TEST.matcher(source).find()));
+        List<String> supertypes = List.of(declaration.group(3).split("\\W+", -1));
+        types.add(new Type(name, declaration.group(1).equals("class"), supertypes, TEST.matcher(source).find()));
+        extended.addAll(supertypes);
+        NESTED_SUPERTYPE.matcher(source).results().forEach(nested -> extended.add(nested.group(1)));
         TAG.matcher(source).results().map(tag -> tag.group(1)).filter(tag -> !TAGS.contains(tag))
                 .forEach(tag -> problems.add(name + " has the tag \"" + tag + "\"; expected integration or long"));
     }
