@@ -1,5 +1,5 @@
 # Rendered by `kubectl kustomize` from files with this digest; with -Dhighlander.deploy=write the test does it anew.
-# 7c8d54debad72f276085f9d98dff70296558a624947d138964e08ac416e54700
+# 7e19ff8fd33373a42c5c01ffd9eeaa61267ab41c7718fa180082e1456d12c285
 apiVersion: v1
 kind: Namespace
 metadata:
