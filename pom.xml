@@ -121,8 +121,6 @@
     <!-- The tier that Surefire runs, as a JUnit tag expression, and the folder of its reports (docs/testing.md). -->
     <groups>!integration &amp; !long</groups>
     <test.tier>unit</test.tier>
-    <!-- How many JVMs share a module's integration and long tests. The modules that run last, beside few others, raise it. -->
-    <test.forks>1</test.forks>
     <!-- Whether simulations run more seeds. -->
     <test.long>false</test.long>
   </properties>
@@ -623,6 +621,19 @@
 
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-resources-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default-testResources</id>
+            <configuration>
+              <skip>${test.compile.skip}</skip>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <argLine>-Xshare:auto -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED ${test.jvm.unsafe} -XX:TieredStopAtLevel=1 -Dhighlander.long=${test.long} ${test.jvm.arguments}</argLine>
@@ -750,19 +761,6 @@
       </modules>
       <properties>
         <test.long>true</test.long>
-      </properties>
-    </profile>
-    <profile>
-      <!-- To divide a module's tests among JVMs, Maven itself must be able to load their classes. -->
-      <id>several-forks</id>
-      <activation>
-        <jdk>[25,)</jdk>
-        <property>
-          <name>test.tier</name>
-        </property>
-      </activation>
-      <properties>
-        <forkCount>${test.forks}</forkCount>
       </properties>
     </profile>
     <profile>

@@ -13,7 +13,7 @@
 
   <!--
     Maven finishes each module before those that depend on it, so a module's own Failsafe execution would run beside the compilation
-    of others, and miss its deadlines. This module comes last, and starts a second Maven that compiles nothing and runs one tier.
+    of others, and miss its deadlines. This module comes last, and its script runs one tier without compiling anything.
   -->
   <artifactId>highlander-test-tiers</artifactId>
   <packaging>pom</packaging>
@@ -86,21 +86,7 @@
           <artifactId>exec-maven-plugin</artifactId>
           <configuration>
             <skip>${skipTests}</skip>
-            <executable>${maven.home}/bin/mvn</executable>
-            <workingDirectory>${maven.multiModuleProjectDirectory}</workingDirectory>
-            <arguments>
-              <argument>--batch-mode</argument>
-              <argument>--no-transfer-progress</argument>
-              <!-- These tests mostly wait: three modules keep two cores busy. -->
-              <argument>--threads=3</argument>
-              <argument>--fail-at-end</argument>
-              <argument>-Dmaven.repo.local=${settings.localRepository}</argument>
-              <argument>-Dmaven.main.skip</argument>
-              <argument>-Dmaven.resources.skip</argument>
-              <argument>-Dtest.compile.skip</argument>
-              <argument>-Dmaven.test.failure.ignore=${maven.test.failure.ignore}</argument>
-              <argument>package</argument>
-            </arguments>
+            <executable>${project.basedir}/run</executable>
           </configuration>
         </plugin>
       </plugins>
@@ -123,9 +109,12 @@
                   <goal>exec</goal>
                 </goals>
                 <configuration>
-                  <arguments combine.children="append">
-                    <argument>-Dtest.tier=integration</argument>
-                    <argument>-Dgroups=integration &amp; !long</argument>
+                  <arguments>
+                    <argument>${maven.home}/bin/mvn</argument>
+                    <argument>integration</argument>
+                    <argument>integration &amp; !long</argument>
+                    <argument>-Dmaven.repo.local=${settings.localRepository}</argument>
+                    <argument>-Dmaven.test.failure.ignore=${maven.test.failure.ignore}</argument>
                   </arguments>
                 </configuration>
               </execution>
@@ -149,9 +138,12 @@
                   <goal>exec</goal>
                 </goals>
                 <configuration>
-                  <arguments combine.children="append">
-                    <argument>-Dtest.tier=long</argument>
-                    <argument>-Dgroups=long</argument>
+                  <arguments>
+                    <argument>${maven.home}/bin/mvn</argument>
+                    <argument>long</argument>
+                    <argument>long</argument>
+                    <argument>-Dmaven.repo.local=${settings.localRepository}</argument>
+                    <argument>-Dmaven.test.failure.ignore=${maven.test.failure.ignore}</argument>
                     <argument>-Dtest.long=true</argument>
                     <argument>-Djunit.jupiter.execution.timeout.default=30m</argument>
                   </arguments>

@@ -15,10 +15,6 @@
   <name>Highlander :: product/app</name>
   <description>The product's commands, and the entry point that finds the other command groups.</description>
 
-  <properties>
-    <test.forks>2</test.forks>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>dev.highlander</groupId>

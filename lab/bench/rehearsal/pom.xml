@@ -15,10 +15,6 @@
   <name>Highlander :: lab/bench/rehearsal</name>
   <description>Every benchmark and fault suite once, small, with real processes. Takes minutes, so it is no part of bench, which others wait for.</description>
 
-  <properties>
-    <test.forks>2</test.forks>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>dev.highlander</groupId>

@@ -15,10 +15,6 @@
   <name>Highlander :: lab/compatibility/release</name>
   <description>Tests only: the working tree against the releases, which are compiled from git history. See docs/stability.md.</description>
 
-  <properties>
-    <test.forks>2</test.forks>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>dev.highlander</groupId>

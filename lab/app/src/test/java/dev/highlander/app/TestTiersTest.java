@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Every test runs in some tier of {@code docs/testing.md}. Tags only choose between tiers; these are the ways to be in none. */
@@ -78,6 +79,14 @@ class TestTiersTest {
         }
 
         assertThat(before).as("what build/test-tiers/pom.xml depends on").containsAll(modules);
+    }
+
+    @Test
+    void everyModuleIsInAGroupOfTheSlowTiers() throws IOException {
+        List<String> folders = Files.readAllLines(ROOT.resolve("build/test-tiers/run")).stream()
+                .filter(line -> line.startsWith("groups=")).flatMap(line -> Stream.of(line.split("\\W+", -1))).toList();
+
+        assertThat(modules).allMatch(module -> folders.contains(Path.of(module).getName(0).toString()));
     }
 
     /** {@code scripts/examples} runs the examples. Other tests create and delete files in {@code target} meanwhile. */
