@@ -42,6 +42,13 @@ final class HolderProcess implements AutoCloseable {
         process.destroyForcibly();
     }
 
+    /** Fails with the exit code if the process has ended. */
+    void assertAlive() {
+        if (!process.isAlive()) {
+            throw new AssertionError("the holder's process has ended with the code " + process.exitValue());
+        }
+    }
+
     /** Sends a signal: STOP or CONT. */
     void signal(String name) throws IOException, InterruptedException {
         int code = new ProcessBuilder("kill", "-" + name, Long.toString(process.pid())).start().waitFor();

@@ -85,6 +85,8 @@ class SessionTest {
 
             assertThat(waiting.await(ofSeconds(20))).isPresent();
 
+            // An early takeover is right if something has killed the holder, and a safety fault if not.
+            holder.assertAlive();
             assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThan(left.minus(ofMillis(500)));
             holder.signal("CONT");
         }
