@@ -14,17 +14,17 @@ public final class PodLayout {
     public static final GateTools TOOLS = new GateTools(ROOT.resolve("bin"));
     /** The volume that only the agent can write. */
     public static final Path GRANT_VOLUME = ROOT.resolve("agent");
-    /** The volume that only the guarded container can write. */
+    /** The volume that only the guarded containers can write. */
     public static final Path STATUS_VOLUME = ROOT.resolve("gate");
     /** The files on those two. */
     public static final GateFiles FILES = new GateFiles(GRANT_VOLUME.resolve("grant"), STATUS_VOLUME.resolve("status"));
     /** The file that the agent creates when it has reached the API server, or has tried for some seconds. */
     public static final Path AGENT_STARTED = GRANT_VOLUME.resolve("started");
-    /** What the agent's startup probe is to report once, in the latter case. */
+    /** What a probe is to report in the latter case. */
     public static final Path AGENT_WARNING = GRANT_VOLUME.resolve("warning");
-    /** The folder with a token of the pod's own account, with which the agent requests one of its account when its others are rejected. */
+    /** The folder with the CA certificate and a token of the pod's own account, with which the agent requests one of its account. */
     public static final Path POD_CREDENTIALS = ROOT.resolve("pod-credentials");
-    /** The token and the CA certificate; only the agent's container mounts them. */
+    /** The token Secret of the agent's account, if it has one; only the agent's container mounts it. */
     public static final Path CREDENTIALS = ROOT.resolve("credentials");
     /** The optional Secret with the agent's settings for a store that clusters share. */
     public static final String STORE_SECRET = "highlander-guard-store";
@@ -87,6 +87,14 @@ public final class PodLayout {
         /** From the downward API. */
         NODE_NAME,
         /** From the downward API; where the agent listens as a witness. */
-        POD_IP
+        POD_IP,
+        /** The guarded containers other than the main one, as {@code ROLE.NAME} in the pod's order, separated by spaces. */
+        GUARD_GATES,
+        /** {@code true} if the workload has standbys that do not count as ready. */
+        GUARD_STANDBYS,
+        /** {@code true} if a standby's container restarts before it takes over, to read its Secrets and ConfigMaps again. */
+        GUARD_RESTARTS_STANDBY,
+        /** The injected object, as {@code deployments/NAME}, if a second object holds its standbys. */
+        GUARD_PRIMARY
     }
 }

@@ -1,4 +1,4 @@
-package dev.highlander.workloads.guard;
+package dev.highlander.workloads.guard.internal;
 
 import static java.util.Objects.requireNonNullElse;
 
@@ -26,12 +26,14 @@ import org.jspecify.annotations.Nullable;
  * <p>Usually a startup probe blocks until the program runs, which holds the other two probes back, and those stay the kubelet's own. A standby that must be
  * ready has no startup probe, and its other two are wrapped instead.
  */
-final class GatedProbes {
+public final class GatedProbes {
     /** For starting the wrapper in the container, and asking the agent. */
     private static final int EXEC_SECONDS = 2;
     /** Ten years. A startup probe that returned while the standby waits would be a Warning. */
     private static final int STANDBY_SECONDS = 315_360_000;
-    private static final int AGENT_WAIT_SECONDS = 60;
+    private static final int AGENT_PROBE_SECONDS = 20;
+    /** Those before the action. */
+    private static final int WRAPPER_WORDS = 6;
 
     /** How long the wrapper of a readiness probe waits for an agent that says that the pod is unready; see probe.c. */
     private static final int UNREADY_WAIT_SECONDS = 30;
@@ -60,11 +62,25 @@ final class GatedProbes {
             liveness.filter(probe -> delay(probe) > delay)
                     .ifPresent(probe -> main.setLivenessProbe(wrapped("liveness", probe, main, delay(probe))));
         }
-        Lifecycle hooks = main.getLifecycle();
-        if (hooks != null) {
-            hooks.setPostStart(wrapped("post-start", hooks.getPostStart(), main));
-            hooks.setPreStop(wrapped("pre-stop", hooks.getPreStop(), main));
+        wrapHooks(main);
+    }
+
+    /**
+     * A native sidecar gets a startup probe only if later containers wait for it anyway. With one, some kubelets do not restart the pod's other
+     * containers (kubernetes#137146).
+     */
+    static void applyToSidecar(Container sidecar) {
+        if (sidecar.getStartupProbe() != null
+                || (sidecar.getLifecycle() != null && sidecar.getLifecycle().getPostStart() != null)) {
+            applyTo(sidecar, false);
+            return;
         }
+        Optional.ofNullable(sidecar.getLivenessProbe())
+                .ifPresent(probe -> sidecar.setLivenessProbe(wrapped("liveness", probe, sidecar, delay(probe))));
+        // A request fails by itself while the program does not run, but a command must not run without the lease.
+        Optional.ofNullable(sidecar.getReadinessProbe()).filter(probe -> probe.getExec() != null)
+                .ifPresent(probe -> sidecar.setReadinessProbe(wrapped("startup", probe, sidecar, 0)));
+        wrapHooks(sidecar);
     }
 
     /**
@@ -72,7 +88,7 @@ final class GatedProbes {
      *
      * @return how long the kubelet may take to do so
      */
-    static Duration allowHandOver(Container main) {
+    public static Duration allowHandOver(Container main) {
         Probe given = main.getLivenessProbe();
         Probe probe = given == null
                 ? new ProbeBuilder(wrapped("liveness", ownProbe(), main, 0)).withFailureThreshold(2)
@@ -83,7 +99,7 @@ final class GatedProbes {
     }
 
     /** How long the probes of a container that is not gated yet allow its program to become ready; empty if none says when it is. */
-    static Optional<Duration> startTimeout(Container main) {
+    public static Optional<Duration> startTimeout(Container main) {
         return Stream.concat(Stream.ofNullable(main.getStartupProbe()).map(GatedProbes::limit),
                 Stream.ofNullable(main.getReadinessProbe()).map(GatedProbes::limit)).max(Integer::compare)
                 .map(Duration::ofSeconds);
@@ -95,15 +111,30 @@ final class GatedProbes {
                 .filter(words -> !words.isEmpty() && words.get(1).isEmpty()).map(words -> words.get(2));
     }
 
-    /** Holds the pod's other containers back until the agent has started. It fails once with the agent's warning, which makes that an event. */
+    /** Fails, without ever restarting the agent, while the agent has a warning. That makes it an event where no guarded container has a probe yet. */
     static Probe ofAgent() {
-        String script = ("exec 4<> <(:); until [ -e %1$s ]; do ((SECONDS < %3$d)) || { echo 'the agent has not started yet'; exit 1; };"
-                + " read -t 0.1 -u 4; done; [ -s %2$s ] || exit 0; read -r line <%2$s; echo \"$line\"; : >%2$s; exit 1")
-                .formatted(PodLayout.AGENT_STARTED, PodLayout.AGENT_WARNING, AGENT_WAIT_SECONDS);
         return new ProbeBuilder()
-                .withExec(new ExecAction(List.of(GateTools.BASH.toString(), "-pc", script)))
-                .withPeriodSeconds(1).withTimeoutSeconds(AGENT_WAIT_SECONDS + EXEC_SECONDS)
+                .withExec(new ExecAction(List.of(GateTools.BASH.toString(), "-pc",
+                        "[ -s %1$s ] || exit 0; read -r line <%1$s; echo \"$line\"; exit 1"
+                                .formatted(PodLayout.AGENT_WARNING))))
+                .withPeriodSeconds(AGENT_PROBE_SECONDS).withTimeoutSeconds(AGENT_PROBE_SECONDS)
                 .withFailureThreshold(Integer.MAX_VALUE).build();
+    }
+
+    /** Whether the agent makes a request for one of a gated container's probes or hooks. */
+    static boolean needsAgent(Container container) {
+        Stream<ExecAction> probes = Stream
+                .of(Stream.ofNullable(container.getStartupProbe()), Stream.ofNullable(container.getLivenessProbe()),
+                        Stream.ofNullable(container.getReadinessProbe()))
+                .flatMap(probe -> probe).flatMap(probe -> Stream.ofNullable(probe.getExec()));
+        Stream<ExecAction> hooks = Stream.ofNullable(container.getLifecycle())
+                .flatMap(all -> Stream.concat(Stream.ofNullable(all.getPostStart()),
+                        Stream.ofNullable(all.getPreStop())))
+                .flatMap(hook -> Stream.ofNullable(hook.getExec()));
+        return Stream.concat(probes, hooks).map(ExecAction::getCommand)
+                .anyMatch(words -> words.indexOf(PodLayout.TOOLS.program().toString()) == 0
+                        && words.size() > WRAPPER_WORDS
+                        && !List.of("exec", "sleep").contains(words.get(WRAPPER_WORDS)));
     }
 
     /** Every such container has one, through which the agent keeps a pod unready. A startup probe stands in for a missing one. */
@@ -115,6 +146,14 @@ final class GatedProbes {
                 Math.max(delay(given), startup.map(GatedProbes::delay).orElse(0)));
         return new ProbeBuilder(probe).withInitialDelaySeconds(null)
                 .withTimeoutSeconds(probe.getTimeoutSeconds() + EXEC_SECONDS + UNREADY_WAIT_SECONDS).build();
+    }
+
+    private static void wrapHooks(Container container) {
+        Lifecycle hooks = container.getLifecycle();
+        if (hooks != null) {
+            hooks.setPostStart(wrapped("post-start", hooks.getPostStart(), container));
+            hooks.setPreStop(wrapped("pre-stop", hooks.getPreStop(), container));
+        }
     }
 
     private static Probe ownProbe() {

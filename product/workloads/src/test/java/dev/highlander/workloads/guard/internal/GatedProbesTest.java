@@ -1,4 +1,4 @@
-package dev.highlander.workloads.guard;
+package dev.highlander.workloads.guard.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package dev.highlander.workloads.guard;
+package dev.highlander.workloads.guard.internal;
 
 import dev.highlander.resources.ResourceAmounts;
 import io.fabric8.kubernetes.api.model.Container;
@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The resources of agent and installer. They follow the pod's own containers, so that the pod passes the same quotas and stays Guaranteed. */
-final class AgentResources {
+public final class AgentResources {
     private static final String CPU = "cpu";
     private static final String MEMORY = "memory";
 
@@ -46,7 +46,7 @@ final class AgentResources {
     }
 
     /** The defaults with the amounts that are given. A default gives way where it would put a request above its limit. */
-    static ResourceRequirements with(@Nullable ResourceRequirements defaults, ResourceAmounts amounts) {
+    public static ResourceRequirements with(@Nullable ResourceRequirements defaults, ResourceAmounts amounts) {
         ResourceRequirements result = new ResourceRequirementsBuilder(defaults).build();
         result.setRequests(new TreeMap<>(result.getRequests()));
         result.setLimits(new TreeMap<>(result.getLimits()));
