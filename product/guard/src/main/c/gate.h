@@ -10,6 +10,7 @@
 enum {
     EXIT_GATE_FAILED = 125,
     EXIT_LEASE_LOST = 213,
+    EXIT_POD_OUTDATED = 214,
     ID_LENGTH = 36,
     SENT_TO_GROUP = 0x6c6f636b, // the value of a queued signal that the caller's process group has got already
 };
@@ -65,7 +66,11 @@ struct location {
 };
 struct location locate(const char *path);
 
-enum order { ORDER_RUN, ORDER_STOP, ORDER_SKIP };
+#define DEFAULT_GRANT "/.highlander/agent/grant"
+#define DEFAULT_STATUS "/.highlander/gate/status"
+
+// All but the first two are for a gate that waits; Gate.java says what they mean.
+enum order { ORDER_RUN, ORDER_STOP, ORDER_SKIP, ORDER_IDLE, ORDER_REPLACE, ORDER_RESTART, ORDER_COUNT };
 struct grant {
     char gate[ID_LENGTH + 1];
     int64_t epoch;

@@ -48,6 +48,10 @@ struct options options_parse(int argc, char **argv) {
             fail("run: unknown option %s", name);
         }
     }
+    if (options.program.container) {
+        options.grant = options.grant.name == NULL ? locate(DEFAULT_GRANT) : options.grant;
+        options.status = options.status.name == NULL ? locate(DEFAULT_STATUS) : options.status;
+    }
     if (i + 1 >= argc || options.grant.name == NULL || options.status.name == NULL) {
         fail("usage: highlander-gate run --grant FILE --status FILE --warning TIME --grace TIME [OPTION]... -- COMMAND...");
     }

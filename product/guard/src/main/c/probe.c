@@ -153,11 +153,43 @@ static int perform(const struct probe *probe, const struct status *status) {
     execute(action + 1); // the kubelet enforces the timeout
 }
 
+// Reads one of the files that the agent writes. Returns its length; -1 if there is none.
+static ssize_t read_agent_file(const struct probe *probe, const char *name, char *text, size_t size) {
+    char path[32];
+    snprintf(path, sizeof path, "../agent/%s", name);
+    return read_file(probe->status.directory, path, text, size);
+}
+
+// Whether the agent has reached the API server, or has given up waiting for that.
+static bool has_agent_started(const struct probe *probe) {
+    char text[2];
+    return read_agent_file(probe, "started", text, sizeof text) >= 0;
+}
+
+// Prints the warning that the agent leaves at its start, once for each container. The probe then fails, which makes that an event.
+static bool report_agent_warning(const struct probe *probe, int file) {
+    while (!has_agent_started(probe) && status_is_locked(file, LOCK_WAITING)) {
+        sleep_for(5 * POLL);
+    }
+    char warning[512];
+    int marker = status_is_locked(file, LOCK_WAITING) && read_agent_file(probe, "warning", warning, sizeof warning) > 0
+                     ? openat(probe->status.directory, "warned", O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0644)
+                     : -1;
+    if (marker >= 0) {
+        close(marker);
+        printf("%s", warning);
+    }
+    return marker >= 0;
+}
+
 static int startup(const struct probe *probe) {
     struct status status;
     int file = await_gate(probe, &status);
     status_lock(file, LOCK_PROBE, F_RDLCK);
     centis give_up_at = probe->longest_wait > 0 ? now() + probe->longest_wait : NEVER;
+    if (give_up_at == NEVER && report_agent_warning(probe, file)) {
+        return 1;
+    }
     if (give_up_at == NEVER && !await_program(file, &status)) {
         return 0;
     }
@@ -180,18 +212,11 @@ static bool is_due(const struct probe *probe, const struct status *status) {
     return is_running(status) && now() >= status->started + probe->delay;
 }
 
-// Reads one of the files that ProbeFiles.java writes.
-static bool read_agent_file(const struct probe *probe, const char *name, char *text, size_t size) {
-    char path[32];
-    snprintf(path, sizeof path, "../agent/%s", name);
-    return read_file(probe->status.directory, path, text, size) > 0;
-}
-
 static int liveness(const struct probe *probe) {
     struct status status;
     int file = status_open_live(probe->status, &status);
     char gate[ID_LENGTH + 1];
-    if (file >= 0 && read_agent_file(probe, "hand-over", gate, sizeof gate) && strcmp(gate, status.id) == 0) {
+    if (file >= 0 && read_agent_file(probe, "hand-over", gate, sizeof gate) > 0 && strcmp(gate, status.id) == 0) {
         printf("the program hands over to another pod; this container is restarted as a standby");
         return 1;
     }
@@ -281,9 +306,13 @@ static int readiness(const struct probe *given) {
     }
     // It waits, so that the pod is ready at the moment that the agent allows it.
     char reason[512];
-    for (centis give_up_at = now() + UNREADY_WAIT; read_agent_file(probe, "unready", reason, sizeof reason); sleep_for(5 * POLL)) {
+    for (centis give_up_at = now() + UNREADY_WAIT;; sleep_for(5 * POLL)) {
+        bool started = has_agent_started(probe); // first, because an agent that starts writes the other file before
+        if (started && read_agent_file(probe, "unready", reason, sizeof reason) <= 0) {
+            break;
+        }
         if (now() >= give_up_at) {
-            printf("%s", reason);
+            printf("%s", started ? reason : "the guard's agent has not started yet");
             return 1;
         }
     }

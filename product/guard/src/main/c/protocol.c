@@ -1,6 +1,6 @@
 // The grant file, the status file and the FIFOs.
 //
-// A grant is one line: GATE EPOCH DEADLINE run|stop|skip. The agent replaces the file atomically.
+// A grant is one line: GATE EPOCH DEADLINE ORDER. The agent replaces the file atomically.
 // A status is two lines of 256 bytes, overwritten in place. Each has its text twice, so that a reader can tell a torn read.
 //   ID STATE EPOCH CLOCK STARTED PID    all that version 0.2.0 writes and reads
 //   STATE CLOCK FLAGS
@@ -20,7 +20,7 @@ enum { LINE = 256 };
 
 static const char WATCHDOG_FILE[] = "watchdog";
 static const char *const STATES[] = {"waiting", "running", "stopping", "done", "completed"};
-static const char *const ORDERS[] = {"run", "stop", "skip"};
+static const char *const ORDERS[] = {"run", "stop", "skip", "idle", "replace", "restart"};
 
 // Splits text in place. Returns the number of words, or -1 if there are more than `most`.
 static int split(char *text, char **words, int most) {
@@ -71,7 +71,7 @@ bool grant_read(struct location file, struct grant *grant) {
     if (read_file(file.directory, file.name, text, sizeof text) <= 0 || split(text, words, 4) != 4) {
         return false;
     }
-    int order = index_of(words[3], ORDERS, 3);
+    int order = index_of(words[3], ORDERS, ORDER_COUNT);
     grant->order = order < 0 ? ORDER_STOP : (enum order)order;
     return read_id(words[0], grant->gate) && read_number(words[1], &grant->epoch) && read_number(words[2], &grant->deadline);
 }

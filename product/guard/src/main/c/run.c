@@ -44,7 +44,8 @@ static int code = 128 + SIGTERM;
 static centis deadline = NEVER, kill_at = NEVER;
 static const char *lease_lost; // why, as the end of a sentence
 static bool finished;          // nothing is to run any more
-static bool stop_signal_sent, pre_stop_seen, check_failed, skipped;
+static bool stop_signal_sent, pre_stop_seen, check_failed;
+static enum order dismissal = ORDER_RUN; // why the program is not started
 static centis signalled_at = -1; // from outside the container
 static centis longest_delay;     // from a timer to the gate's turn; decays
 static bool is_init;
@@ -138,9 +139,12 @@ static void start_program(const struct grant *grant) {
 }
 
 static void await_grant(const struct grant *grant) {
-    if (grant->order == ORDER_SKIP) {
-        skipped = finished = true;
-        code = 0;
+    if (grant->order == ORDER_IDLE) {
+        status.state = DONE; // its probes pass, and the kubelet's signal ends it
+    } else if (grant->order > ORDER_STOP) {
+        dismissal = grant->order;
+        finished = true;
+        code = dismissal == ORDER_SKIP ? 0 : dismissal == ORDER_REPLACE ? EXIT_POD_OUTDATED : EXIT_LEASE_LOST;
     } else if (grant->order == ORDER_STOP) {
         lose_lease(false);
         finished = true;
@@ -374,8 +378,14 @@ static int finish(void) {
     if (child == 0) {
         dismiss_probes();
     }
-    if (skipped) {
+    if (dismissal == ORDER_SKIP) {
         say("the program is not started, because another pod has completed this work");
+    } else if (dismissal == ORDER_RESTART) {
+        say("this standby takes over; its container restarts first, to read its Secrets and ConfigMaps again");
+    } else if (dismissal == ORDER_REPLACE) {
+        static const char message[] = "another pod has held the lease since this pod's init containers ran, so it must be replaced; delete it";
+        say("%s", message);
+        write_file("/dev/termination-log", message);
     } else if (check_failed) {
         say("the program was stopped because its postStart hook or startup probe failed");
     } else if (is_init && ended_by_itself) {

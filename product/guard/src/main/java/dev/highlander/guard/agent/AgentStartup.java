@@ -10,12 +10,13 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Lets the agent's startup probe pass, and with it the pod's other containers start. They wait for the agent to reach the API server, so that a standby
- * that runs can take over at once, but only briefly: one of them may be the proxy without which it cannot.
+ * Tells the pod's probes that the agent has reached the API server, or leaves a warning for them if it cannot. In a manifest of version 0.3.0 the pod's
+ * other containers wait for that, so it takes only seconds either way: one of them may be the proxy without which the agent cannot.
  */
 final class AgentStartup {
     static final String UNREACHABLE = "the guard's agent has not reached the API server. If a NetworkPolicy denies egress by default, allow this pod"
-            + " to reach the API server; in a service mesh, wait for the proxy";
+            + " to reach the API server; in a service mesh, exclude the API server's address from the redirection, or run"
+            + " the proxy as a passive native sidecar before the guarded init containers";
     private static final Duration UNTIL_CHECK = Duration.ofSeconds(2);
     private static final int CONNECT_TIMEOUT_MILLIS = 3000;
     private static final Duration SLOW_START = Duration.ofSeconds(20);
@@ -24,13 +25,18 @@ final class AgentStartup {
     private AgentStartup() {}
 
     static void reached() throws IOException {
+        Files.deleteIfExists(PodLayout.AGENT_WARNING);
+        started();
+    }
+
+    private static void started() throws IOException {
         if (!Files.exists(PodLayout.AGENT_STARTED)) {
             Files.writeString(PodLayout.AGENT_STARTED, "");
         }
     }
 
     /**
-     * Waits for {@link #reached}, and after a while lets the containers start without it. It leaves a warning for the probe only if the API server
+     * Waits for {@link #reached}, and after a while counts the agent as started without it. It leaves a warning for the probe only if the API server
      * accepts no connection: the kernel makes that however little CPU the agent gets, so a slow start is not taken for a blocked network.
      */
     static void await(String host, int port, Consumer<String> log) {
@@ -46,9 +52,9 @@ final class AgentStartup {
                 log.accept(UNREACHABLE + " error=\"" + failure.get().getMessage() + "\"");
                 Files.writeString(PodLayout.AGENT_WARNING, UNREACHABLE);
             }
-            reached();
+            started();
         } catch (IOException | InterruptedException e) {
-            log.accept("cannot let the pod's containers start error=\"" + e.getMessage() + "\"");
+            log.accept("cannot record the agent's start error=\"" + e.getMessage() + "\"");
         }
     }
 

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** The agent's own pod: whether the cluster still wants it, and its role label. Only the methods of {@link PodLease.Pod} are thread-safe. */
+/** The agent's own pod: whether the cluster still wants it, and its role label. Only the methods of {@link PodLease.Pod}, and those that take an API, are thread-safe. */
 final class OwnPod implements PodLease.Pod {
     /** A ReplicaSet removes the pod with the higher cost last, so an update hands over once. */
     private static final String DELETION_COST = "controller.kubernetes.io/pod-deletion-cost";
@@ -39,7 +39,22 @@ final class OwnPod implements PodLease.Pod {
 
     @Override
     public boolean isDeleted() throws IOException {
-        return isDeleted(timed.send("GET", pods + name, ""));
+        return isDeleted(timed);
+    }
+
+    boolean isDeleted(KubernetesApi through) throws IOException {
+        return isDeleted(through.send("GET", pods + name, ""));
+    }
+
+    /**
+     * Tries by a dry run whether a pod of the workload could be labelled as the holder now, which an admission webhook that is down prevents.
+     *
+     * @throws IOException if not
+     */
+    void tryLabel(KubernetesApi through) throws IOException {
+        String _ = through.send("PATCH", pods + name + "?dryRun=All",
+                Json.write(Map.of("metadata", Map.of("labels", Map.of(PodLayout.ROLE_LABEL, PodLayout.HOLDER)))))
+                .succeeded();
     }
 
     /** Whether the pod may start its program. No program runs meanwhile, so it asks the API server's cache, from which the kubelet learns of deletions too. */
@@ -79,6 +94,10 @@ final class OwnPod implements PodLease.Pod {
         return !uid.equals(pod.get("/metadata/uid"))
                 || (grace != null && time.since(terminatingSince.getAsLong())
                         .compareTo(Duration.ofSeconds(Long.parseLong(grace))) > 0);
+    }
+
+    PodView read(KubernetesApi through) throws IOException {
+        return new PodView(Json.flatten(through.send("GET", pods + name + "?resourceVersion=0", "").succeeded()));
     }
 
     /** The pod as {@link #abandoned} has last read it. */

@@ -7,10 +7,14 @@ import dev.highlander.guard.internal.GateEvents;
 import dev.highlander.guard.internal.StandbyScaler;
 import dev.highlander.guard.internal.api.AgentTokens;
 import dev.highlander.guard.internal.api.InClusterApi;
+import dev.highlander.guard.internal.pod.GuardedContainer;
+import dev.highlander.guard.internal.pod.PodGates;
+import dev.highlander.guard.internal.pod.PodGates.Completion;
 import dev.highlander.guard.internal.probe.ProbeServer;
 import dev.highlander.guard.lease.CrossClusterLease;
 import dev.highlander.guard.lease.GuardLease;
 import dev.highlander.guard.lease.Json;
+import dev.highlander.guard.lease.KubernetesApi;
 import dev.highlander.guard.lease.KubernetesGuardLease;
 import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.guard.lease.RemoteLeaseObject;
@@ -20,11 +24,14 @@ import dev.highlander.ownership.time.SystemTime;
 import dev.highlander.ownership.time.TimeSource;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -36,11 +43,19 @@ import java.util.concurrent.TimeUnit;
 public final class PodAgent implements Agent.Listener {
 
     private static final Duration WATCH_RETRY = Duration.ofSeconds(1);
+    private static final Duration GATES_POLL = Duration.ofMillis(250);
+    /** For a request on which the restart of a program waits. */
+    private static final Duration QUICK = Duration.ofSeconds(1);
 
     private final TimeSource time;
     private final InstantSource clock;
     private final Duration duration;
     private final boolean belongsToJob;
+    private final boolean labelsHolder;
+    /** Whether a pod that the workload's spec provides for may wait for the lease. */
+    private final boolean hasStandbys;
+    private final String podName;
+    private final String clusterName;
     private final String apiHost;
     private final int apiPort;
     private final InClusterApi api;
@@ -49,11 +64,14 @@ public final class PodAgent implements Agent.Listener {
     private final OwnPod pod;
     private final PodWitnesses witnesses;
     private final PodRole role;
+    private final PodGates gates;
+    private final MainRestarts restarts;
     private final Agent agent;
     private final ProbeServer probes;
     private final Drill drill;
     private final StandbyScaler scaler;
     private final Semaphore changed = new Semaphore(0);
+    private final Semaphore gatesChanged = new Semaphore(0);
     private final Semaphore roleChanged = new Semaphore(0);
     private final Semaphore offersChanged = new Semaphore(0);
     private final CountDownLatch finished = new CountDownLatch(1);
@@ -74,14 +92,18 @@ public final class PodAgent implements Agent.Listener {
         String leaseName = required(environment, Variable.GUARD_LEASE.name());
         this.apiHost = required(environment, "KUBERNETES_SERVICE_HOST");
         this.apiPort = Integer.parseInt(required(environment, "KUBERNETES_SERVICE_PORT"));
-        this.api = new InClusterApi(apiHost, Integer.toString(apiPort), PodLayout.CREDENTIALS.resolve("ca.crt"),
+        this.podName = name;
+        this.clusterName = environment.getOrDefault(Variable.GUARD_CLUSTER.name(), "");
+        Path authority = PodLayout.POD_CREDENTIALS.resolve("ca.crt");
+        this.api = new InClusterApi(apiHost, Integer.toString(apiPort),
+                Files.exists(authority) ? authority : PodLayout.CREDENTIALS.resolve("ca.crt"),
                 new AgentTokens(PodLayout.CREDENTIALS.resolve("token"), PodLayout.POD_CREDENTIALS.resolve("token"),
                         namespace, leaseName.replaceFirst("\\.$", ""), time),
                 duration, time);
         this.object = new RemoteLeaseObject(api.within(this::requestTimeout), namespace,
                 PodLayout.leaseName(leaseName, name));
         this.pod = new OwnPod(api, api.within(this::requestTimeout), namespace, name, uid, time);
-        this.role = new PodRole(environment, pod,
+        this.role = new PodRole(environment, pod, new PodRole.Apis(api, api.within(this::requestTimeout)),
                 new RemoteLeaseObject(api, namespace, PodLayout.leaseName(leaseName, name)), PodLayout.FILES,
                 new ProbeFiles(PodLayout.GRANT_VOLUME, PodLayout.STATUS_VOLUME),
                 new InboundCheck(InboundCheck::connect), time, this::log);
@@ -92,7 +114,7 @@ public final class PodAgent implements Agent.Listener {
         this.witnesses = new PodWitnesses(environment, namespace, PodLayout.leaseName(leaseName, name), me, api, time,
                 this::log);
         this.lease = new KubernetesGuardLease(object, me,
-                environment.getOrDefault(Variable.GUARD_WORK.name(), job), role::isEligible, witnesses.protocol(), time,
+                environment.getOrDefault(Variable.GUARD_WORK.name(), job), this::isEligible, witnesses.protocol(), time,
                 clock);
         GuardLease all = shared.isEmpty()
                 ? lease
@@ -100,10 +122,20 @@ public final class PodAgent implements Agent.Listener {
                         PodLayout.sharedLease(required(environment, Variable.GUARD_TENANT.name()), namespace,
                                 PodLayout.leaseName(leaseName, name)),
                         required(environment, Variable.GUARD_CLUSTER.name()) + "/" + name, duration, time, clock));
-        this.agent = new Agent(PodLayout.FILES,
+        PodGates.Settings settings = gateSettings(environment, duration);
+        this.labelsHolder = isSet(environment, Variable.GUARD_LABELS_HOLDER);
+        this.hasStandbys = labelsHolder || isSet(environment, Variable.GUARD_STANDBYS)
+                || (shared.isPresent() && settings.containers().size() == 1);
+        this.gates = new PodGates(settings, container -> container.files(PodLayout.FILES),
+                new MemoryFile(PodLayout.GRANT_VOLUME.resolve("claim")), () -> UUID.randomUUID().toString(),
+                () -> shared.isPresent() || isAnotherPod(lease.previousHolder()), time);
+        // The shared store gives an epoch only with a new claim.
+        this.restarts = new MainRestarts(gates, this::hasSuccessor,
+                shared.isPresent() ? _ -> {} : lease::requestEpochAbove, time, this::log);
+        this.agent = new Agent(gates,
                 new PodLease(all, pod, () -> role.stopByKubelet(lease.successor()), time), duration, Duration.ZERO,
                 time, this);
-        this.drill = new Drill(PodLayout.FILES, duration, time, this::log);
+        this.drill = new Drill(gates::current, duration, time, this::log);
         this.scaler = new StandbyScaler(api, namespace, environment);
         this.probes = new ProbeServer(PodLayout.GRANT_VOLUME.resolve("probes"), () -> kubernetesVersion, time);
     }
@@ -149,6 +181,9 @@ public final class PodAgent implements Agent.Listener {
             skipProgram(denial.holder());
             return;
         }
+        if (isAnotherPod(denial.holder())) {
+            gates.heldByAnotherPod();
+        }
         if (!denial.holder().equals(waitsFor)) {
             waitsFor = denial.holder();
             log(waitsFor.isEmpty()
@@ -190,21 +225,69 @@ public final class PodAgent implements Agent.Listener {
         return agent.requestTimeout();
     }
 
+    private static PodGates.Settings gateSettings(Map<String, String> environment, Duration lease) {
+        Completion completion = !environment.getOrDefault(Variable.GUARD_WORK.name(), "").isEmpty()
+                ? Completion.MAIN
+                : environment.getOrDefault(Variable.GUARD_JOB.name(), "").isEmpty() ? Completion.NEVER : Completion.ALL;
+        return new PodGates.Settings(GuardedContainer.parse(environment.getOrDefault(Variable.GUARD_GATES.name(), "")),
+                lease, completion, isSet(environment, Variable.GUARD_RESTARTS_STANDBY));
+    }
+
+    private boolean isEligible() throws IOException {
+        return role.isEligible(lease.isFreeByPlan());
+    }
+
+    /** A shared store names a holder as {@code CLUSTER/POD}. */
+    private boolean isAnotherPod(String holder) {
+        return !holder.isEmpty() && !holder.equals(LeaseRecord.ANYBODY) && !holder.equals(podName)
+                && !holder.equals(clusterName + "/" + podName);
+    }
+
+    /** Whether a hand-over is asked for, the pod is being deleted, or another pod may wait and could get the lease and the traffic now. */
+    private boolean hasSuccessor(GateStatus endedMain) throws IOException {
+        if (!lease.successor().isEmpty()) {
+            return true;
+        }
+        boolean othersWait = hasStandbys || role.isCanary();
+        if (!othersWait && !endedMain.flags().contains(GateStatus.Flag.TERMINATING)) {
+            return false;
+        }
+        KubernetesApi quick = api.within(() -> QUICK);
+        if (pod.isDeleted(quick)) {
+            return true;
+        }
+        if (labelsHolder) {
+            pod.tryLabel(quick);
+        }
+        return othersWait;
+    }
+
     private void skipProgram(String completedBy) {
         try {
-            Optional<GateStatus> status = PodLayout.FILES.status();
-            if (status.isPresent()) {
-                log("the Job's work has been done; the program is not started completedBy=" + completedBy);
-                PodLayout.FILES.skip(status.get().id());
-            }
+            log("the Job's work has been done; no program is started completedBy=" + completedBy);
+            gates.skipAll();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
+    /** On a thread of its own, so that a container restarts at once while the agent's waits for the API server. */
+    private void keepGates() throws IOException {
+        gates.refresh();
+        role.reportReadiness();
+        if (restarts.step()) {
+            changed.release();
+        }
+    }
+
     private void run() throws InterruptedException {
         Thread.ofPlatform().daemon().name("gate-events").start(() -> repeat("follow the gate", new Semaphore(0),
-                WATCH_RETRY, () -> GateEvents.follow(PodLayout.FILES, changed::release)));
+                WATCH_RETRY, () -> GateEvents.follow(PodLayout.FILES, () -> {
+                    changed.release();
+                    gatesChanged.release();
+                })));
+        Thread.ofPlatform().daemon().name("gates")
+                .start(() -> repeat("grant the gates", gatesChanged, GATES_POLL, this::keepGates));
         Thread.ofPlatform().daemon().name("probes")
                 .start(() -> repeat("serve probes", new Semaphore(0), WATCH_RETRY, probes::serve));
         Thread.ofPlatform().daemon().name("lease-watch").start(() -> repeat("watch the lease", new Semaphore(0),
@@ -223,7 +306,7 @@ public final class PodAgent implements Agent.Listener {
             Thread.ofPlatform().daemon().name("standbys").start(
                     () -> repeat("scale to the standbys", new Semaphore(0), duration.dividedBy(3), scaler::scale));
         }
-        // After SIGTERM it goes on until the program has stopped, however long that takes.
+        // After SIGTERM it goes on until every program has stopped, however long that takes.
         Runtime.getRuntime().addShutdownHook(new Thread(this::awaitEnd, "shutdown"));
         try {
             while (true) {
@@ -246,7 +329,13 @@ public final class PodAgent implements Agent.Listener {
     }
 
     private void keepPod() throws IOException {
-        role.label(lease.previousHolder());
+        // First, as clients wait for it. Its failure is reported last, so that a webhook that is down stops nothing else.
+        Optional<IOException> unlabelled = Optional.empty();
+        try {
+            role.label(lease.previousHolder());
+        } catch (IOException e) {
+            unlabelled = Optional.of(e);
+        }
         if (pod.abandoned()) {
             agent.retire();
             throw new IOException("the pod was deleted; its program is stopped and not started again");
@@ -263,9 +352,13 @@ public final class PodAgent implements Agent.Listener {
             kubernetesVersion = version.get("/major") + "." + version.get("/minor");
         }
         api.refreshToken();
+        if (unlabelled.isPresent()) {
+            throw unlabelled.get();
+        }
     }
 
     private void awaitEnd() {
+        gates.terminate();
         terminating = true;
         changed.release();
         try {
@@ -304,6 +397,10 @@ public final class PodAgent implements Agent.Listener {
         if (wakeUp.tryAcquire(longest.toNanos(), TimeUnit.NANOSECONDS)) {
             wakeUp.drainPermits();
         }
+    }
+
+    private static boolean isSet(Map<String, String> environment, Variable variable) {
+        return Boolean.parseBoolean(environment.get(variable.name()));
     }
 
     private static String required(Map<String, String> environment, String name) throws IOException {

@@ -1,8 +1,11 @@
 package dev.highlander.guard.agent;
 
 import dev.highlander.guard.agent.PodLayout.Variable;
+import dev.highlander.guard.internal.pod.StandbyObject;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeParseException;
 import java.util.Map;
 import java.util.Optional;
 
@@ -51,8 +54,30 @@ record PodView(Map<String, String> fields) {
         return isReady() && (isLabelled() || !has(Variable.GUARD_LABELS_HOLDER));
     }
 
+    /** Whether it is a pod of an injected workload's standby object. */
+    boolean isInStandbyObject() {
+        return !label(StandbyObject.LABEL).isEmpty();
+    }
+
+    /** Empty unless its workload has a standby object. */
+    String revision() {
+        return annotation(StandbyObject.REVISION);
+    }
+
+    /** Kubernetes' hashes tell the templates of one object apart, but differ between two objects. */
     boolean hasSameRevision(PodView other) {
-        return templateHash().equals(other.templateHash());
+        return isInStandbyObject() == other.isInStandbyObject()
+                ? templateHash().equals(other.templateHash())
+                : revision().equals(other.revision());
+    }
+
+    /** When {@code kubectl rollout restart} asked for it, by that client's clock. */
+    Instant restartRequested() {
+        try {
+            return OffsetDateTime.parse(annotation("kubectl.kubernetes.io/restartedAt")).toInstant();
+        } catch (DateTimeParseException _) {
+            return Instant.EPOCH;
+        }
     }
 
     String annotation(String name) {

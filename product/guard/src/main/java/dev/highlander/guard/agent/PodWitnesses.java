@@ -3,7 +3,6 @@ package dev.highlander.guard.agent;
 import dev.highlander.guard.agent.PodLayout.Variable;
 import dev.highlander.guard.internal.witness.AgentWitnessing;
 import dev.highlander.guard.internal.witness.Datagrams;
-import dev.highlander.guard.internal.witness.Holder;
 import dev.highlander.guard.internal.witness.Marker;
 import dev.highlander.guard.internal.witness.Promises;
 import dev.highlander.guard.internal.witness.UdpNetwork;
@@ -18,18 +17,13 @@ import dev.highlander.guard.lease.Witnessing;
 import dev.highlander.ownership.time.TimeSource;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Connects a pod's agent to the witness protocol: as a holder or taker, and as a witness for the other pods of its workload. */
-final class PodWitnesses implements Holder.Memory, AgentWitnessing.Pods {
-    private static final Path STATE = PodLayout.GRANT_VOLUME.resolve("witnesses");
-
+final class PodWitnesses implements AgentWitnessing.Pods {
     private final KubernetesApi api;
     private final LeaseRecord.Candidate me;
     private final WitnessSettings settings;
@@ -46,7 +40,7 @@ final class PodWitnesses implements Holder.Memory, AgentWitnessing.Pods {
         this.protocol = new AgentWitnessing(settings,
                 new AgentWitnessing.Ports(new RemoteLeaseObject(api, namespace, lease),
                         new Marker(new RemoteLeaseObject(api, namespace, PodLayout.markerName(lease))),
-                        new UdpNetwork(), this, Datagrams::random, this, log),
+                        new UdpNetwork(), new MemoryFile(PodLayout.GRANT_VOLUME.resolve("witnesses")), Datagrams::random, this, log),
                 time);
         this.promises = settings.tolerance().isZero()
                 ? Optional.empty()
@@ -79,17 +73,6 @@ final class PodWitnesses implements Holder.Memory, AgentWitnessing.Pods {
     /** Pings this holder's witnesses, or offers this standby as one. */
     void maintain() throws IOException {
         protocol.maintain(promises.map(Promises::self));
-    }
-
-    @Override
-    public String load() throws IOException {
-        return Files.exists(STATE) ? Files.readString(STATE) : "";
-    }
-
-    @Override
-    public void save(String text) throws IOException {
-        Files.move(Files.writeString(STATE.resolveSibling("witnesses.next"), text), STATE,
-                StandardCopyOption.ATOMIC_MOVE);
     }
 
     @Override

@@ -22,10 +22,20 @@ record ProbeFiles(Path grantVolume, Path statusVolume) {
         }
     }
 
+    /** Whether an agent of this pod has let the readiness probe go ahead. */
+    boolean hasStarted() {
+        return Files.exists(grantVolume.resolve("started"));
+    }
+
+    Optional<String> unready() throws IOException {
+        Path file = grantVolume.resolve("unready");
+        return Files.exists(file) ? Optional.of(Files.readString(file)) : Optional.empty();
+    }
+
     /** Makes the readiness probe fail with a message, or stops doing so. */
     void setUnready(Optional<String> reason) throws IOException {
         if (reason.isPresent()) {
-            Files.writeString(grantVolume.resolve("unready"), reason.get());
+            new MemoryFile(grantVolume.resolve("unready")).save(reason.get());
         } else {
             Files.deleteIfExists(grantVolume.resolve("unready"));
         }

@@ -105,7 +105,7 @@ final class TakeOverPolicy {
     synchronized void acquired() {
         invited = false;
         deferringSince = OptionalLong.empty();
-        if (canary) {
+        if (!proven) {
             canaryRuns++;
             lastCanaryRun = time.nanos();
         }

@@ -16,4 +16,19 @@ public interface Gate {
 
     /** Tells the waiting gate with this id to exit with 0 without starting its program. */
     default void skip(String id) throws IOException {}
+
+    /** Tells the waiting gate with this id not to start its program. */
+    default void dismiss(String id, Dismissal reason) throws IOException {}
+
+    /** Why a gate is not to start its program. */
+    enum Dismissal {
+        /** The work has been done. It exits with 0. */
+        SKIP,
+        /** The same for a native sidecar, which would be restarted. It waits for its stop signal, and its startup probe passes. */
+        IDLE,
+        /** Its pod must be replaced. It exits with 214. */
+        REPLACE,
+        /** Its container is to restart first. It exits with {@link #LEASE_LOST}. */
+        RESTART
+    }
 }

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 
 /**
@@ -46,7 +47,12 @@ public record GateFiles(Path grantFile, Path statusFile) implements Gate {
 
     @Override
     public void skip(String id) throws IOException {
-        tell(id + " 0 0 skip\n");
+        dismiss(id, Dismissal.SKIP);
+    }
+
+    @Override
+    public void dismiss(String id, Dismissal reason) throws IOException {
+        tell(id + " 0 0 " + reason.name().toLowerCase(Locale.ROOT) + "\n");
     }
 
     /**

@@ -1,6 +1,5 @@
 package dev.highlander.guard.internal;
 
-import dev.highlander.guard.gate.Gate;
 import dev.highlander.guard.gate.GateStatus;
 import dev.highlander.guard.lease.Json;
 import dev.highlander.ownership.time.TimeSource;
@@ -8,6 +7,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * The agent's part of {@code highlander drill}: on request it does nothing for two leases, as if it hung, so the gate stops the program at its deadline.
@@ -23,7 +23,7 @@ public final class Drill {
     /** How often to call {@link #pausesAgent} while it returns true. */
     public static final Duration POLL = Duration.ofMillis(10);
 
-    private final Gate gate;
+    private final Supplier<Optional<GateStatus>> claims;
     private final Duration length;
     private final TimeSource time;
     private final Consumer<String> log;
@@ -33,8 +33,9 @@ public final class Drill {
     private long startedAt;
     private boolean stopped;
 
-    public Drill(Gate gate, Duration lease, TimeSource time, Consumer<String> log) {
-        this.gate = gate;
+    /** For a pod whose claim this supplies. */
+    public Drill(Supplier<Optional<GateStatus>> claims, Duration lease, TimeSource time, Consumer<String> log) {
+        this.claims = claims;
         this.length = lease.multipliedBy(2);
         this.time = time;
         this.log = log;
@@ -52,7 +53,7 @@ public final class Drill {
     public boolean pausesAgent() {
         String request = requested;
         if (!request.equals(seen)) {
-            status().ifPresent(status -> {
+            claims.get().ifPresent(status -> {
                 seen = request;
                 if (status.id().equals(request) && status.state() == GateStatus.State.RUNNING) {
                     claim = request;
@@ -65,7 +66,7 @@ public final class Drill {
         if (claim.isEmpty()) {
             return false;
         }
-        if (!stopped && status().filter(status -> !status.id().equals(claim) || status.ended()
+        if (!stopped && claims.get().filter(status -> !status.id().equals(claim) || status.ended()
                 || status.liveness() == GateStatus.Liveness.DEAD).isPresent()) {
             stopped = true;
             log.accept(STOPPED + claim);
@@ -74,13 +75,5 @@ public final class Drill {
             claim = "";
         }
         return !claim.isEmpty();
-    }
-
-    private Optional<GateStatus> status() {
-        try {
-            return gate.status();
-        } catch (IOException _) {
-            return Optional.empty(); // the agent's own step reports it
-        }
     }
 }

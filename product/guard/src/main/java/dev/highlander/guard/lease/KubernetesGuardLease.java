@@ -22,6 +22,7 @@ public final class KubernetesGuardLease implements GuardLease {
     private final InstantSource clock;
     private final LeaseObserver observer;
     private volatile Optional<LeaseRecord> last = Optional.empty();
+    private volatile long usedEpoch;
     private Optional<Duration> renewalTtl = Optional.empty();
     private long offeredEpoch = -1;
     private long offeredAt;
@@ -117,6 +118,9 @@ public final class KubernetesGuardLease implements GuardLease {
                 return outer;
             }
             long sentAt = time.nanos();
+            if (held && record.epoch() <= usedEpoch) {
+                record = record.restarted(now);
+            }
             LeaseRecord next = held
                     ? renewalTtl.map(record::lasting).orElse(record)
                             .with(Field.EPOCH, Long.toString(Math.max(epoch, record.epoch()))).renewed(now)
@@ -184,8 +188,23 @@ public final class KubernetesGuardLease implements GuardLease {
 
     @Override
     public boolean changed() {
-        return witnessing.pollFoundWitnesses() || object.announcedVersion()
+        boolean wantsEpoch = last.filter(record -> record.epoch() <= usedEpoch && !record.isFree()
+                && record.get(Field.HOLDER).equals(me.name())).isPresent();
+        return witnessing.pollFoundWitnesses() || wantsEpoch || object.announcedVersion()
                 .filter(version -> !version.equals(last.map(LeaseRecord::version).orElse("")))
+                .isPresent();
+    }
+
+    /** Makes the holder's next renewal raise the epoch above this one; 0 withdraws the request. Not for a lease in a shared store. Thread-safe. */
+    public void requestEpochAbove(long epoch) {
+        usedEpoch = epoch;
+    }
+
+    /** Whether the lease was last seen free because its program was stopped on purpose, and not for a failure. Thread-safe. */
+    public boolean isFreeByPlan() {
+        return last.filter(record -> record.isFree() && (record.get(Field.CAUSE).equals("released")
+                || (record.get(Field.CAUSE).equals("switchover")
+                        && !record.get(Field.SWITCHOVER).equals(LeaseRecord.ANYBODY))))
                 .isPresent();
     }
 

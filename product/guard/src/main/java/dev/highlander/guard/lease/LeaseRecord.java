@@ -39,7 +39,7 @@ public record LeaseRecord(String version, Map<Field, String> fields, String uid)
         RENEWED("renewTime"),
         /** The fencing token. */
         EPOCH,
-        /** The id of the holder's gate. */
+        /** The id of the holder's claim: its pod's, or outside a pod its gate's. */
         CLAIM,
         /** The uid of the holder's pod. */
         POD_UID,
@@ -286,6 +286,12 @@ public record LeaseRecord(String version, Map<Field, String> fields, String uid)
                 .with(Field.DURATION_SECONDS, Long.toString(Math.ceilDiv(by.duration().toMillis(), 1000)))
                 .with(Field.RELEASED, "").with(Field.SWITCHOVER, "").with(Field.COMPLETED, "")
                 .with(Field.RESERVED_UNTIL, "").renewed(now);
+    }
+
+    /** With the next epoch, for a program that its holder starts again. It reads as if the holder had released and acquired it. */
+    LeaseRecord restarted(Instant now) {
+        return with(Field.EPOCH, Long.toString(epoch() + 1)).with(Field.ACQUIRED, MICRO_TIME.format(now))
+                .with(Field.PREVIOUS_HOLDER, get(Field.HOLDER)).with(Field.CAUSE, "crashed").with(Field.GAP_MILLIS, "");
     }
 
     /** The same with another duration. */

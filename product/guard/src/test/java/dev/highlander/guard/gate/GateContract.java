@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.highlander.guard.gate.GateStatus.Flag;
 import dev.highlander.guard.gate.GateStatus.Liveness;
 import dev.highlander.guard.gate.GateStatus.State;
+import dev.highlander.guard.internal.pod.GuardedContainer;
 import dev.highlander.guard.internal.probe.ProbeServer;
 import dev.highlander.ownership.time.SystemTime;
 import java.io.IOException;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What every build of the gate does, with real processes. */
@@ -282,6 +284,75 @@ abstract class GateContract {
         rig.files.skip(rig.status(State.WAITING).id());
         assertThat(gate.waitFor()).isZero();
         assertThat(rig.folder.resolve("started")).doesNotExist();
+    }
+
+    @Test
+    void aSidecarWhoseWorkIsDoneCountsAsStartedAndWaitsForItsSignal() throws Exception {
+        Process gate = rig.start(rig.container(IDLE));
+        Process startup = rig.probe("startup", "exec", "false");
+        rig.files.dismiss(rig.status(State.WAITING).id(), Gate.Dismissal.IDLE);
+        assertThat(startup.waitFor()).isZero();
+        rig.statusAfter(30);
+        assertThat(gate.isAlive()).isTrue();
+        gate.destroy();
+        assertThat(gate.waitFor()).isEqualTo(143);
+        assertThat(rig.folder.resolve("started")).doesNotExist();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"REPLACE, 214, must be replaced", "RESTART, 213, read its Secrets"})
+    void aDismissedGateSaysWhyAndStartsNothing(Gate.Dismissal reason, int code, String message) throws Exception {
+        Process gate = rig.start(rig.container(IDLE));
+        rig.files.dismiss(rig.status(State.WAITING).id(), reason);
+        assertThat(gate.waitFor()).isEqualTo(code);
+        assertThat(rig.read("log")).contains(message);
+        assertThat(rig.folder.resolve("started")).doesNotExist();
+    }
+
+    @Test
+    void aWaitingContainersStartupProbeReportsTheAgentsWarningOnce() throws Exception {
+        Files.writeString(rig.folder.resolve("agent/warning"), "no route");
+        rig.start(rig.container(IDLE));
+        assertThat(rig.probe("startup").waitFor()).isOne();
+        assertThat(rig.read("log")).isEqualTo("no route");
+        Process again = rig.probe("startup");
+        rig.statusAfter(30);
+        rig.grant(1, HOUR);
+        assertThat(again.waitFor()).isZero();
+    }
+
+    @Test
+    void aStandbyIsNotReadyBeforeItsAgentHasStarted() throws Exception {
+        Files.delete(rig.folder.resolve("agent/started"));
+        rig.start(rig.container(IDLE));
+        Process readiness = rig.probe("readiness");
+        rig.statusAfter(30);
+        assertThat(readiness.isAlive()).isTrue();
+        Files.createFile(rig.folder.resolve("agent/started"));
+        assertThat(readiness.waitFor()).isZero();
+    }
+
+    @Test
+    void theWatchdogBlowsTheFuseOfAContainerThatStartsAfterIt() throws Exception {
+        rig.watchdog(Map.of("GUARD_GATES", "init.migrate container.cron"), "touch watching; exec sleep 1000");
+        rig.awaitFile("watching");
+        Files.createSymbolicLink(rig.folder.resolve("gate/bin"), rig.tools.folder());
+        Files.createDirectory(rig.folder.resolve("gate/container.cron"));
+        GateFiles files = new GuardedContainer(GuardedContainer.Role.CONTAINER, "cron").files(rig.files);
+        Process gate = rig.start(words(List.of(rig.tools.program().toString(), "run", "--container"),
+                files.options(GateRig.LEASE, Duration.ofMinutes(1)),
+                List.of("--", "sh", "-c", "trap '' TERM; echo $$ >next; mv next cron; exec sleep 1000")));
+        eventually().until(() -> {
+            for (GateStatus status : files.status().stream().toList()) {
+                files.grant(new Grant(status.id(), 1, status.clock() + 300, false));
+            }
+            return Files.exists(rig.folder.resolve("cron"));
+        });
+        signal(gate.pid(), "STOP");
+
+        eventually().until(() -> rig.hasEnded("cron"));
+        signal(gate.pid(), "CONT");
+        assertThat(gate.waitFor()).isEqualTo(Gate.LEASE_LOST);
     }
 
     @Test

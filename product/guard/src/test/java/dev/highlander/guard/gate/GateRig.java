@@ -31,6 +31,7 @@ final class GateRig implements AutoCloseable {
         this.tools = new GateTools(Files.createDirectory(folder.resolve("bin")));
         this.files = new GateFiles(Files.createDirectory(folder.resolve("agent")).resolve("grant"),
                 Files.createDirectory(folder.resolve("gate")).resolve("status"));
+        Files.createFile(folder.resolve("agent/started"));
         tools.install();
         tools.installSubreaper();
     }

@@ -2,9 +2,7 @@ package dev.highlander.guard.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.highlander.guard.gate.Gate;
 import dev.highlander.guard.gate.GateStatus;
-import dev.highlander.guard.gate.Grant;
 import dev.highlander.ownership.time.TimeSource;
 import java.io.IOException;
 import java.time.Duration;
@@ -13,9 +11,9 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-class DrillTest implements Gate, TimeSource {
+class DrillTest implements TimeSource {
     private final List<String> log = new ArrayList<>();
-    private final Drill drill = new Drill(this, Duration.ofSeconds(10), this, log::add);
+    private final Drill drill = new Drill(this::status, Duration.ofSeconds(10), this, log::add);
     private GateStatus.State state = GateStatus.State.RUNNING;
     private Duration now = Duration.ZERO;
 
@@ -45,14 +43,8 @@ class DrillTest implements Gate, TimeSource {
                 "{\"object\": {\"metadata\": {\"annotations\": {\"" + Drill.ANNOTATION + "\": \"" + claim + "\"}}}}");
     }
 
-    @Override
-    public Optional<GateStatus> status() {
+    private Optional<GateStatus> status() {
         return Optional.of(new GateStatus("gate", state, 1, 0));
-    }
-
-    @Override
-    public void grant(Grant grant) {
-        throw new AssertionError("a drill grants nothing");
     }
 
     @Override

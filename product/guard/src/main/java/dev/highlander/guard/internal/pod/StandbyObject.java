@@ -1,0 +1,66 @@
+package dev.highlander.guard.internal.pod;
+
+import dev.highlander.guard.lease.Json;
+import dev.highlander.guard.lease.KubernetesApi;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Compares an injected Deployment or StatefulSet, the <i>primary</i>, with the second object that holds its standbys. Tools that take a manifest change
+ * both, but {@code kubectl scale}, {@code set image}, {@code rollout undo} and {@code delete} change only the primary.
+ */
+public final class StandbyObject {
+    /** What follows the primary's name. */
+    public static final String SUFFIX = "-standby";
+    /** With the value {@code true} on the object, in its selector and on its pods. */
+    public static final String LABEL = "highlander.plexobject.io/standby";
+    /** The annotation of both pod templates with a digest of the primary's, as {@code inject} wrote it. */
+    public static final String REVISION = "highlander.plexobject.io/revision";
+    private static final String POD_SPEC = "/spec/template/spec/";
+
+    private final String path;
+
+    /**
+     * The primary as it is now.
+     *
+     * @param stopped whether it is gone or has no replicas, or its manifest no longer has standbys
+     * @param guarded whether its pods are
+     * @param edited whether its pods' spec differs from that of the standby object
+     */
+    public record Primary(boolean stopped, boolean guarded, String revision, boolean edited) {
+        static final Primary STOPPED = new Primary(true, false, "", false);
+    }
+
+    /** For a primary such as {@code deployments/NAME}. */
+    public StandbyObject(String namespace, String primary) {
+        this.path = "/apis/apps/v1/namespaces/" + namespace + "/" + primary;
+    }
+
+    /** Reads both from the API server's cache. Call it when the agent has just read its pod, so that a 403 is about these objects alone. */
+    public Primary read(KubernetesApi api) throws IOException {
+        Map<String, String> primary = get(api, path);
+        if (primary.isEmpty() || primary.containsKey("/metadata/deletionTimestamp")
+                || "0".equals(primary.get("/spec/replicas"))) {
+            return Primary.STOPPED;
+        }
+        Map<String, String> spec = podSpec(primary);
+        return new Primary(false,
+                spec.entrySet().stream()
+                        .anyMatch(field -> field.getKey().matches(POD_SPEC + "initContainers/[0-9]+/name")
+                                && field.getValue().equals("highlander-guard")),
+                primary.getOrDefault("/spec/template/metadata/annotations/" + REVISION.replace("/", "~1"), ""),
+                !spec.equals(podSpec(get(api, path + SUFFIX))));
+    }
+
+    private static Map<String, String> get(KubernetesApi api, String path) throws IOException {
+        KubernetesApi.Response response = api.send("GET", path + "?resourceVersion=0", "");
+        return response.status() == 404 || response.status() == 403 ? Map.of() : Json.flatten(response.succeeded());
+    }
+
+    private static Map<String, String> podSpec(Map<String, String> object) {
+        Map<String, String> spec = new HashMap<>(object);
+        spec.keySet().removeIf(pointer -> !pointer.startsWith(POD_SPEC));
+        return spec;
+    }
+}
