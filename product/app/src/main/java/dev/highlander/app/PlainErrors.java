@@ -3,6 +3,7 @@ package dev.highlander.app;
 import dev.highlander.app.lifecycle.Printable;
 import dev.highlander.reconcile.MissingPermission;
 import dev.highlander.resources.document.NearestName;
+import dev.highlander.workloads.guard.internal.inject.ManifestException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -16,8 +17,8 @@ import picocli.CommandLine.UnmatchedArgumentException;
 final class PlainErrors implements CommandLine.IExecutionExceptionHandler, CommandLine.IParameterExceptionHandler {
     @Override
     public int handleExecutionException(Exception failure, CommandLine command, CommandLine.ParseResult parsed) {
-        if (failure instanceof UserError error) {
-            command.getErr().println(Printable.text("highlander: " + error.getMessage()));
+        if (failure instanceof UserError || failure instanceof ManifestException) {
+            command.getErr().println(Printable.text("highlander: " + failure.getMessage()));
             return CommandLine.ExitCode.USAGE;
         }
         Optional<MissingPermission> denied = MissingPermission.in(failure);

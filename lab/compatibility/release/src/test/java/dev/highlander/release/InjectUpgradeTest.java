@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.highlander.app.Main;
-import dev.highlander.app.internal.inject.Manifest;
-import dev.highlander.app.internal.inject.Uninjector;
 import dev.highlander.guard.internal.StandbyScaler;
+import dev.highlander.workloads.guard.internal.inject.Manifest;
+import dev.highlander.workloads.guard.internal.inject.Uninjector;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -89,6 +89,7 @@ class InjectUpgradeTest {
     void uninjectRestoresWhatAReleaseHasInjected(Release release) throws Exception {
         String injected = inject(release.build(), directory, ORIGINAL);
         assertAnnotationsWereRead(injected);
+        assertThat(injected).contains(StandbyScaler.REPLICAS + ": \"3\"");
         assertThat(objects(injected)).filteredOn(object -> object.at("/metadata/annotations")
                 .has("highlander.plexobject.io/original")).hasSize(3);
 
@@ -100,7 +101,11 @@ class InjectUpgradeTest {
 
     @Test
     void theReleasedAnnotationsKeepTheirMeaning() throws Exception {
-        assertAnnotationsWereRead(inject(Build.current(), directory, ORIGINAL));
+        String injected = inject(Build.current(), directory, ORIGINAL.replace("template:\n    metadata: {labels: {app: web}}",
+                "template:\n    metadata: {labels: {app: web}, annotations: {inject.highlander.plexobject.io/passive: proxy}}"));
+        assertAnnotationsWereRead(injected);
+        assertThat(objects(injected)).filteredOn(object -> object.path("kind").asText().equals("Deployment"))
+                .map(object -> object.at("/spec/replicas").asInt()).containsExactly(1, 2);
     }
 
     /** What that version's {@code inject} prints, without its warnings. It asks no registry. */
@@ -120,9 +125,8 @@ class InjectUpgradeTest {
                 .filter(object -> object.path("kind").asText().equals("Deployment")).findFirst().orElseThrow()
                 .at("/spec/template");
         assertThat(template.at("/metadata/labels").path("highlander.plexobject.io/tenant").asText()).isEqualTo("team");
-        assertThat(template.at("/metadata/annotations").path(StandbyScaler.REPLICAS).asText()).isEqualTo("3");
         assertThat(template.at("/spec/containers/1/command").valueStream().map(JsonNode::asText))
-                .containsSequence("/entrypoint.sh", "serve").contains("--grant");
+                .containsSequence("/entrypoint.sh", "serve").contains("--container");
         assertThat(template.at("/spec/initContainers").valueStream().flatMap(agent -> agent.path("env").valueStream())
                 .map(variable -> variable.path("name").asText() + "=" + variable.path("value").asText()))
                 .contains("GUARD_LEASE_MILLIS=21000", "GUARD_OUTAGE_MILLIS=420000");

@@ -4,13 +4,14 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.app.UserError;
-import dev.highlander.app.internal.inject.MainContainer;
-import dev.highlander.app.internal.inject.ManifestObject;
-import dev.highlander.app.internal.inject.Selection;
 import dev.highlander.app.operate.Table;
 import dev.highlander.resources.GuardRules;
 import dev.highlander.resources.schema.Spans;
 import dev.highlander.workloads.guard.ClientApi;
+import dev.highlander.workloads.guard.internal.inject.MainContainer;
+import dev.highlander.workloads.guard.internal.inject.ManifestException;
+import dev.highlander.workloads.guard.internal.inject.ManifestObject;
+import dev.highlander.workloads.guard.internal.inject.Selection;
 import dev.highlander.workloads.render.Marks;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.Toleration;
@@ -111,10 +112,10 @@ record Singletons(List<ManifestObject> objects) {
             if (pin(object, pod).isPresent()) {
                 return "yes, but it cannot leave its node";
             }
-            return MainContainer.of(object, pod, Optional.empty(), objects, _ -> {}).getCommand().isEmpty()
+            return MainContainer.of(object, pod, Optional.empty(), objects).getCommand().isEmpty()
                     ? "yes, with the entry point from its registry"
                     : "yes";
-        } catch (UserError e) {
+        } catch (ManifestException e) {
             return "no: " + e.getMessage();
         }
     }

@@ -1,10 +1,10 @@
 package dev.highlander.app.guard;
 
 import dev.highlander.app.UserError;
-import dev.highlander.app.internal.inject.InjectOptions;
 import dev.highlander.resources.ResourceAmounts;
 import dev.highlander.resources.schema.Format;
 import dev.highlander.workloads.guard.GuardSettings;
+import dev.highlander.workloads.guard.internal.inject.InjectOptions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,10 +1,10 @@
 package dev.highlander.app.guard;
 
 import dev.highlander.app.UserError;
-import dev.highlander.app.internal.inject.InjectOptions;
-import dev.highlander.app.internal.inject.Injector;
-import dev.highlander.app.internal.inject.Manifest;
 import dev.highlander.resources.Guard;
+import dev.highlander.workloads.guard.internal.inject.InjectOptions;
+import dev.highlander.workloads.guard.internal.inject.Injector;
+import dev.highlander.workloads.guard.internal.inject.Manifest;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
 /** Adds the guard to existing manifests. */
 @Command(name = "inject", mixinStandardHelpOptions = true, description = {
     "Adds the guard and its rights to the Deployments, StatefulSets and CronJobs of a manifest, and prints the result.",
-    "Of each, one pod runs its program and the other replicas wait as standbys. No controller is needed."}, footer = {
+    "Of each, one pod runs its containers, and further replicas become standbys. No controller is needed."}, footer = {
         "", "Examples:",
         "  helm template my-release my-chart | highlander inject --image IMAGE | kubectl apply -f -",
         "  helm upgrade my-release my-chart --post-renderer highlander --post-renderer-args inject",
@@ -42,7 +42,7 @@ public final class InjectCommand extends ManifestCommand implements Callable<Int
     @Nullable
     Integer standbys;
 
-    @Option(names = "--container", paramLabel = "NAME", description = "The container to guard. Default: the one named main, kubectl's default container, or the one named after the object.")
+    @Option(names = "--container", paramLabel = "NAME", description = "The main container. Default: the one named main, kubectl's default container, or the one named after the object.")
     @Nullable
     String container;
 
@@ -53,7 +53,7 @@ public final class InjectCommand extends ManifestCommand implements Callable<Int
     @Nullable
     String tenant;
 
-    @Option(names = "--keep-replicas", description = "Write the standbys into spec.replicas. Safe only while no unguarded pod of the object runs.")
+    @Option(names = "--keep-replicas", description = "Write the standbys into spec.replicas instead of a second Deployment. Adding the guard, or rolling it back, then runs several unguarded pods.")
     boolean keepReplicas;
 
     @Option(names = "--no-anti-affinity", description = "Leave out the rule that keeps guarded and unguarded pods apart. Scale to 0 yourself before you add or remove the guard.")

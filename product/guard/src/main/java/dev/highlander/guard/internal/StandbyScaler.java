@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.util.Map;
 
 /**
- * Scales an injected Deployment or StatefulSet to its standbys, once for each start of an agent. Had the manifest raised {@code replicas} itself, Kubernetes
+ * Scales a Deployment or StatefulSet that version 0.3.0 has injected to its standbys, once for each start of an agent. Had the manifest raised {@code replicas} itself, Kubernetes
  * would have started a second pod of the unguarded template first. Not thread-safe.
  *
  * <p>The count is read from the object's present pod template, and the write is conditional on that version. So an object whose guard has been removed is

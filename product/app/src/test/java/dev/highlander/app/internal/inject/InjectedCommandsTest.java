@@ -10,8 +10,13 @@ import dev.highlander.guard.internal.Drill;
 import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.guard.lease.LeaseRecord.Field;
 import dev.highlander.guard.lease.RemoteLeaseObject;
+import dev.highlander.resources.ResourceAmounts;
 import dev.highlander.testkit.TestCluster;
 import dev.highlander.workloads.guard.ClientApi;
+import dev.highlander.workloads.guard.internal.ImageConfig;
+import dev.highlander.workloads.guard.internal.inject.InjectOptions;
+import dev.highlander.workloads.guard.internal.inject.Injector;
+import dev.highlander.workloads.guard.internal.inject.Manifest;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
@@ -30,6 +35,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -55,10 +61,20 @@ class InjectedCommandsTest {
 
     @BeforeEach
     void inject() throws IOException {
-        Manifests manifests = new Manifests();
-        manifests.keepReplicas = true;
-        client.load(stream(manifests.inject(Manifests.workload("Deployment", "web", "replicas: 2,", ""))))
-                .inNamespace("default").create();
+        Manifest manifest = Manifest.read("web.yaml", """
+                ---
+                {apiVersion: apps/v1, kind: Deployment, metadata: {name: web}, spec: {replicas: 2, selector: {matchLabels: {app: web}},
+                  template: {metadata: {labels: {app: web}}, spec: {containers: [{name: web, image: 'registry.test/web:1'}]}}}}
+                """);
+        InjectOptions.Agent agent = new InjectOptions.Agent("highlander:1",
+                new ResourceAmounts(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty()), List.of(),
+                false);
+        new Injector(
+                new InjectOptions(agent, Duration.ofSeconds(15), Optional.empty(), Set.of(), Optional.empty(),
+                        Optional.empty(), List.of(), Optional.empty(), Optional.empty(), true, true),
+                (_, _) -> new ImageConfig("sha256:" + "a".repeat(64), List.of("/start"), List.of(), ""), _ -> {})
+                .inject(manifest);
+        client.load(stream(manifest.text())).inNamespace("default").create();
         startPod(HOLDER);
         startPod(STANDBY);
         hold(HOLDER, 7, renewed);

@@ -7,7 +7,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Compares an injected Deployment or StatefulSet, the <i>primary</i>, with the second object that holds its standbys. Tools that take a manifest change
+ * Compares an injected Deployment or StatefulSet, the <i>primary</i>, with the Deployment that holds its standbys. Tools that take a manifest change
  * both, but {@code kubectl scale}, {@code set image}, {@code rollout undo} and {@code delete} change only the primary.
  */
 public final class StandbyObject {
@@ -20,6 +20,7 @@ public final class StandbyObject {
     private static final String POD_SPEC = "/spec/template/spec/";
 
     private final String path;
+    private final String standbyPath;
 
     /**
      * The primary as it is now.
@@ -35,6 +36,8 @@ public final class StandbyObject {
     /** For a primary such as {@code deployments/NAME}. */
     public StandbyObject(String namespace, String primary) {
         this.path = "/apis/apps/v1/namespaces/" + namespace + "/" + primary;
+        this.standbyPath = "/apis/apps/v1/namespaces/" + namespace + "/deployments"
+                + primary.substring(primary.indexOf('/')) + SUFFIX;
     }
 
     /** Reads both from the API server's cache. Call it when the agent has just read its pod, so that a 403 is about these objects alone. */
@@ -50,7 +53,7 @@ public final class StandbyObject {
                         .anyMatch(field -> field.getKey().matches(POD_SPEC + "initContainers/[0-9]+/name")
                                 && field.getValue().equals("highlander-guard")),
                 primary.getOrDefault("/spec/template/metadata/annotations/" + REVISION.replace("/", "~1"), ""),
-                !spec.equals(podSpec(get(api, path + SUFFIX))));
+                !spec.equals(podSpec(get(api, standbyPath))));
     }
 
     private static Map<String, String> get(KubernetesApi api, String path) throws IOException {

@@ -3,6 +3,7 @@ package dev.highlander.workloads.internal.injected;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.highlander.guard.agent.PodLayout;
 import dev.highlander.guard.internal.StandbyScaler;
+import dev.highlander.guard.internal.pod.StandbyObject;
 import dev.highlander.guard.internal.rollout.BlockedRollout;
 import dev.highlander.guard.lease.Json;
 import dev.highlander.guard.lease.KubernetesApi;
@@ -23,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,8 +33,8 @@ import org.slf4j.LoggerFactory;
  * scheduler keeps guarded and unguarded pods apart.
  *
  * <ol>
- * <li>An unguarded object whose replicas the agent has raised is scaled back to one, as each of them would run the program. Its Services no
- * longer select the holder.
+ * <li>An unguarded object loses its standbys: its standby object is scaled to 0, and replicas that an agent of version 0.3.0 has added, each of which
+ * would run the program, are taken back. Its Services no longer select the holder.
  * <li>The old pod of a {@link BlockedRollout} is stopped.
  * <li>When the guarded pods are gone, the unguarded one that they have kept from being scheduled is replaced. The scheduler would take up to five minutes
  * to try it again.
@@ -44,12 +46,13 @@ final class Rollouts {
     private static final Logger log = LoggerFactory.getLogger(Rollouts.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final Duration POLL = Duration.ofSeconds(3);
+    private static final int SCALE_TRIES = 10;
 
     private final LeaderContext leader;
     private final KubernetesApi api;
     private final Map<WorkloadKey, Long> checkedAt = new ConcurrentHashMap<>();
-    /** The Deployments that were last seen with guarded pods and an unguarded template. */
-    private final Set<WorkloadKey> losingGuard = ConcurrentHashMap.newKeySet();
+    /** The objects that were last seen with a guarded template or guarded pods. */
+    private final Set<WorkloadKey> followed = ConcurrentHashMap.newKeySet();
     private final Set<WorkloadKey> failing = ConcurrentHashMap.newKeySet();
 
     Rollouts(LeaderContext leader) {
@@ -76,20 +79,17 @@ final class Rollouts {
     private Optional<Duration> follow(InjectedWorkload workload) throws IOException {
         WorkloadKey key = workload.key();
         boolean isDeployment = key.kind() == WorkloadKind.SERVICE;
-        if (workload.isGuarded()) {
-            losingGuard.remove(key);
-            if (!isDeployment || workload.pods().isEmpty()
-                    || !workload.pods().stream().allMatch(Rollouts::isUnschedulable)) {
-                return Optional.empty();
-            }
-        } else if (isDeployment) {
-            losingGuard.add(key);
+        followed.add(key);
+        if (workload.isGuarded() && (!isDeployment || workload.pods().isEmpty()
+                || !workload.pods().stream().allMatch(Rollouts::isUnschedulable))) {
+            checkedAt.remove(key);
+            return Optional.empty();
         }
         Long last = checkedAt.get(key);
         if (last == null || leader.controller().time.since(last).compareTo(POLL) >= 0) {
             checkedAt.put(key, leader.controller().time.nanos());
             if (!workload.isGuarded()) {
-                removeStandbys(key);
+                Optional<JsonNode> _ = removeStandbys(key);
             }
             if (isDeployment) {
                 unblock(key);
@@ -98,20 +98,51 @@ final class Rollouts {
         return Optional.of(POLL);
     }
 
-    private void removeStandbys(WorkloadKey key) throws IOException {
-        String path = "/apis/apps/v1/namespaces/" + key.namespace() + "/"
-                + InjectedWorkload.kindOf(key).toLowerCase(Locale.ROOT) + "s/" + key.name();
-        Optional<JsonNode> scaled = leader.reader().json(path)
-                .filter(object -> !object.at("/spec/template/metadata/labels").has(InjectedMarks.INJECTED)
-                        && object.at("/spec/replicas").asInt() > 1 && object.at("/metadata/managedFields").valueStream()
-                                .anyMatch(entry -> entry.path("manager").asText().equals(StandbyScaler.MANAGER)));
-        if (scaled.isPresent()) {
-            selectAllPods(key, scaled.get().at("/spec/template/metadata/labels"));
-            String _ = api.send("PATCH", path + "?fieldManager=" + StandbyScaler.MANAGER,
-                    Json.write(Map.of("spec", Map.of("replicas", 1), "metadata",
-                            Map.of("resourceVersion", scaled.get().at("/metadata/resourceVersion").asText()))))
-                    .succeeded();
+    /** Returns the object if it is unguarded. */
+    private Optional<JsonNode> removeStandbys(WorkloadKey key) throws IOException {
+        String apps = "/apis/apps/v1/namespaces/" + key.namespace() + "/";
+        String path = apps + InjectedWorkload.kindOf(key).toLowerCase(Locale.ROOT) + "s/" + key.name();
+        JsonNode object = leader.reader().json(path)
+                .filter(found -> !found.at("/spec/template/metadata/labels").has(InjectedMarks.INJECTED)).orElse(null);
+        if (object == null) {
+            return Optional.empty();
+        }
+        boolean several = object.at("/spec/replicas").asInt() > 1;
+        if (several && object.at("/metadata/managedFields").valueStream()
+                .noneMatch(entry -> entry.path("manager").asText().equals(StandbyScaler.MANAGER))) {
+            return Optional.of(object); // the user has asked for them
+        }
+        if (several) {
+            scale(path, object, 1);
             log.info("scaled to one replica, because the guard was removed workload=\"{}\"", key);
+        }
+        String standbyPath = apps + "deployments/" + key.name() + StandbyObject.SUFFIX;
+        Optional<JsonNode> standbys = leader.reader().json(standbyPath).filter(
+                found -> found.at("/metadata/labels").has(StandbyObject.LABEL) && found.at("/spec/replicas").asInt() > 0);
+        if (standbys.isPresent()) {
+            scale(standbyPath, standbys.get(), 0);
+            log.info("scaled the standbys to 0, because the guard was removed workload=\"{}\"", key);
+        }
+        selectAllPods(key, object.at("/spec/template/metadata/labels"));
+        return Optional.of(object);
+    }
+
+    /** The status of an object that rolls out changes many times a second, so the write depends on its generation only. */
+    private void scale(String path, JsonNode object, int replicas) throws IOException {
+        JsonNode current = object;
+        for (int tries = 1;; tries++) {
+            KubernetesApi.Response response = api.send("PATCH", path + "?fieldManager=" + StandbyScaler.MANAGER,
+                    Json.write(Map.of("spec", Map.of("replicas", replicas), "metadata",
+                            Map.of("resourceVersion", current.at("/metadata/resourceVersion").asText()))));
+            current = response.status() == 409 && tries < SCALE_TRIES
+                    ? leader.reader().json(path)
+                            .filter(found -> found.at("/metadata/generation").equals(object.at("/metadata/generation")))
+                            .orElse(null)
+                    : null;
+            if (current == null) {
+                String _ = response.succeeded();
+                return;
+            }
         }
     }
 
@@ -140,23 +171,28 @@ final class Rollouts {
 
     private Optional<Duration> finish(WorkloadKey key) throws IOException {
         checkedAt.remove(key);
-        if (losingGuard.contains(key)) {
-            Optional<BlockedRollout> rollout = BlockedRollout.read(api, key.namespace(), key.name());
-            rollout.map(BlockedRollout::selector).filter(selector -> !selector.isEmpty())
-                    .ifPresent(selector -> replaceUnschedulable(key, selector));
-            losingGuard.remove(key);
+        // Also if the guarded pods were gone before the object was seen without its guard.
+        if (followed.contains(key)) {
+            removeStandbys(key).map(object -> object.at("/spec/selector/matchLabels").propertyStream()
+                    .map(label -> label.getKey() + "=" + label.getValue().asText()).collect(Collectors.joining(",")))
+                    .filter(selector -> !selector.isEmpty()).ifPresent(selector -> replaceUnschedulable(key, selector));
+            followed.remove(key);
         }
         return Optional.empty();
     }
 
     /** The deletion is conditional, so it spares a pod that has been scheduled meanwhile. */
     private void replaceUnschedulable(WorkloadKey key, String selector) {
-        leader.controller().client.pods().inNamespace(key.namespace()).withLabelSelector(selector).list().getItems()
-                .stream()
-                .filter(pod -> isUnschedulable(pod) && pod.getMetadata().getOwnerReferences().stream()
-                        .anyMatch(owner -> owner.getName()
-                                .equals(key.name() + "-" + pod.getMetadata().getLabels().get("pod-template-hash"))))
-                .forEach(leader.api()::delete);
+        for (Pod pod : leader.controller().client.pods().inNamespace(key.namespace()).withLabelSelector(selector).list()
+                .getItems()) {
+            String owner = key.kind() == WorkloadKind.SERVICE
+                    ? key.name() + "-" + pod.getMetadata().getLabels().get("pod-template-hash")
+                    : key.name();
+            if (isUnschedulable(pod) && pod.getMetadata().getOwnerReferences().stream()
+                    .anyMatch(reference -> reference.getName().equals(owner))) {
+                leader.api().delete(pod);
+            }
+        }
     }
 
     /** The supervision of the Lease goes on, as under a Role of an earlier version, which lacks ReplicaSets. */

@@ -1,6 +1,5 @@
-package dev.highlander.app.internal.inject;
+package dev.highlander.workloads.guard.internal.inject;
 
-import com.google.common.hash.Hashing;
 import dev.highlander.guard.agent.PodLayout;
 import dev.highlander.workloads.guard.GuardedPod;
 import io.fabric8.kubernetes.api.model.Affinity;
@@ -15,7 +14,6 @@ import io.fabric8.kubernetes.api.model.ServiceAccountBuilder;
 import io.fabric8.kubernetes.api.model.batch.v1.JobBuilder;
 import io.fabric8.kubernetes.api.model.rbac.RoleBindingBuilder;
 import io.fabric8.kubernetes.api.model.rbac.RoleBuilder;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 
@@ -29,9 +27,9 @@ final class AdoptionJob {
     private static final String PREFIX = "highlander-adopt-";
     /** With the prefix and a digest, a Job's name then fits into a label. */
     private static final int LONGEST_NAME = 37;
-    private static final int DIGEST_LENGTH = 8;
     /** A Deployment's default progress deadline. */
     private static final Duration DEADLINE = Duration.ofMinutes(10);
+    private static final String SELECTOR = "highlander.plexobject.io/adoption";
     private static final String CREDENTIALS = "credentials";
 
     private AdoptionJob() {}
@@ -46,6 +44,11 @@ final class AdoptionJob {
         String account = PREFIX + deployment;
         ObjectMeta metadata = new ObjectMetaBuilder(common).withName(account).build();
         PodTemplateSpec template = template(deployment, account, guarded);
+        // A Job's template is immutable, so another template needs another name.
+        String name = PREFIX + deployment.substring(0, Math.min(LONGEST_NAME, deployment.length())).replace('.', '-')
+                + "-" + ManifestObject.digest(ManifestObject.JSON.valueToTree(template));
+        // With a selector that the API server generates, the Job could not be replaced by its own manifest.
+        template.getMetadata().getLabels().put(SELECTOR, name);
         return List.of(
                 new ServiceAccountBuilder().withMetadata(metadata).withAutomountServiceAccountToken(false).build(),
                 new RoleBuilder().withMetadata(metadata)
@@ -59,17 +62,10 @@ final class AdoptionJob {
                         .withKind("ServiceAccount").withName(account).withNamespace(common.getNamespace()).endSubject()
                         .build(),
                 new JobBuilder()
-                        .withMetadata(new ObjectMetaBuilder(common).withName(name(deployment, template)).build())
-                        .withNewSpec().withActiveDeadlineSeconds(DEADLINE.toSeconds()).withTemplate(template).endSpec()
+                        .withMetadata(new ObjectMetaBuilder(common).withName(name).build())
+                        .withNewSpec().withManualSelector(true).withNewSelector().addToMatchLabels(SELECTOR, name)
+                        .endSelector().withActiveDeadlineSeconds(DEADLINE.toSeconds()).withTemplate(template).endSpec()
                         .build());
-    }
-
-    /** A Job's template is immutable, so another template needs another name. */
-    private static String name(String deployment, PodTemplateSpec template) {
-        String digest = Hashing.sha256()
-                .hashString(ManifestObject.JSON.valueToTree(template).toString(), StandardCharsets.UTF_8).toString();
-        return PREFIX + deployment.substring(0, Math.min(LONGEST_NAME, deployment.length())).replace('.', '-') + "-"
-                + digest.substring(0, DIGEST_LENGTH);
     }
 
     /** Without the Deployment's labels, so that no Service selects it; and without a mesh's proxy, which may never exit. */

@@ -1,42 +1,31 @@
-package dev.highlander.app.internal.inject;
+package dev.highlander.workloads.guard.internal.inject;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.highlander.workloads.guard.internal.GuardShape;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** How a guarded object replaces its pods. */
-enum UpdateStrategy {
-    /** As its author wrote it. */
-    UNCHANGED,
-    /** An old pod goes before a new one comes. With standbys, the last old pod stays until the new revision has served. */
-    REMOVE_FIRST,
-    /** The only pod stays, and takes the lease back if the new one does not become ready. The first apply needs an {@link AdoptionJob}. */
-    KEEP_OLD_POD;
-
-    static final String ANNOTATION = Annotations.PREFIX + "keep-old-pod";
+/** How an object replaces its pods, before and after it is guarded. */
+final class UpdateStrategy {
+    private UpdateStrategy() {}
 
     /**
-     * Rejects an annotation that the object cannot follow.
+     * Whether an object asks to keep its old pod until the new one is ready. Rejects an annotation that the object cannot follow.
      *
      * @param keptApart whether the scheduler keeps a guarded pod from starting beside an unguarded one
      */
-    static UpdateStrategy of(ManifestObject object, PodSpec pod, int standbys, boolean keptApart,
-            List<ManifestObject> all) {
-        boolean isDeployment = object.is(ManifestObject.DEPLOYMENT);
-        if (standbys > 0) {
-            return isDeployment ? REMOVE_FIRST : UNCHANGED;
-        }
+    static boolean asksToKeepOldPod(ManifestObject object, PodSpec pod, boolean keptApart, List<ManifestObject> all) {
         if (!new Annotations(object).keepOldPod().orElseGet(() -> keptApart && keepsOldPod(object, pod, all))) {
-            return isDeployment && !isRecreate(object) ? REMOVE_FIRST : UNCHANGED;
+            return false;
         }
         Optional<String> obstacle = obstacle(object, pod, all);
         if (obstacle.isPresent()) {
-            throw object.error("annotation " + ANNOTATION + " needs two pods at once, but " + obstacle.get()
-                    + "; remove the annotation");
+            throw object.error("annotation " + Annotations.PREFIX + "keep-old-pod needs two pods at once, but "
+                    + obstacle.get() + "; remove the annotation");
         }
-        return KEEP_OLD_POD;
+        return true;
     }
 
     /** Whether an object that is not guarded yet, and could have the annotation, keeps its only pod until the next one is ready. */
@@ -47,11 +36,10 @@ enum UpdateStrategy {
                 && given.path("maxUnavailable").asText("").matches("0*|[0-9]{1,2}%");
     }
 
-    void applyTo(ManifestObject object) {
-        if (this != UNCHANGED) {
-            int surge = this == KEEP_OLD_POD ? 1 : 0;
-            object.mapping("/spec").putObject("strategy").put("type", "RollingUpdate").putObject("rollingUpdate")
-                    .put("maxSurge", surge).put("maxUnavailable", 1 - surge);
+    /** {@code Recreate} and a StatefulSet's strategy stop the old pod first already. */
+    static void apply(ManifestObject object, GuardShape shape) {
+        if (object.is(ManifestObject.DEPLOYMENT) && !isRecreate(object)) {
+            object.mapping("/spec").set("strategy", ManifestObject.JSON.valueToTree(shape.strategy()));
         }
     }
 

@@ -1,4 +1,4 @@
-package dev.highlander.app.internal.inject;
+package dev.highlander.workloads.guard.internal.inject;
 
 import dev.highlander.guard.agent.PodLayout;
 import java.util.List;
@@ -19,6 +19,7 @@ final class HolderServices {
         List<ManifestObject> services = of(workload, all);
         for (ManifestObject service : services) {
             all.stream().filter(other -> !other.tree().equals(workload.tree()) && other.isWorkload()
+                    && !Standbys.isStandbyObject(other)
                     && !other.is(ManifestObject.CRON_JOB) && selects(service, other)).findFirst()
                     .ifPresent(other -> warnings.accept(service + " now selects only the holder of " + workload
                             + ", no longer the pods of " + other.name()));

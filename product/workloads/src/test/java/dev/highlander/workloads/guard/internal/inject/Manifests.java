@@ -1,4 +1,4 @@
-package dev.highlander.app.internal.inject;
+package dev.highlander.workloads.guard.internal.inject;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.highlander.resources.ResourceAmounts;
@@ -56,7 +56,8 @@ final class Manifests {
     }
 
     static List<String> guarded(String text) {
-        return objects(text).stream().filter(ManifestObject::isGuarded).map(ManifestObject::name).toList();
+        return objects(text).stream().filter(object -> object.isGuarded() && !Standbys.isStandbyObject(object))
+                .map(ManifestObject::name).toList();
     }
 
     static List<String> texts(JsonNode list) {

@@ -1,9 +1,12 @@
-package dev.highlander.app.internal.inject;
+package dev.highlander.workloads.guard.internal.inject;
 
+import dev.highlander.workloads.guard.internal.NetworkPolicies;
+import dev.highlander.workloads.guard.internal.PodContainers;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /** What a user should know about an object that is guarded nevertheless. */
 final class Caveats {
@@ -12,7 +15,7 @@ final class Caveats {
 
     private Caveats() {}
 
-    static List<String> of(ManifestObject object, PodSpec pod, Container main, int standbys, List<ManifestObject> all) {
+    static List<String> of(ManifestObject object, PodSpec pod, List<ManifestObject> all) {
         List<String> caveats = new ArrayList<>();
         if (object.is(ManifestObject.CRON_JOB) && object.text("/spec/concurrencyPolicy").isEmpty()) {
             caveats.add("spec.concurrencyPolicy defaults to `Allow`, so runs that overlap now wait for each other;"
@@ -26,16 +29,26 @@ final class Caveats {
             caveats.add("nodeName bypasses the scheduler, so it cannot fail over, and a running unguarded pod is not"
                     + " waited for; use a nodeSelector");
         }
-        if (main.getCommand().getLast().equals(S6_OVERLAY)
-                && main.getEnv().stream().noneMatch(variable -> PID_NAMESPACE.equals(variable.getName()))) {
+        if (PodContainers.all(pod).anyMatch(Caveats::mayInsistOnPidOne)) {
             caveats.add("if " + S6_OVERLAY + " is s6-overlay, it insists on PID 1: set " + PID_NAMESPACE
                     + "=true and allow user namespaces, or give the program itself as --entrypoint");
         }
-        if (standbys > 0) {
-            UpdateStrategy.exclusiveClaims(object, pod, all)
-                    .forEach(claim -> caveats.add("a standby on another node cannot mount " + claim
-                            + "; use ReadWriteMany, or no standbys"));
+        List<ManifestObject> policies = all.stream()
+                .filter(policy -> policy.is("NetworkPolicy") && policy.mayShareNamespace(object)
+                        && NetworkPolicies.restrictsEgress(policy.tree().path("spec"), object.podLabels()))
+                .toList();
+        if (!policies.isEmpty()
+                && policies.stream().noneMatch(policy -> NetworkPolicies.mayAllowApiServer(policy.tree().path("spec")))) {
+            caveats.add(policies.stream().map(ManifestObject::toString).collect(Collectors.joining(" and "))
+                    + " would keep the guard's agent from the API server, so that no program starts; allow egress to"
+                    + " the endpoints of the Service default/kubernetes");
         }
         return caveats;
+    }
+
+    private static boolean mayInsistOnPidOne(Container container) {
+        List<String> command = container.getCommand();
+        return command.contains("--") && command.getLast().equals(S6_OVERLAY)
+                && container.getEnv().stream().noneMatch(variable -> PID_NAMESPACE.equals(variable.getName()));
     }
 }

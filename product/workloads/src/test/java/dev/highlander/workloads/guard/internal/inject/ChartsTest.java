@@ -1,7 +1,8 @@
-package dev.highlander.app.internal.inject;
+package dev.highlander.workloads.guard.internal.inject;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.guard.internal.pod.StandbyObject;
 import dev.highlander.workloads.render.Marks;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,18 +24,18 @@ class ChartsTest {
         String plain = Files.readString(Path.of("src/test/resources/charts", chart + ".yaml"));
 
         String injected = manifests.inject(plain);
-        assertThat(Manifests.objects(injected)).filteredOn(ManifestObject::isGuarded)
+        assertThat(Manifests.objects(injected)).filteredOn(object -> object.isGuarded() && !Standbys.isStandbyObject(object))
                 .map(object -> object.texts(object.template() + "/metadata/annotations").get(Marks.MAIN_CONTAINER))
                 .containsExactly(containers.split(" "));
         assertThat(manifests.inject(injected)).isEqualTo(injected);
 
         String restored = manifests.uninject(injected);
-        assertThat(restored).doesNotContain("highlander");
+        assertThat(restored.replace(StandbyObject.LABEL, "")).doesNotContain("highlander");
         assertThat(pods(restored)).isEqualTo(pods(plain));
     }
 
     private static List<Object> pods(String text) {
-        return Manifests.objects(text).stream().<Object>map(object -> object.isWorkload()
+        return Manifests.objects(text).stream().filter(object -> !Standbys.isStandbyObject(object)).<Object>map(object -> object.isWorkload()
                 ? List.of(object.podLabels(), object.podSpec())
                 : object.tree()).toList();
     }

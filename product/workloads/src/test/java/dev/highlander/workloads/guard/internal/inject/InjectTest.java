@@ -1,14 +1,14 @@
-package dev.highlander.app.internal.inject;
+package dev.highlander.workloads.guard.internal.inject;
 
-import static dev.highlander.app.internal.inject.Manifests.guarded;
-import static dev.highlander.app.internal.inject.Manifests.object;
-import static dev.highlander.app.internal.inject.Manifests.texts;
-import static dev.highlander.app.internal.inject.Manifests.workload;
+import static dev.highlander.workloads.guard.internal.inject.Manifests.guarded;
+import static dev.highlander.workloads.guard.internal.inject.Manifests.object;
+import static dev.highlander.workloads.guard.internal.inject.Manifests.texts;
+import static dev.highlander.workloads.guard.internal.inject.Manifests.workload;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.highlander.app.UserError;
+import dev.highlander.guard.internal.pod.StandbyObject;
 import dev.highlander.testkit.TestCluster;
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
@@ -107,7 +107,7 @@ class InjectTest {
     void anApiServerAcceptsTheResult() {
         try (TestCluster cluster = TestCluster.start()) {
             assertThat(cluster.client().load(new ByteArrayInputStream(inject(CHART).getBytes(StandardCharsets.UTF_8)))
-                    .inNamespace("default").create()).hasSize(16);
+                    .inNamespace("default").create()).hasSize(18);
         }
     }
 
@@ -125,7 +125,7 @@ class InjectTest {
     void whatCannotBeGuardedIsRejectedWithFieldAndRemedy() {
         assertThatThrownBy(() -> inject(CHART.replace("command: [serve]", "workingDir: /").replace("volumes:",
                 "hostPID: true\n      volumes:")))
-                .isInstanceOf(UserError.class)
+                .isInstanceOf(ManifestException.class)
                 .hasMessageContaining("Deployment db: spec.template.spec.hostPID: found `true`");
         assertThatThrownBy(() -> inject(workload("Deployment", "missing", "", "")))
                 .hasMessageContainingAll("spec.template.spec.containers[0].command", "no such image", "--entrypoint");
@@ -193,21 +193,12 @@ class InjectTest {
         String injected = inject(
                 annotated("enabled: 'true', @lease-duration: 7s, @standbys: '2', @entrypoint: /own") + CHART);
         assertThat(guarded(injected)).containsExactly("web");
-        assertThat(injected).contains("\"7000\"", "highlander.plexobject.io/replicas: \"3\"");
+        assertThat(injected).contains("\"7000\"", "replicas: 2");
         assertThat(texts(container(injected).path("command"))).endsWith("/own");
         assertThat(guarded(inject(annotated("enabled: 'false'") + CHART))).containsExactly("db", "backup");
         assertThatThrownBy(() -> inject(annotated("standby: '1'"))).hasMessageContaining("standbys");
         assertThatThrownBy(() -> inject(annotated("lease-duration: 1s"))).hasMessageContainingAll("Deployment web",
                 "found `1s`");
-    }
-
-    @Test
-    void standbysAreLeftToTheAgentSoThatTheOldTemplateIsNeverScaledUp() {
-        String injected = inject(CHART);
-        assertThat(object(injected, "Deployment").path("spec").has("replicas")).isFalse();
-        assertThat(injected).contains("deployments/db", "deployments/scale");
-        manifests.keepReplicas = true;
-        assertThat(inject(CHART)).contains("replicas: 2").doesNotContain("deployments/scale");
     }
 
     @Test
@@ -267,7 +258,7 @@ class InjectTest {
         assertThat(manifests.uninject(injected)).doesNotContain("highlander");
         try (TestCluster cluster = TestCluster.start()) {
             assertThat(cluster.client().load(new ByteArrayInputStream(injected.getBytes(StandardCharsets.UTF_8)))
-                    .inNamespace("default").create()).hasSize(11);
+                    .inNamespace("default").create()).hasSize(8);
         }
     }
 
@@ -302,10 +293,11 @@ class InjectTest {
 
     @Test
     void uninjectLeavesOneReplicaAndKeepsLaterEdits() {
-        String edited = inject(CHART).replace("image: \"db\"", "image: \"db:2\"");
+        String edited = inject(CHART).replace("image: db\n", "image: db:2\n");
+        manifests.only = Set.of("db", "backup");
         for (String plain : List.of(manifests.uninject(edited),
                 manifests.uninject(CHART.replace("image: db", "image: db:2")))) {
-            assertThat(plain).doesNotContain("highlander", "Role").contains("db:2");
+            assertThat(plain.replace(StandbyObject.LABEL, "")).doesNotContain("highlander", "Role").contains("db:2");
             JsonNode spec = object(plain, "Deployment").path("spec");
             assertThat(spec.path("replicas").asInt()).isEqualTo(1);
             assertThat(spec.path("strategy").toString()).isEqualTo("{\"type\":\"Recreate\"}");

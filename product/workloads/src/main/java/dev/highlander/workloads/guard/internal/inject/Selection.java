@@ -1,6 +1,5 @@
-package dev.highlander.app.internal.inject;
+package dev.highlander.workloads.guard.internal.inject;
 
-import dev.highlander.app.UserError;
 import dev.highlander.resources.document.NearestName;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,6 +13,7 @@ import java.util.function.Consumer;
  * <ol>
  * <li>Those that {@code --only} names; else those whose annotation enables the guard; else all that do not disable it.
  * <li>One that is not meant to run once is an error if it was asked for, and is otherwise left as it is, with a warning.
+ * <li>One with many replicas that was not asked for is an error, as it may be a pool of servers or a quorum.
  * </ol>
  */
 public final class Selection {
@@ -22,11 +22,13 @@ public final class Selection {
     /**
      * The chosen objects, including those that are guarded already.
      *
-     * @throws UserError if there are none
+     * @param mostReplicas of an object that nobody has asked for
+     * @throws ManifestException if there are none
      */
-    static List<ManifestObject> of(Manifest manifest, Set<String> only, Consumer<String> warnings) {
+    static List<ManifestObject> of(Manifest manifest, Set<String> only, int mostReplicas, Consumer<String> warnings) {
         List<ManifestObject> all = manifest.objects();
-        List<ManifestObject> workloads = all.stream().filter(ManifestObject::isWorkload).toList();
+        List<ManifestObject> workloads = all.stream()
+                .filter(object -> object.isWorkload() && !Standbys.isStandbyObject(object)).toList();
         List<String> names = workloads.stream().map(ManifestObject::name).toList();
         only.stream().filter(name -> !names.contains(name)).sorted()
                 .forEach(name -> warnings.accept("--only: " + manifest.source() + " has no workload " + name
@@ -45,10 +47,20 @@ public final class Selection {
                     why -> skipped.add(object + " is not guarded: " + why), () -> chosen.add(object));
         }
         if (!skipped.isEmpty() && (explicit || chosen.isEmpty())) {
-            throw new UserError(String.join("\n", skipped));
+            throw new ManifestException(String.join("\n", skipped));
+        }
+        List<String> unasked = chosen.stream()
+                .filter(object -> !explicit && !object.isGuarded() && object.replicas() > mostReplicas
+                        && new Annotations(object).standbys().isEmpty())
+                .map(object -> object + " has " + object.replicas() + " replicas, of which only one would run its"
+                        + " program; name the objects that are singletons with --only, or annotate this one with "
+                        + Annotations.PREFIX + "enabled: \"false\"")
+                .toList();
+        if (!unasked.isEmpty()) {
+            throw new ManifestException(String.join("\n", unasked));
         }
         if (chosen.isEmpty() && (explicit || workloads.isEmpty())) {
-            throw new UserError(manifest.source()
+            throw new ManifestException(manifest.source()
                     + " has no Deployment, StatefulSet or CronJob to guard; check the file, and --only");
         }
         skipped.forEach(warnings);

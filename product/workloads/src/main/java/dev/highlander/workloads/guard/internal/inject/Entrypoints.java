@@ -1,8 +1,7 @@
-package dev.highlander.app.internal.inject;
+package dev.highlander.workloads.guard.internal.inject;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.highlander.app.UserError;
 import dev.highlander.workloads.guard.internal.ImageConfig;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.PodSpec;
@@ -27,6 +26,7 @@ final class Entrypoints {
     private final Map<String, List<String>> byKey = new HashMap<>();
     private final List<String> general = new ArrayList<>();
     private final Map<String, ImageConfig> read = new HashMap<>();
+    private final Map<String, IOException> unreadable = new HashMap<>();
     private final InjectOptions options;
     private final ImageConfig.Source registries;
 
@@ -34,7 +34,8 @@ final class Entrypoints {
         this.options = options;
         this.registries = registries;
         Set<String> keys = workloads.stream()
-                .flatMap(object -> object.tree().at(object.template() + "/spec/containers").valueStream()
+                .flatMap(object -> Stream.of("/spec/containers", "/spec/initContainers")
+                        .flatMap(list -> object.tree().at(object.template() + list).valueStream())
                         .flatMap(each -> keys(object, each.path("name").asText(), each.path("image").asText())))
                 .collect(Collectors.toSet());
         for (String value : options.entrypoint()) {
@@ -42,7 +43,7 @@ final class Entrypoints {
             if (!key.isEmpty() && keys.contains(key)) {
                 byKey.computeIfAbsent(key, _ -> new ArrayList<>()).addAll(parse(value.substring(key.length() + 1)));
             } else if (!key.isEmpty() && general.isEmpty() && !value.startsWith("[")) {
-                throw new UserError("--entrypoint: the manifest has no container or image `" + key + "`");
+                throw new ManifestException("--entrypoint: the manifest has no container or image `" + key + "`");
             } else {
                 general.addAll(parse(value));
             }
@@ -69,7 +70,7 @@ final class Entrypoints {
                 .filter(_ -> !general.isEmpty() && main.getCommand().isEmpty() && given(object, main).isEmpty());
     }
 
-    /** Sets the command of a container that has none. */
+    /** Sets the command of a main container that has none. */
     void complete(ManifestObject object, PodSpec pod, Container main) {
         if (!main.getCommand().isEmpty()) {
             return;
@@ -82,13 +83,8 @@ final class Entrypoints {
         String image = Objects.requireNonNullElse(main.getImage(), "");
         String problem = ManifestObject.field(object.template()) + ".spec.containers["
                 + pod.getContainers().indexOf(main) + "].command: found nothing, and ";
-        Optional<String> architecture = ImageConfig.architecture(pod).or(options::architecture);
         try {
-            String key = image + " " + architecture.orElse("");
-            ImageConfig config = read.containsKey(key)
-                    ? Objects.requireNonNull(read.get(key))
-                    : registries.read(image, architecture);
-            read.put(key, config);
+            ImageConfig config = read(image, pod);
             if (!config.hasProgram(main)) {
                 throw object.error(problem + "image `" + image + "` has no entry point; set a command");
             }
@@ -99,10 +95,56 @@ final class Entrypoints {
         }
     }
 
+    /**
+     * Sets the command of another container that has none, if its entry point is known.
+     *
+     * @return why not
+     */
+    Optional<String> completeIfKnown(ManifestObject object, PodSpec pod, Container container) {
+        if (container.getCommand().isEmpty()) {
+            byKey(object, container).ifPresent(container::setCommand);
+        }
+        if (!container.getCommand().isEmpty()) {
+            return Optional.empty();
+        }
+        try {
+            ImageConfig config = read(Objects.requireNonNullElse(container.getImage(), ""), pod);
+            if (!config.hasProgram(container)) {
+                return Optional.of("its image has no entry point");
+            }
+            config.applyTo(container);
+            return Optional.empty();
+        } catch (IOException e) {
+            return Optional.of("image `" + container.getImage() + "` cannot be read: " + e.getMessage());
+        }
+    }
+
+    private ImageConfig read(String image, PodSpec pod) throws IOException {
+        Optional<String> architecture = ImageConfig.architecture(pod).or(options::architecture);
+        String key = image + " " + architecture.orElse("");
+        IOException failure = unreadable.get(key);
+        if (failure != null) {
+            throw failure;
+        }
+        try {
+            ImageConfig config = read.containsKey(key)
+                    ? Objects.requireNonNull(read.get(key))
+                    : registries.read(image, architecture);
+            read.put(key, config);
+            return config;
+        } catch (IOException e) {
+            unreadable.put(key, e);
+            throw e;
+        }
+    }
+
     private Optional<List<String>> given(ManifestObject object, Container main) {
-        return new Annotations(object).entrypoint()
-                .or(() -> keys(object, main.getName(), Objects.requireNonNullElse(main.getImage(), ""))
-                        .flatMap(key -> Stream.ofNullable(byKey.get(key))).findFirst());
+        return new Annotations(object).entrypoint().or(() -> byKey(object, main));
+    }
+
+    private Optional<List<String>> byKey(ManifestObject object, Container container) {
+        return keys(object, container.getName(), Objects.requireNonNullElse(container.getImage(), ""))
+                .flatMap(key -> Stream.ofNullable(byKey.get(key))).findFirst();
     }
 
     /** The most specific first. */
@@ -115,7 +157,7 @@ final class Entrypoints {
     private static List<String> parse(String text) {
         // A word may begin with a bracket, as the shell's `[` does.
         return text.matches("(?s)\\[\\s*\".*")
-                ? words(text).orElseThrow(() -> new UserError("--entrypoint: found `" + text
+                ? words(text).orElseThrow(() -> new ManifestException("--entrypoint: found `" + text
                         + "`, expected a JSON list such as [\"/entrypoint.sh\", \"serve\"]"))
                 : List.of(text);
     }

@@ -1,12 +1,14 @@
-package dev.highlander.app.internal.inject;
+package dev.highlander.workloads.guard.internal.inject;
 
 import dev.highlander.resources.Guard;
 import dev.highlander.resources.document.NearestName;
 import dev.highlander.resources.schema.Spans;
+import dev.highlander.workloads.guard.internal.PodContainers;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 
@@ -14,7 +16,7 @@ import java.util.function.Function;
 final class Annotations {
     static final String PREFIX = "inject.highlander.plexobject.io/";
     private static final List<String> NAMES = List.of("enabled", "lease-duration", "outage-tolerance", "standbys",
-            "container", "entrypoint", "tenant", "keep-old-pod");
+            "container", "entrypoint", "tenant", "keep-old-pod", "passive");
 
     private final ManifestObject object;
     private final Map<String, String> values = new TreeMap<>();
@@ -57,6 +59,11 @@ final class Annotations {
 
     Optional<String> container() {
         return Optional.ofNullable(values.get("container"));
+    }
+
+    /** The containers that run without the lease. */
+    Set<String> passive() {
+        return PodContainers.split(values.getOrDefault("passive", ""));
     }
 
     Optional<List<String>> entrypoint() {

@@ -1,4 +1,4 @@
-package dev.highlander.app.internal.inject;
+package dev.highlander.workloads.guard.internal.inject;
 
 import dev.highlander.resources.ResourceAmounts;
 import java.time.Duration;
@@ -15,7 +15,7 @@ import java.util.Set;
  * @param entrypoint see {@link Entrypoints}
  * @param architecture of the nodes, for a pod whose node selector names none
  * @param tenant whose controllers follow the objects
- * @param keepReplicas whether {@code spec.replicas} includes the standbys, instead of the agent scaling up
+ * @param keepReplicas whether {@code spec.replicas} includes the standbys, instead of a second object
  * @param antiAffinity whether guarded and unguarded pods exclude each other
  */
 public record InjectOptions(Agent agent, Duration leaseDuration, Optional<Duration> outageTolerance, Set<String> only,

@@ -1,17 +1,18 @@
-package dev.highlander.app.internal.inject;
+package dev.highlander.workloads.guard.internal.inject;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.highlander.workloads.guard.internal.PodContainers;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Finds the container to guard. Charts often list a config reloader or an exporter first. */
+/** Finds the main container, whose starts get new epochs and whose probes say whether the pod serves. Charts often list a config reloader or an exporter first. */
 public final class MainContainer {
     private static final String DEFAULT_CONTAINER = "kubectl.kubernetes.io/default-container";
     /** A sidecar may mount the program's claim, and serve the first Service. */
@@ -21,13 +22,12 @@ public final class MainContainer {
     private MainContainer() {}
 
     /**
-     * The container of that name; else the one named {@code main}, or kubectl's default one; else, with a warning, the one that is named after the
+     * The container of that name; else the one named {@code main}, or kubectl's default one; else the one that is named after the
      * workload and not like a sidecar, mounts its claim, or serves its Service.
      */
-    public static Container of(ManifestObject object, PodSpec pod, Optional<String> name, List<ManifestObject> all,
-            Consumer<String> warnings) {
+    public static Container of(ManifestObject object, PodSpec pod, Optional<String> name, List<ManifestObject> all) {
         List<Container> containers = pod.getContainers();
-        if (containers.isEmpty() || containers.stream().anyMatch(each -> each.getName() == null)) {
+        if (containers.isEmpty() || PodContainers.all(pod).anyMatch(each -> each.getName() == null)) {
             throw object.error(
                     ManifestObject.field(object.template()) + ".spec.containers: expected containers with names");
         }
@@ -40,14 +40,12 @@ public final class MainContainer {
         if (declared.isPresent() || containers.size() == 1) {
             return declared.orElseGet(containers::getFirst);
         }
-        List<Container> likely = narrow(containers, container -> isNamedAfter(object, container.getName()));
+        Set<String> passive = new Annotations(object).passive();
+        List<Container> likely = narrow(containers, container -> !passive.contains(container.getName()));
+        likely = narrow(likely, container -> isNamedAfter(object, container.getName()));
         likely = narrow(likely, container -> !SIDECAR.matcher(container.getName()).find());
         likely = narrow(likely, container -> mountsClaim(object, pod, container));
-        Container main = narrow(likely, container -> servesFirstPort(object, container, all)).getFirst();
-        warnings.accept(object + ": container " + main.getName() + " is guarded, and "
-                + names(containers.stream().filter(other -> !other.equals(main)).toList())
-                + " not; the annotation " + Annotations.PREFIX + "container chooses one");
-        return main;
+        return narrow(likely, container -> servesFirstPort(object, container, all)).getFirst();
     }
 
     private static List<Container> narrow(List<Container> containers, Predicate<Container> hint) {

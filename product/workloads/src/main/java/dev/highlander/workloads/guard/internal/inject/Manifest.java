@@ -1,13 +1,9 @@
-package dev.highlander.app.internal.inject;
+package dev.highlander.workloads.guard.internal.inject;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.MappingIterator;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.dataformat.yaml.YAMLGenerator;
-import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
-import dev.highlander.app.UserError;
 import dev.highlander.resources.document.Problem;
 import dev.highlander.resources.document.Problems;
 import dev.highlander.resources.document.Value;
@@ -28,8 +24,6 @@ public final class Manifest {
     /** Before each line that kubectl takes for a separator. */
     private static final Pattern SEPARATOR = Pattern.compile("(?md)^(?=\\uFEFF?---(\\s|#|$))");
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
-    private static final YAMLMapper YAML = YAMLMapper.builder().disable(YAMLGenerator.Feature.SPLIT_LINES)
-            .disable(YAMLGenerator.Feature.WRITE_DOC_START_MARKER).build();
 
     private final String source;
     private final List<Document> documents;
@@ -51,7 +45,7 @@ public final class Manifest {
     /**
      * Reads it as kubectl would: YAML documents, or a stream of JSON objects.
      *
-     * @throws UserError if it is neither
+     * @throws ManifestException if it is neither
      */
     public static Manifest read(String source, String text) {
         return new Manifest(source, jsonStream(text).orElseGet(() -> yamlDocuments(source, text)));
@@ -74,13 +68,13 @@ public final class Manifest {
                 .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue, (_, last) -> last));
     }
 
-    void insertBefore(ManifestObject object, List<ManifestObject> added) {
-        replacements.put(object.tree(),
-                Stream.concat(added.stream(), Stream.of(object)).<JsonNode>map(ManifestObject::tree).toList());
+    /** Writes these objects in the place of one. */
+    void replace(ManifestObject object, List<ManifestObject> by) {
+        replacements.put(object.tree(), by.stream().<JsonNode>map(ManifestObject::tree).toList());
     }
 
     void remove(ManifestObject object) {
-        replacements.put(object.tree(), List.of());
+        replace(object, List.of());
     }
 
     /** The text with all edits. */
@@ -95,7 +89,7 @@ public final class Manifest {
             // Helm names the template in a comment.
             String comments = document.text.lines().dropWhile(line -> line.startsWith("---"))
                     .takeWhile(line -> line.startsWith("#")).map(line -> line + "\n").collect(Collectors.joining());
-            written.forEach(object -> text.append("---\n").append(comments).append(yaml(object)));
+            written.forEach(object -> text.append("---\n").append(comments).append(KubectlYaml.write(object)));
         }
         return text.toString();
     }
@@ -128,7 +122,7 @@ public final class Manifest {
         try (MappingIterator<JsonNode> values = ManifestObject.JSON.readerFor(JsonNode.class).readValues(plain)) {
             List<JsonNode> all = values.readAll();
             return Optional.of(all.stream()
-                    .map(value -> new Document(all.size() == 1 ? text : "---\n" + yaml(value), typed(value))).toList());
+                    .map(value -> new Document(all.size() == 1 ? text : "---\n" + KubectlYaml.write(value), typed(value))).toList());
         } catch (IOException _) {
             return Optional.empty(); // YAML's flow style begins the same way, and its parser reports what is wrong
         }
@@ -141,7 +135,7 @@ public final class Manifest {
             Optional<Value> value = YamlDocument.readManifest(source + ", document " + (documents.size() + 1),
                     part.replaceFirst("^---#", "--- #"), problems);
             if (problems.hasErrors()) {
-                throw new UserError(problems.list().stream().map(Problem::toString).collect(Collectors.joining("\n")));
+                throw new ManifestException(problems.list().stream().map(Problem::toString).collect(Collectors.joining("\n")));
             }
             documents
                     .add(new Document(part, value.map(Manifest::json).map(Manifest::typed).orElse(JSON.missingNode())));
@@ -158,14 +152,6 @@ public final class Manifest {
             ((ObjectNode) node).put("apiVersion", "v1").put("kind", "List");
         }
         return node;
-    }
-
-    private static String yaml(JsonNode object) {
-        try {
-            return YAML.writeValueAsString(object);
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("a tree cannot be written as YAML", e);
-        }
     }
 
     private static JsonNode json(Value value) {

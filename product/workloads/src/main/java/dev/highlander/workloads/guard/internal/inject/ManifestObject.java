@@ -1,4 +1,4 @@
-package dev.highlander.app.internal.inject;
+package dev.highlander.workloads.guard.internal.inject;
 
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -6,10 +6,13 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
-import dev.highlander.app.UserError;
 import dev.highlander.workloads.guard.GuardSettings;
 import dev.highlander.workloads.guard.GuardedPod;
 import io.fabric8.kubernetes.api.model.PodSpec;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -136,13 +139,23 @@ public final class ManifestObject {
         }
     }
 
+    /** Eight hexadecimal digits that change with a node's content. */
+    static String digest(JsonNode node) {
+        try {
+            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256")
+                    .digest(KubectlYaml.write(node).getBytes(StandardCharsets.UTF_8)), 0, 4);
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every JVM has SHA-256", e);
+        }
+    }
+
     /** A JSON pointer as messages name a field. */
     static String field(String pointer) {
         return pointer.substring(1).replace('/', '.');
     }
 
-    UserError error(String message) {
-        return new UserError(this + ": " + message);
+    ManifestException error(String message) {
+        return new ManifestException(this + ": " + message);
     }
 
     @Override

@@ -1,4 +1,4 @@
-package dev.highlander.app.internal.inject;
+package dev.highlander.workloads.guard.internal.inject;
 
 import dev.highlander.workloads.guard.internal.InjectedMarks;
 import io.fabric8.kubernetes.api.model.AffinityBuilder;
@@ -18,7 +18,7 @@ final class Placement {
     private static final List<String> NODE_LOSS_TAINTS = List.of("node.kubernetes.io/unreachable",
             "node.kubernetes.io/not-ready");
     /** All Linux nodes have the same value, so this topology spans the cluster. */
-    private static final String WHOLE_CLUSTER = "kubernetes.io/os";
+    static final String WHOLE_CLUSTER = "kubernetes.io/os";
 
     private Placement() {}
 
@@ -35,6 +35,7 @@ final class Placement {
                         : "statefulset.kubernetes.io/pod-name", "Exists"));
         Map<String, String> selected = object.texts("/spec/selector/matchLabels");
         all.stream().filter(other -> other.is(object.kind()) && other.isWorkload() && other.mayShareNamespace(object)
+                && !Standbys.isStandbyObject(other)
                 && !other.name().equals(object.name()) && other.podLabels().entrySet().containsAll(selected.entrySet()))
                 .map(other -> tellApart(object, other)).distinct().forEach(unguarded::addToMatchExpressions);
         pod.setAffinity(new AffinityBuilder(pod.getAffinity()).editOrNewPodAntiAffinity()
