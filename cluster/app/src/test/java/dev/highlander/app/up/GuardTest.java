@@ -97,6 +97,27 @@ class GuardTest {
     }
 
     @Test
+    void everyContainerRunsUnderThePodsLeaseAndACrashRestartsOnlyItself() throws Exception {
+        String container = "{name: %1$s, image: none, command: [sh, -c, 'echo %1$s $HIGHLANDER_EPOCH >>" + folder
+                + "/starts; %2$s'], %3$s}";
+        String untilCrash = "until rm " + folder + "/crash 2>/dev/null; do sleep 0.1; done; exit 1";
+        try (RunningWorld world = RunningWorld.start(folder,
+                "workloads: {services: [{name: s, guard: {leaseDuration: 60s}, template: {spec: {initContainers: [%s, %s], containers: [%s, %s]}}}]}"
+                        .formatted(container.formatted("init", "true", ""),
+                                container.formatted("proxy", "exec sleep 1000", "restartPolicy: Always"),
+                                container.formatted("main", untilCrash, ""),
+                                container.formatted("cron", "exec sleep 1000", "")))) {
+            long epoch = firstEpoch(world, "s");
+            awaitLong().until(() -> starts().size() == 4);
+            assertThat(starts()).startsWith("init " + epoch).allMatch(start -> start.endsWith(" " + epoch));
+
+            Files.createFile(folder.resolve("crash"));
+            awaitLong().until(() -> starts().size() == 5 && world.workload("s").path("healthy").asBoolean());
+            assertThat(starts()).hasSize(5).last().asString().startsWith("main ");
+        }
+    }
+
+    @Test
     void lockPassesOnSignalsAndCodesAndAKilledHolderIsFollowedWithoutOverlap() throws Exception {
         Sleeper sleeper = new Sleeper();
         List<Process> started = new ArrayList<>();
