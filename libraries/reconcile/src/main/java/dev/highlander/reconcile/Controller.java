@@ -144,10 +144,18 @@ public final class Controller<K> implements AutoCloseable {
             Thread.currentThread().interrupt();
             queue.add(key);
         } catch (Exception | StackOverflowError | AssertionError e) {
-            failed(key, e);
+            if (Thread.currentThread().isInterrupted() && isClosed()) {
+                log.debug("controller={} key={} was interrupted by close", name, key, e);
+            } else {
+                failed(key, e);
+            }
         } finally {
             queue.done(key);
         }
+    }
+
+    private synchronized boolean isClosed() {
+        return closed;
     }
 
     private void failed(K key, Throwable failure) {

@@ -177,7 +177,9 @@ public final class Events implements AutoCloseable {
             failing = false;
         } catch (RuntimeException e) {
             dropped.incrementAndGet();
-            if (!failing && !Rejections.isNamespaceTerminating(e)) {
+            if (closed.get() && Thread.currentThread().isInterrupted()) {
+                log.debug("events component={} closed during a write: {}", component, e.toString());
+            } else if (!failing && !Rejections.isNamespaceTerminating(e)) {
                 failing = true;
                 log.warn("events component={} cannot be written, dropping until they can: {}", component,
                         MissingPermission.explain(e.toString()));

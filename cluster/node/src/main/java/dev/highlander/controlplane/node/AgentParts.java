@@ -196,7 +196,11 @@ final class AgentParts implements AutoCloseable {
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         } catch (IOException e) {
-            log.error("the runtime's pods cannot be read; the node does nothing", e);
+            if (Thread.currentThread().isInterrupted()) {
+                log.debug("closed while it read the runtime's pods: {}", e.toString());
+            } else {
+                log.error("the runtime's pods cannot be read; the node does nothing", e);
+            }
         } catch (IllegalStateException e) {
             log.debug("closed before it began: {}", e.getMessage());
         }
@@ -210,6 +214,9 @@ final class AgentParts implements AutoCloseable {
                 heartbeat.enqueue(Duty.MANIFESTS);
                 return;
             } catch (KubernetesClientException e) {
+                if (Thread.interrupted()) {
+                    throw new InterruptedException("closed while starting: " + e);
+                }
                 log.warn("static pods cannot be shown yet: {}", e.getMessage());
                 Thread.sleep(SYNC);
             }

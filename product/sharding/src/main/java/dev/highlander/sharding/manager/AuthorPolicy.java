@@ -7,13 +7,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.List;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The admission policy that keeps the author of a ShardConfig from gaining rights through its workers. Only admission knows who the author is. */
 final class AuthorPolicy {
-    private static final Logger log = LoggerFactory.getLogger(AuthorPolicy.class);
-
     private static final String TEMPLATE = "workers.template";
 
     private final KubernetesClient client;
@@ -23,20 +19,17 @@ final class AuthorPolicy {
         this.client = client;
     }
 
-    /** Applies the policy and its binding where they are missing or outdated. A manager that may not do so warns, and goes on. */
+    /**
+     * Applies the policy and its binding where they are missing or outdated.
+     *
+     * @throws KubernetesClientException if they cannot be read or applied
+     */
     void install() {
-        try {
-            for (HasMetadata object : objects()) {
-                HasMetadata present = client.resource(object).get();
-                if (present == null || isOutdated(present)) {
-                    client.resource(object).fieldManager("shard-manager").forceConflicts().serverSideApply();
-                }
+        for (HasMetadata object : objects()) {
+            HasMetadata present = client.resource(object).get();
+            if (present == null || isOutdated(present)) {
+                client.resource(object).fieldManager("shard-manager").forceConflicts().serverSideApply();
             }
-        } catch (KubernetesClientException e) {
-            log.warn(
-                    "cannot find or apply the current admission policy authors.shard.io; without it, whoever may write a ShardConfig gets this manager's "
-                            + "rights. Apply deploy/shards/manager.yaml error=\"{}\"",
-                    e.getMessage());
         }
     }
 

@@ -41,6 +41,7 @@ public final class ShardManager implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ShardManager.class);
     private static final String CONFIG = "config";
     private static final int AT_ONCE = 4;
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
     private static final Set<Integer> REJECTED = Set.of(400, 403, 422);
 
     private final Events events;
@@ -52,6 +53,7 @@ public final class ShardManager implements AutoCloseable {
     private final Controller<NamespacedName> controller;
     private final Map<NamespacedName, ConfigWork> works = new ConcurrentHashMap<>();
     private final Thread starter;
+    private volatile boolean closed;
 
     private ShardManager(KubernetesClient client, ManagerSettings settings, ManagerListener listener, TimeSource time,
             InstantSource clock) {
@@ -86,7 +88,7 @@ public final class ShardManager implements AutoCloseable {
     }
 
     private void begin() {
-        tools.policy().install();
+        installPolicy();
         try {
             while (!informers.awaitSync(Duration.ofSeconds(10))) {
                 log.warn(
@@ -95,6 +97,22 @@ public final class ShardManager implements AutoCloseable {
             controller.start();
         } catch (InterruptedException | IllegalStateException ignored) {
             Thread.currentThread().interrupt(); // closed before it began
+        }
+    }
+
+    /** A manager that may not install the policy warns, and goes on. */
+    private void installPolicy() {
+        try {
+            tools.policy().install();
+        } catch (KubernetesClientException e) {
+            if (closed) {
+                log.debug("closed while installing the admission policy error=\"{}\"", e.getMessage());
+            } else {
+                log.warn(
+                        "cannot find or apply the current admission policy authors.shard.io; without it, whoever may write a ShardConfig gets this manager's "
+                                + "rights. Apply deploy/shards/manager.yaml error=\"{}\"",
+                        e.getMessage());
+            }
         }
     }
 
@@ -168,9 +186,18 @@ public final class ShardManager implements AutoCloseable {
     /** Stops acting. The workers go on with what they own. */
     @Override
     public void close() {
+        closed = true;
         starter.interrupt();
         controller.close();
         informers.close();
         events.close();
+        try {
+            // The caller may close the client next.
+            if (!starter.join(STOP_TIMEOUT)) {
+                log.warn("the shard manager's start did not end within {} of being interrupted", STOP_TIMEOUT);
+            }
+        } catch (InterruptedException ignored) {
+            Thread.currentThread().interrupt();
+        }
     }
 }

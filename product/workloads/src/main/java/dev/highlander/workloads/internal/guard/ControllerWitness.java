@@ -84,6 +84,10 @@ public final class ControllerWitness implements LeaseWatch.Listener, AutoCloseab
             Optional<LeaseRecord> _ = new RemoteLeaseObject(new ClientApi(context.client, TIMEOUT),
                     lease.substring(0, slash), lease.substring(slash + 1)).write(next.get());
         } catch (IOException e) {
+            if (writers.isShutdown()) {
+                log.debug("the controller stopped during an offer as a witness lease={}", lease);
+                return;
+            }
             failedAt.put(lease, context.time.nanos());
             log.warn("cannot offer this controller as a witness lease={} error=\"{}\"", lease, e.getMessage());
         }

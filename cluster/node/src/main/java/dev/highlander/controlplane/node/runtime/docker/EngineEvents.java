@@ -67,6 +67,10 @@ final class EngineEvents implements AutoCloseable {
             } catch (InterruptedException _) {
                 return;
             } catch (IOException | RuntimeException e) {
+                if (Thread.currentThread().isInterrupted()) {
+                    log.debug("closed while watching the engine's events: {}", e.toString());
+                    return;
+                }
                 log.warn("cannot watch the engine's events: {}", e.toString());
             }
         }
