@@ -9,8 +9,11 @@ import dev.highlander.controlplane.apiserver.json.Json;
 
 /** How documents are read everywhere: bounded in depth and in the size of numbers, and without keeping clients' names for ever. */
 final class Documents {
-    /** The greatest depth of a document; deeper ones are refused. */
-    static final int MAX_DEPTH = 500;
+    /**
+     * The greatest depth of a document; deeper ones are refused. Parsing, field management and CEL recurse that deeply on a stack of 512 KiB, and their
+     * frames are largest when C1 has compiled them. {@code DeepDocumentsTest} checks the margin.
+     */
+    static final int MAX_DEPTH = 200;
 
     /**
      * Names are looked up in a table of this factory, but not interned: the table is bounded, the JVM's is not. A flood of

@@ -219,12 +219,12 @@ class ValidationRulesTest {
 
     @Test
     void deepExpressionsAndValuesFitIntoSmallStacks() throws Exception {
-        // How large a frame is depends on which compiler has had it: so with room to spare.
+        // The object is as deep as a document may be. DeepDocumentsTest tries the same with each compiler.
         int depth = 60;
         String expression = "(self.size + ".repeat(depth) + "1" + ")".repeat(depth) + " == " + (depth + 1)
                 + " && self.free == self.free && " + "!(".repeat(depth) + "true" + ")".repeat(depth);
         onASmallStack(() -> {
-            String object = "{spec: {size: 1, free: " + "{a: ".repeat(400) + "1" + "}".repeat(400) + "}}";
+            String object = "{spec: {size: 1, free: " + "{a: ".repeat(197) + "1" + "}".repeat(197) + "}}";
             assertThat(lines(SPEC.formatted(rule(expression)), object, null)).isEmpty();
         });
     }
