@@ -1,6 +1,7 @@
 package dev.highlander.app.controller;
 
 import dev.highlander.app.Configuration;
+import dev.highlander.app.internal.registry.Proxies;
 import dev.highlander.app.internal.registry.Registries;
 import dev.highlander.app.internal.registry.RegistrySettings;
 import dev.highlander.resources.config.GuardConfig;
@@ -45,7 +46,7 @@ final class GuardImage {
                 new RegistrySettings(Optional.of(Set.copyOf(config.allowed())), config.authFile().stream().toList(),
                         config.caFile().stream().toList(), Optional.empty(),
                         RegistrySettings.mirrors("guard.registryMirrors", config.mirrors()),
-                        Set.copyOf(config.plainHttp())),
+                        Set.copyOf(config.plainHttp()), new Proxies(System.getenv())),
                 new Registries.Remedies("check the controller's guard.registryAuthFile",
                         "check the controller's guard.registryCAFile, or guard.plainHttpRegistries",
                         "select a kubernetes.io/arch in nodeSelector"));

@@ -1,6 +1,7 @@
 package dev.highlander.app.guard;
 
 import dev.highlander.app.UserError;
+import dev.highlander.app.internal.registry.Proxies;
 import dev.highlander.app.internal.registry.Registries;
 import dev.highlander.app.internal.registry.RegistrySettings;
 import dev.highlander.workloads.guard.internal.ImageConfig;
@@ -49,7 +50,8 @@ final class RegistryOptions {
         return new Registries(
                 new RegistrySettings(Optional.empty(), credentialFiles(environment), caFiles,
                         Optional.of(Path.of("/etc/docker/certs.d")),
-                        RegistrySettings.mirrors("--registry-mirror", mirrors), Set.copyOf(plainHttp)),
+                        RegistrySettings.mirrors("--registry-mirror", mirrors), Set.copyOf(plainHttp),
+                        new Proxies(environment)),
                 new Registries.Remedies("run `docker login`", "pass its CA with --registry-ca, or --plain-http",
                         "choose one with --platform"));
     }

@@ -1,8 +1,6 @@
 package dev.highlander.app.internal.registry;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.google.cloud.tools.jib.api.Credential;
 import com.google.cloud.tools.jib.api.ImageReference;
 import com.google.cloud.tools.jib.api.InvalidImageReferenceException;
@@ -10,20 +8,17 @@ import com.google.cloud.tools.jib.api.LogEvent;
 import com.google.cloud.tools.jib.api.RegistryAuthenticationFailedException;
 import com.google.cloud.tools.jib.api.RegistryException;
 import com.google.cloud.tools.jib.api.RegistryUnauthorizedException;
-import com.google.cloud.tools.jib.blob.Blobs;
 import com.google.cloud.tools.jib.event.EventHandlers;
 import com.google.cloud.tools.jib.http.FailoverHttpClient;
 import com.google.cloud.tools.jib.http.ResponseException;
-import com.google.cloud.tools.jib.image.json.BuildableManifestTemplate;
 import com.google.cloud.tools.jib.image.json.ManifestListTemplate;
 import com.google.cloud.tools.jib.image.json.ManifestTemplate;
 import com.google.cloud.tools.jib.registry.ManifestAndDigest;
 import com.google.cloud.tools.jib.registry.RegistryClient;
-import com.google.cloud.tools.jib.registry.credentials.DockerConfigCredentialRetriever;
 import dev.highlander.workloads.guard.internal.ImageConfig;
 import java.io.IOException;
 import java.net.UnknownHostException;
-import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,21 +33,27 @@ import org.slf4j.LoggerFactory;
 /** Reads the configuration of images, without their layers. Files are read again for each image. Thread-safe. */
 public final class Registries implements ImageConfig.Source {
     private static final Logger log = LoggerFactory.getLogger(Registries.class);
-    private static final JsonMapper JSON = new JsonMapper();
     private static final String DOCKER_HUB = "docker.io";
     private static final Set<String> DOCKER_HUB_ALIASES = Set.of("registry-1.docker.io", "index.docker.io",
             "registry.hub.docker.com");
     /** Where the nodes' architecture is unknown, these must agree. Each costs a request, which registries may count against a limit. */
     private static final List<String> USUAL_ARCHITECTURES = List.of("amd64", "arm64");
-    private static final long LARGEST_CONFIG = 4 << 20;
+    private static final int TOO_MANY_REQUESTS = 429;
+    private static final int PROXY_AUTHENTICATION_REQUIRED = 407;
 
     private final RegistrySettings settings;
     private final Remedies remedies;
+    private final RateLimits limits;
 
     /** How the user of these settings gives credentials, a CA or permission for plain HTTP, and chooses an architecture. */
     public record Remedies(String credentials, String tls, String architecture) {}
 
     public Registries(RegistrySettings settings, Remedies remedies) {
+        this(settings, remedies, InstantSource.system());
+    }
+
+    Registries(RegistrySettings settings, Remedies remedies, InstantSource clock) {
+        this.limits = new RateLimits(clock);
         this.settings = settings;
         this.remedies = remedies;
     }
@@ -68,16 +69,24 @@ public final class Registries implements ImageConfig.Source {
         }
         String[] location = (settings.mirrors().entrySet().stream()
                 .filter(mirror -> canonical(mirror.getKey()).equals(registry)).map(Map.Entry::getValue).findFirst()
-                .orElse(name.getRegistry()) + "/" + name.getRepository()).split("/", 2);
+                .orElse(name.getRegistry()) + "/" + repository(name)).split("/", 2);
         String host = location[0];
-        Optional<Credential> credential = credential(host);
+        if (limits.blockedUntil(host).isPresent()) {
+            throw new IOException(host + ": " + rateLimited(host));
+        }
+        Optional<Credential> credential = new DockerCredentials(host, location[1]).find(settings.credentialFiles());
+        String route = RegistryHttp.describeRoute(host, settings);
         FailoverHttpClient http = RegistryHttp.client(host, settings, Registries::debug);
         try {
             RegistryClient client = RegistryClient.factory(EventHandlers.NONE, host, location[1], http)
                     .setCredential(credential.orElse(null)).setUserAgent("highlander").newRegistryClient();
             return read(client, pullAuthenticating(client, name.getQualifier(), credential), name, architecture);
         } catch (RegistryException | IOException e) {
-            throw new IOException(host + ": " + explain(e, credential.isPresent()), e);
+            Optional<ResponseException> throttled = response(e)
+                    .filter(response -> response.getStatusCode() == TOO_MANY_REQUESTS);
+            throttled.ifPresent(response -> limits.record(host, response.getHeaders().getRetryAfter()));
+            throw new IOException(
+                    route + ": " + (throttled.isPresent() ? rateLimited(host) : explain(e, credential.isPresent())), e);
         } finally {
             http.shutDown();
         }
@@ -86,19 +95,15 @@ public final class Registries implements ImageConfig.Source {
     private ImageConfig read(RegistryClient client, ManifestAndDigest<ManifestTemplate> top, ImageReference name,
             Optional<String> architecture) throws IOException, RegistryException {
         String digest = top.getDigest().toString();
-        if (!name.getDigest().orElse(digest).equals(digest)) {
-            throw new IOException("it returned the manifest " + digest + " instead of the one asked for");
-        }
+        ImageManifests.verify(top, name.getDigest().orElse(digest));
+        ImageManifests manifests = new ImageManifests(client);
         if (!(top.getManifest() instanceof ManifestListTemplate index)) {
-            return config(client, top.getManifest(), digest);
+            return config(manifests.config(top.getManifest()), digest);
         }
         List<String> wanted = architecture.map(List::of).orElse(USUAL_ARCHITECTURES);
         Map<String, ImageConfig> configs = new LinkedHashMap<>();
         for (String each : wanted) {
-            List<String> digests = index.getDigestsForPlatform(each, "linux");
-            if (!digests.isEmpty()) {
-                configs.put(each, config(client, client.pullManifest(digests.getFirst()).getManifest(), digest));
-            }
+            manifests.config(index, each).ifPresent(found -> configs.put(each, config(found, digest)));
         }
         if (configs.isEmpty()) {
             throw new IOException("it has no image for linux/" + String.join(" or linux/", wanted) + "; "
@@ -111,17 +116,8 @@ public final class Registries implements ImageConfig.Source {
         return configs.values().iterator().next();
     }
 
-    /** Jib's own model of the configuration has no stop signal. */
-    private static ImageConfig config(RegistryClient client, ManifestTemplate manifest, String digest)
-            throws IOException {
-        BuildableManifestTemplate.ContentDescriptorTemplate blob = manifest instanceof BuildableManifestTemplate image
-                ? image.getContainerConfiguration()
-                : null;
-        if (blob == null || blob.getDigest() == null || blob.getSize() > LARGEST_CONFIG) {
-            throw new IOException("its manifest is not that of an OCI or Docker schema 2 image");
-        }
-        JsonNode config = JSON.readTree(Blobs.writeToByteArray(client.pullBlob(blob.getDigest(), _ -> {}, _ -> {})))
-                .path("config");
+    private static ImageConfig config(JsonNode image, String digest) {
+        JsonNode config = image.path("config");
         return new ImageConfig(digest, words(config.path("Entrypoint")), words(config.path("Cmd")),
                 config.path("StopSignal").asText(""));
     }
@@ -150,31 +146,22 @@ public final class Registries implements ImageConfig.Source {
         }
     }
 
-    private Optional<Credential> credential(String host) throws IOException {
-        for (Path file : settings.credentialFiles()) {
-            try {
-                Optional<Credential> found = DockerConfigCredentialRetriever.create(host, file)
-                        .retrieve(Registries::debug);
-                if (found.isPresent()) {
-                    return found;
-                }
-            } catch (JsonProcessingException | IllegalArgumentException | IndexOutOfBoundsException _) {
-                // The parser's message would quote the file.
-                throw new IOException(file + " is not a valid Docker config.json");
-            }
-        }
-        return Optional.empty();
+    private String rateLimited(String host) {
+        return "its rate limit is exceeded (HTTP 429); try again "
+                + limits.blockedUntil(host).map(at -> "after " + at).orElse("later");
     }
 
     private String explain(Exception failure, boolean hasCredential) {
-        List<Throwable> causes = Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause).toList();
+        List<Throwable> causes = causes(failure).toList();
         Throwable root = causes.getLast();
         String message = Objects.requireNonNullElse(root.getMessage(), root.toString()).lines().findFirst().orElse("");
         if (causes.stream().anyMatch(SSLException.class::isInstance)) {
             return "TLS failed (" + message + "); " + remedies.tls;
         }
-        int status = causes.stream().filter(ResponseException.class::isInstance)
-                .mapToInt(cause -> ((ResponseException) cause).getStatusCode()).findFirst().orElse(0);
+        int status = response(failure).map(ResponseException::getStatusCode).orElse(0);
+        if (status == PROXY_AUTHENTICATION_REQUIRED) {
+            return "the proxy asks for credentials, or rejects them; give them in its URL, as http://USER:PASSWORD@HOST:PORT";
+        }
         if (failure instanceof RegistryUnauthorizedException
                 || (failure instanceof RegistryAuthenticationFailedException && status / 100 == 4)) {
             return (hasCredential ? "it rejects the credentials" : "it asks for credentials")
@@ -188,6 +175,22 @@ public final class Registries implements ImageConfig.Source {
             return status == 404 ? "it has no such image" : "it responded with HTTP " + status;
         }
         return root instanceof UnknownHostException ? "the host is unknown" : message;
+    }
+
+    private static Optional<ResponseException> response(Exception failure) {
+        return causes(failure).filter(ResponseException.class::isInstance).map(ResponseException.class::cast)
+                .findFirst();
+    }
+
+    private static Stream<Throwable> causes(Exception failure) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause);
+    }
+
+    /** Docker Hub's official images are under {@code library/}, which Jib adds only to a name without a registry. */
+    private static String repository(ImageReference name) {
+        return canonical(name.getRegistry()).equals(DOCKER_HUB) && !name.getRepository().contains("/")
+                ? "library/" + name.getRepository()
+                : name.getRepository();
     }
 
     private static ImageReference parse(String image) throws IOException {

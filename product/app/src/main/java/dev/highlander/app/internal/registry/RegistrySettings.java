@@ -18,9 +18,16 @@ import java.util.Set;
  * @param certificateFolder laid out as {@code /etc/docker/certs.d}
  * @param mirrors by registry, what is asked in its place: a host, and optionally a path
  * @param plainHttp the registries that may be asked without TLS, as those on loopback are
+ * @param proxies for a scheme that has none, Java's system properties apply
  */
 public record RegistrySettings(Optional<Set<String>> allowed, List<Path> credentialFiles, List<Path> caFiles,
-        Optional<Path> certificateFolder, Map<String, String> mirrors, Set<String> plainHttp) {
+        Optional<Path> certificateFolder, Map<String, String> mirrors, Set<String> plainHttp, Proxies proxies) {
+    /** Without proxy variables. */
+    public RegistrySettings(Optional<Set<String>> allowed, List<Path> credentialFiles, List<Path> caFiles,
+            Optional<Path> certificateFolder, Map<String, String> mirrors, Set<String> plainHttp) {
+        this(allowed, credentialFiles, caFiles, certificateFolder, mirrors, plainHttp, Proxies.NONE);
+    }
+
     /**
      * Reads mirrors that are written as {@code REGISTRY=MIRROR}.
      *

@@ -35,7 +35,8 @@ record LocalRegistry(Process process, String host) implements AutoCloseable {
     static LocalRegistry open(Path folder) throws Exception {
         assertThat(new ProcessBuilder("openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256",
                 "-nodes",
-                "-subj", "/CN=registry", "-addext", "subjectAltName=IP:127.0.0.1", "-keyout", "tls.key", "-out",
+                "-subj", "/CN=registry", "-addext", "subjectAltName=IP:127.0.0.1,DNS:registry.test", "-keyout",
+                "tls.key", "-out",
                 "tls.crt")
                 .directory(folder.toFile()).start().waitFor()).isZero();
         return start(folder, "", "");
@@ -70,12 +71,23 @@ record LocalRegistry(Process process, String host) implements AutoCloseable {
     String pushIndex(String repository, String tag, Map<String, String> configs) throws Exception {
         List<String> entries = new ArrayList<>();
         for (Map.Entry<String, String> each : configs.entrySet()) {
-            entries.add("{" + descriptor(MANIFEST, image(repository, each.getKey(), each.getKey(), each.getValue()))
-                    + ", \"platform\": {\"os\": \"linux\", \"architecture\": \"" + each.getKey() + "\"}}");
+            entries.add(withPlatform(imageEntry(repository, each.getKey(), each.getValue()), each.getKey()));
         }
-        String index = "{\"schemaVersion\": 2, \"mediaType\": \"" + INDEX + "\", \"manifests\": " + entries + "}";
-        send("PUT", "http://" + host + "/v2/" + repository + "/manifests/" + tag, INDEX, index);
-        return digest(index);
+        return digest(index(repository, tag, entries));
+    }
+
+    /** Pushes an image, and returns an entry for an index, without a platform. */
+    String imageEntry(String repository, String architecture, String config) throws Exception {
+        return "{" + descriptor(MANIFEST, image(repository, architecture, architecture, config)) + "}";
+    }
+
+    /** Pushes an index, and returns an entry for another, without a platform. */
+    String indexEntry(String repository, String tag, String... entries) throws Exception {
+        return "{" + descriptor(INDEX, index(repository, tag, List.of(entries))) + "}";
+    }
+
+    static String withPlatform(String entry, String architecture) {
+        return "{\"platform\": {\"os\": \"linux\", \"architecture\": \"" + architecture + "\"}, " + entry.substring(1);
     }
 
     @Override
@@ -94,6 +106,12 @@ record LocalRegistry(Process process, String host) implements AutoCloseable {
         return new LocalRegistry(process, await().until(
                 () -> LISTENING.matcher(Files.readString(log)).results().map(match -> match.group(1)).findFirst(),
                 Optional::isPresent).orElseThrow());
+    }
+
+    private String index(String repository, String tag, List<String> entries) throws Exception {
+        String index = "{\"schemaVersion\": 2, \"mediaType\": \"" + INDEX + "\", \"manifests\": " + entries + "}";
+        send("PUT", "http://" + host + "/v2/" + repository + "/manifests/" + tag, INDEX, index);
+        return index;
     }
 
     private String image(String repository, String tag, String architecture, String config) throws Exception {

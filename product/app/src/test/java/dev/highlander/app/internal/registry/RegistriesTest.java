@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import dev.highlander.testsupport.Tools;
@@ -13,16 +15,22 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Against Debian's {@code docker-registry} on loopback. */
 @SuppressWarnings("NullAway.Init") // set before the first test
@@ -134,6 +142,157 @@ class RegistriesTest {
         assertThatThrownBy(() -> registries.read(open.host() + "/team/web:1", Optional.empty()))
                 .hasMessageContaining("not among the allowed");
         assertThatThrownBy(() -> read("localhost:1/web:1")).hasMessageContaining("Connection refused");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"postgres", "docker.io/postgres", "index.docker.io/postgres", "docker.io/library/postgres"})
+    void everySpellingOfAnOfficialImageIsTheSameImage(String name) throws Exception {
+        String official = open.pushImage("library/postgres", "18", "amd64", SERVER);
+        assertThat(mirrored("docker.io", open.host()).read(name + ":18", Optional.empty()).digest())
+                .isEqualTo(official);
+    }
+
+    @Test
+    void aRepositoryGetsTheLoginOfItsOwnPath() throws Exception {
+        try (LocalRegistry closed = LocalRegistry.withTlsAndPassword(folder)) {
+            String image = closed.host() + "/team/web:1";
+            List<Path> ca = List.of(folder.resolve("tls.crt"));
+            List<Path> foreign = login(closed.host() + "/other", BASIC);
+            assertThatThrownBy(() -> registries(foreign, ca).read(image, Optional.empty()))
+                    .hasMessageContaining("asks for credentials");
+            assertThat(registries(login(closed.host() + "/team", BASIC), ca).read(image, Optional.empty()).digest())
+                    .isEqualTo(digest);
+        }
+    }
+
+    @Test
+    void httpsGoesThroughItsProxy() throws Exception {
+        try (LocalRegistry closed = LocalRegistry.withTlsAndPassword(folder);
+                LocalProxy proxy = new LocalProxy(closed)) {
+            assertThat(readThrough(Map.of("HTTPS_PROXY", "http://me:p%40ss@" + proxy.host()), Set.of()).digest())
+                    .isEqualTo(digest);
+            assertThat(proxy.requests).containsOnly("CONNECT registry.test:443 HTTP/1.1");
+
+            assertThatThrownBy(() -> readThrough(Map.of("https_proxy", "me:guess@" + proxy.host()), Set.of()))
+                    .hasMessageContainingAll("through the proxy " + proxy.host(), "the proxy asks for credentials")
+                    .hasMessageNotContaining("guess");
+        }
+    }
+
+    @Test
+    void plainHttpGoesThroughItsProxy() throws Exception {
+        try (LocalProxy first = new LocalProxy(open); LocalProxy second = new LocalProxy(open)) {
+            assertThat(readThrough(Map.of("HTTPS_PROXY", "me:p%40ss@" + first.host(), "HTTP_PROXY",
+                    "me:p%40ss@" + second.host()), Set.of("registry.test")).digest()).isEqualTo(digest);
+            assertThat(second.requests).contains("GET http://registry.test/v2/team/web/manifests/1 HTTP/1.1");
+        }
+    }
+
+    @Test
+    void indexesMayBeNestedAndEntriesNeedNoPlatform() throws Exception {
+        String arm = open.imageEntry("nested", "arm64", "{\"Entrypoint\": [\"/arm\"]}");
+        String amd = open.imageEntry("nested", "amd64", SERVER);
+        String named = LocalRegistry.withPlatform(open.imageEntry("nested", "amd64", "{\"Entrypoint\": [\"/named\"]}"),
+                "amd64");
+        String outer = open.indexEntry("nested", "outer", open.indexEntry("nested", "inner", arm, amd));
+        open.indexEntry("nested", "mixed", amd, named);
+        Registries registries = registries(List.of(), List.of());
+        String image = open.host() + "/nested:";
+
+        ImageConfig config = registries.read(image + "outer", Optional.of("amd64"));
+        assertThat(config.entrypoint()).containsExactly("/start");
+        assertThat(outer).contains(config.digest());
+        assertThat(registries.read(image + "outer", Optional.of("arm64")).entrypoint()).containsExactly("/arm");
+        assertThatThrownBy(() -> registries.read(image + "outer", Optional.of("s390x")))
+                .hasMessageContaining("no image for linux/s390x");
+        assertThat(read(image + "mixed").entrypoint()).containsExactly("/named");
+    }
+
+    @Test
+    void aMirrorCannotSwapTheImageOfAnIndex() throws Exception {
+        open.pushIndex("swapped", "1", Map.of("amd64", SERVER));
+        open.pushImage("swapped", "other", "amd64", "{\"Entrypoint\": [\"/other\"]}");
+        HttpsServer front = front(exchange -> redirect(exchange,
+                exchange.getRequestURI().getPath().replaceFirst("manifests/sha256:.*", "manifests/other")));
+        try {
+            assertThatThrownBy(() -> registries(List.of(), List.of(folder.resolve("tls.crt")))
+                    .read(host(front) + "/swapped:1", Optional.empty())).hasMessageContaining("instead of sha256:");
+        } finally {
+            front.stop(0);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            /token | 120                           | 120   | after 2027-03-01T12:02:00Z
+            /v2/   | Mon, 01 Mar 2027 12:02:00 GMT | 120   | after 2027-03-01T12:02:00Z
+            /v2/   | 999999999                     | 21600 | after 2027-03-01T18:00:00Z
+            /v2/   | soon                          | 0     | later
+            """)
+    void aRateLimitIsReportedAndWaitedOut(String limited, String retryAfter, long seconds, String when)
+            throws Exception {
+        Instant start = Instant.parse("2027-03-01T12:00:00Z");
+        AtomicLong elapsed = new AtomicLong();
+        AtomicBoolean throttles = new AtomicBoolean(true);
+        HttpsServer front = front(exchange -> {
+            String path = exchange.getRequestURI().getPath();
+            if (!throttles.get()) {
+                redirect(exchange, path);
+                return;
+            }
+            exchange.getResponseHeaders().add("Retry-After", retryAfter);
+            exchange.getResponseHeaders().add("WWW-Authenticate", "Bearer realm=\"https://127.0.0.1:"
+                    + exchange.getLocalAddress().getPort() + "/token\",service=\"test\"");
+            exchange.sendResponseHeaders(path.startsWith(limited) ? 429 : 401, -1);
+            exchange.close();
+        });
+        try {
+            Registries registries = new Registries(new RegistrySettings(Optional.empty(), List.of(),
+                    List.of(folder.resolve("tls.crt")), Optional.empty(), Map.of(), Set.of()), REMEDIES,
+                    () -> start.plusSeconds(elapsed.get()));
+            String image = host(front) + "/team/web:1";
+            assertThatThrownBy(() -> registries.read(image, Optional.empty()))
+                    .hasMessage(host(front) + ": its rate limit is exceeded (HTTP 429); try again " + when);
+
+            throttles.set(false);
+            if (seconds > 0) {
+                elapsed.set(seconds - 1);
+                assertThatThrownBy(() -> registries.read(image, Optional.empty())).hasMessageEndingWith(when);
+            }
+            elapsed.set(seconds);
+            assertThat(registries.read(image, Optional.empty()).digest()).isEqualTo(digest);
+        } finally {
+            front.stop(0);
+        }
+    }
+
+    private static HttpsServer front(HttpHandler handler) throws Exception {
+        HttpsServer front = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        front.setHttpsConfigurator(new HttpsConfigurator(LocalRegistry.serverTls(folder)));
+        front.createContext("/", handler);
+        front.start();
+        return front;
+    }
+
+    private static String host(HttpsServer front) {
+        return "127.0.0.1:" + front.getAddress().getPort();
+    }
+
+    private static void redirect(HttpExchange exchange, String path) throws IOException {
+        exchange.getResponseHeaders().add("Location", "http://" + open.host() + path);
+        exchange.sendResponseHeaders(307, -1);
+        exchange.close();
+    }
+
+    private static ImageConfig readThrough(Map<String, String> environment, Set<String> plainHttp) throws IOException {
+        return new Registries(new RegistrySettings(Optional.empty(), login("registry.test", BASIC),
+                List.of(folder.resolve("tls.crt")), Optional.empty(), Map.of(), plainHttp, new Proxies(environment)),
+                REMEDIES).read("registry.test/team/web:1", Optional.empty());
+    }
+
+    private static Registries mirrored(String registry, String mirror) {
+        return new Registries(new RegistrySettings(Optional.empty(), List.of(), List.of(), Optional.empty(),
+                Map.of(registry, mirror), Set.of()), REMEDIES);
     }
 
     private static List<Path> login(String host, String auth) throws IOException {
