@@ -5,23 +5,29 @@ import dev.highlander.guard.lease.KubernetesApi.Response;
 import dev.highlander.ownership.time.TimeSource;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The tokens of the agent's ServiceAccount. Thread-safe.
  *
- * <p>The token in its Secret is never reissued, so it dies with the key that signed it. The agent therefore requests short-lived tokens, with whichever
- * credential still works: its last token, the Secret's, or the token of the pod's own account, which the kubelet keeps current. Without the right to
- * request any, it uses the Secret's.
+ * <ol>
+ * <li>It starts with the token in the account's Secret. A pod need not have that Secret, and a cluster need not fill it; then it requests a token first.
+ * <li>The Secret's token is never reissued, so it dies with the key that signed it. The agent therefore keeps requesting short-lived tokens.
+ * <li>It requests them with the token of the pod's own account, which the kubelet keeps current and which dies with the pod.
+ * <li>If that account may not, it requests them with a token of its own, and bound to the Secret. Deleting the Secret then revokes them all.
+ * <li>Without the right to request any, it uses the Secret's.
+ * </ol>
  */
 public final class AgentTokens {
     private static final Duration LIFETIME = Duration.ofHours(1);
     private static final Duration REFRESH = Duration.ofMinutes(5);
+    private static final Set<Integer> DENIED = Set.of(401, 403, 404);
 
     private final Path secretToken;
     private final Path podToken;
@@ -36,11 +42,7 @@ public final class AgentTokens {
         Response post(String token, String path, String body) throws IOException;
     }
 
-    /**
-     * Starts with the Secret's token.
-     *
-     * @param podToken need not exist
-     */
+    /** Neither file need exist, and either may appear later. */
     public AgentTokens(Path secretToken, Path podToken, String namespace, String account, TimeSource time) {
         this.secretToken = secretToken;
         this.podToken = podToken;
@@ -50,9 +52,21 @@ public final class AgentTokens {
         this.dueAt = time.nanos();
     }
 
-    String current() throws IOException {
-        Optional<String> token = requested;
-        return token.isPresent() ? token.get() : read(secretToken);
+    /**
+     * The token for a request.
+     *
+     * @throws IOException if there is none, and none can be requested
+     */
+    String current(Poster api) throws IOException {
+        Optional<String> token = held();
+        if (token.isEmpty()) {
+            Optional<Response> response = requestAsPod(api);
+            token = held();
+            if (token.isEmpty()) {
+                throw noToken(response);
+            }
+        }
+        return token.get();
     }
 
     /** Requests a new token if one is due. */
@@ -61,7 +75,14 @@ public final class AgentTokens {
             return;
         }
         dueAt = time.nanos() + REFRESH.toNanos();
-        Response response = request(current(), api);
+        Optional<Response> asPod = requestAsPod(api);
+        if (isIssued(asPod)) {
+            return;
+        }
+        if (read(secretToken).isEmpty()) {
+            throw noToken(asPod);
+        }
+        Response response = request(current(api), true, api);
         // Manifests of version 0.2.0 do not grant the right.
         if (response.status() != 403) {
             String _ = response.succeeded();
@@ -69,36 +90,53 @@ public final class AgentTokens {
     }
 
     /**
-     * Replaces a token that the API server has rejected.
+     * Replaces a token that the API server has rejected, so that {@link #current} has another to try.
      *
-     * @return whether there is another to try
      * @throws IOException if no credential is left
      */
-    boolean replace(String rejected, Poster api) throws IOException {
-        if (!current().equals(rejected)) {
-            return true;
+    void replace(String rejected, Poster api) throws IOException {
+        if (!held().equals(Optional.of(rejected))) {
+            return;
         }
-        List<String> others = new ArrayList<>(List.of(read(secretToken)));
-        if (Files.exists(podToken)) {
-            others.add(read(podToken));
+        Optional<Response> asPod = requestAsPod(api);
+        // Another thread may have replaced it meanwhile.
+        if (isIssued(asPod) || !held().equals(Optional.of(rejected))) {
+            return;
         }
-        others.remove(rejected);
-        for (String other : others) {
-            if (request(other, api).status() / 100 == 2) {
-                return true;
-            }
+        if (asPod.isPresent() && !DENIED.contains(asPod.get().status())) {
+            String _ = asPod.get().succeeded();
         }
-        if (requested.isPresent()) {
-            requested = Optional.empty();
-            return true;
+        requested = Optional.empty();
+        Optional<String> secret = read(secretToken);
+        if (secret.isEmpty()) {
+            throw noToken(asPod);
         }
-        throw new IOException("the API server rejects the agent's token (401), and issues no other. If the cluster's"
-                + " signing key has changed, delete the Secret " + account + " and create it again");
+        if (secret.get().equals(rejected)) {
+            throw new IOException(
+                    "the API server rejects the agent's token (401), and issues no other. If the cluster's"
+                            + " signing key has changed, delete the Secret " + account + " and create it again");
+        }
+        dueAt = time.nanos();
     }
 
-    private Response request(String token, Poster api) throws IOException {
-        Response response = api.post(token, requestPath, Json.write(Map.of("apiVersion", "authentication.k8s.io/v1",
-                "kind", "TokenRequest", "spec", Map.of("expirationSeconds", LIFETIME.toSeconds()))));
+    private Optional<String> held() throws IOException {
+        Optional<String> token = requested;
+        return token.isPresent() ? token : read(secretToken);
+    }
+
+    /** Empty if the pod has no token. Kubernetes binds a token only to a pod of the same account, so this one is bound to nothing. */
+    private Optional<Response> requestAsPod(Poster api) throws IOException {
+        Optional<String> token = read(podToken);
+        return token.isEmpty() ? Optional.empty() : Optional.of(request(token.get(), false, api));
+    }
+
+    private Response request(String token, boolean boundToSecret, Poster api) throws IOException {
+        Map<String, Object> spec = new HashMap<>(Map.of("expirationSeconds", LIFETIME.toSeconds()));
+        if (boundToSecret) {
+            spec.put("boundObjectRef", Map.of("apiVersion", "v1", "kind", "Secret", "name", account));
+        }
+        Response response = api.post(token, requestPath,
+                Json.write(Map.of("apiVersion", "authentication.k8s.io/v1", "kind", "TokenRequest", "spec", spec)));
         if (response.status() / 100 == 2) {
             requested = Optional.ofNullable(Json.flatten(response.body(), "status").get("/token"));
             dueAt = time.nanos() + REFRESH.toNanos();
@@ -106,7 +144,36 @@ public final class AgentTokens {
         return response;
     }
 
-    private static String read(Path file) throws IOException {
-        return Files.readString(file).strip();
+    private static boolean isIssued(Optional<Response> response) {
+        return response.filter(given -> given.status() / 100 == 2).isPresent();
+    }
+
+    /** An API server that is overloaded or failing needs no remedy, and its {@code Retry-After} must reach the caller. */
+    private IOException noToken(Optional<Response> asPod) {
+        String reason = podToken + " is missing";
+        try {
+            if (asPod.isPresent()) {
+                String _ = asPod.get().succeeded();
+                reason = "the response has no token";
+            }
+        } catch (IOException e) {
+            if (!DENIED.contains(asPod.orElseThrow().status())) {
+                return e;
+            }
+            reason = String.valueOf(e.getMessage());
+        }
+        return new IOException("the agent has no Secret with a token of the ServiceAccount " + account
+                + ", and its pod cannot request one (" + reason + "). Apply the ServiceAccount, Role and RoleBinding of"
+                + " that name, and let the pod's account create its serviceaccounts/token; see \"Credentials\" in"
+                + " docs/guard-operations.md");
+    }
+
+    /** Empty for a file that is missing or blank. */
+    private static Optional<String> read(Path file) throws IOException {
+        try {
+            return Optional.of(Files.readString(file).strip()).filter(token -> !token.isEmpty());
+        } catch (NoSuchFileException _) {
+            return Optional.empty();
+        }
     }
 }

@@ -88,13 +88,13 @@ public final class InClusterApi implements KubernetesApi {
 
     /** Requests a new token if one is due. */
     public void refreshToken() throws IOException {
-        tokens.refresh((token, path, body) -> exchange(token, "POST", path, body, timeout));
+        tokens.refresh(this::post);
     }
 
     /** Follows a watch for a minute, or until it breaks. */
     public void watch(String path, Lines lines) throws IOException {
         CompletableFuture<HttpResponse<InputStream>> sent = client.http.sendAsync(
-                request(tokens.current(), path + "&timeoutSeconds=" + WATCH.toSeconds()).build(),
+                request(tokens.current(this::post), path + "&timeoutSeconds=" + WATCH.toSeconds()).build(),
                 HttpResponse.BodyHandlers.ofInputStream());
         // A watch is not urgent, and giving up on a slow server would cost it another handshake.
         if (!completes(sent, WATCH)) {
@@ -131,13 +131,19 @@ public final class InClusterApi implements KubernetesApi {
 
     private Response send(String method, String path, String body, Duration limit) throws IOException {
         long start = time.nanos();
-        String token = tokens.current();
-        Response response = exchange(token, method, path, body, limit);
-        if (response.status() == 401 && tokens.replace(token, (other, tokenPath, tokenRequest) -> exchange(other,
-                "POST", tokenPath, tokenRequest, limit.minus(time.since(start))))) {
-            return exchange(tokens.current(), method, path, body, limit.minus(time.since(start)));
+        AgentTokens.Poster inTime = (other, tokenPath, tokenRequest) -> exchange(other, "POST", tokenPath, tokenRequest,
+                limit.minus(time.since(start)));
+        String token = tokens.current(inTime);
+        Response response = exchange(token, method, path, body, limit.minus(time.since(start)));
+        if (response.status() == 401) {
+            tokens.replace(token, inTime);
+            return exchange(tokens.current(inTime), method, path, body, limit.minus(time.since(start)));
         }
         return response;
+    }
+
+    private Response post(String token, String path, String body) throws IOException {
+        return exchange(token, "POST", path, body, timeout);
     }
 
     private Response exchange(String token, String method, String path, String body, Duration limit)

@@ -135,6 +135,16 @@ class InClusterApiTest {
     }
 
     @Test
+    void withoutASecretATokenIsRequestedBeforeTheFirstRequestOrWatch() throws IOException {
+        Files.move(Files.writeString(folder.resolve("secret"), "old/pod"), folder.resolve("pod"));
+        assertThat(api.send("GET", "/", "").status()).isEqualTo(200);
+        api.close();
+        api = connect(LONG);
+        api.watch("/?watch=true", line -> assertThat(line).isNotEmpty());
+        assertThat(tokensSeen).containsExactly("old/pod", "old/requested", "old/pod", "old/requested");
+    }
+
+    @Test
     void withoutTheRightToRequestTokensTheSecretIsUsed() throws IOException {
         mayRequestTokens = false;
         api.refreshToken();
