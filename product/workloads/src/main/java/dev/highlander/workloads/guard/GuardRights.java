@@ -18,10 +18,12 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The objects that let an agent reach its Lease. The agent has an account of its own, whose token only its container mounts, so that the pod keeps the
- * account it had and the program gets no right to the Lease.
+ * account it had. The pod's account may request the agent's tokens where that is safe; the policies of {@code deploy/guard} confine that to the
+ * workload's own pods.
  */
 public final class GuardRights {
     /** Helm, Argo CD and Flux then leave an object when its release is removed. */
@@ -50,6 +52,8 @@ public final class GuardRights {
     /**
      * The rights of a pod that no controller manages. They outlast their release, because the agent needs them until the program has stopped.
      *
+     * <p>Without ready standbys they are a ServiceAccount, one Role and one RoleBinding, which also binds the pod's account. There is no Secret.
+     *
      * <p>Pod names are not known in advance, so an agent that labels the holder may patch every pod, unless an admission policy confines it. Only if it is
      * confined may the pod's own account request its tokens.
      *
@@ -58,9 +62,16 @@ public final class GuardRights {
     public static List<HasMetadata> forManifest(GuardSettings settings, PodSpec pod, boolean policyInstalled,
             ObjectMeta common) {
         ObjectMeta kept = new ObjectMetaBuilder(common).addToAnnotations(new TreeMap<>(KEPT)).build();
-        return Stream.concat(of(settings, 1, kept).stream(), forTokens(settings.name(),
-                Optional.of(accountOf(pod)).filter(_ -> policyInstalled || !settings.readyStandbys()), kept).stream())
-                .toList();
+        if (settings.readyStandbys()) {
+            return Stream.concat(of(settings, 1, kept).stream(), forTokens(settings.name(),
+                    Optional.of(accountOf(pod)).filter(_ -> policyInstalled), kept).stream()).toList();
+        }
+        ObjectMeta metadata = new ObjectMetaBuilder(kept).withName(settings.name()).build();
+        return List.of(new ServiceAccountBuilder().withMetadata(metadata).build(),
+                new RoleBuilder().withMetadata(metadata)
+                        .withRules(leaseRule(settings, 1), podRule(false), tokenRule(settings.name())).build(),
+                // A subject without a namespace is in that of its binding.
+                binding(metadata, settings.name(), List.of(settings.name(), accountOf(pod)), null));
     }
 
     /** The same for a cluster that may lack the policy. */
@@ -70,10 +81,25 @@ public final class GuardRights {
 
     /** A Role and its binding that let an agent request short-lived tokens with its own token, and with one of its pod's account if that is given. */
     public static List<HasMetadata> forTokens(String account, Optional<String> podAccount, ObjectMeta common) {
-        return grant(account + ":tokens",
-                new PolicyRuleBuilder().withApiGroups("").withResources("serviceaccounts/token")
-                        .withResourceNames(account).withVerbs("create").build(),
+        return grant(account + ":tokens", tokenRule(account),
                 Stream.concat(Stream.of(account), podAccount.stream()).toList(), common);
+    }
+
+    /**
+     * A Role and its binding that let a pod's account request the agent's tokens, for a controller that may update Roles but not bindings. So each account
+     * has a binding of its own.
+     *
+     * @param podAccount if empty, there is only the Role, without rules, which revokes the right from all accounts
+     */
+    public static List<HasMetadata> forPodTokens(String account, Optional<String> podAccount, ObjectMeta common) {
+        String name = account + ":pod-tokens";
+        RoleBuilder role = new RoleBuilder().withMetadata(new ObjectMetaBuilder(common).withName(name).build());
+        if (podAccount.isEmpty()) {
+            return List.of(role.build());
+        }
+        return List.of(role.withRules(tokenRule(account)).build(),
+                binding(new ObjectMetaBuilder(common).withName(name + ":" + podAccount.get()).build(), name,
+                        List.of(podAccount.get()), common.getNamespace()));
     }
 
     /** A Role and its binding that let an agent move the holder's label among these pods, of which there is at least one. */
@@ -96,28 +122,42 @@ public final class GuardRights {
                 new SecretBuilder().withMetadata(metadata).editMetadata()
                         .addToAnnotations("kubernetes.io/service-account.name", settings.name()).endMetadata()
                         .withType("kubernetes.io/service-account-token").build(),
-                new RoleBuilder().withMetadata(metadata)
-                        .addNewRule().withApiGroups("coordination.k8s.io").withResources("leases")
-                        .withResourceNames(leases(settings, ordinals).stream()
-                                .flatMap(lease -> Stream.of(lease, PodLayout.markerName(lease))).toList())
-                        .withVerbs("get", "watch", "create", "update", "patch").endRule()
-                        // Pods have generated names. The agent reads its own and those of its peers.
-                        .addNewRule().withApiGroups("").withResources("pods")
-                        .withVerbs(patchesPods ? List.of("get", "patch") : List.of("get")).endRule()
+                new RoleBuilder().withMetadata(metadata).withRules(leaseRule(settings, ordinals), podRule(patchesPods))
                         .build(),
-                new RoleBindingBuilder().withMetadata(metadata)
-                        .withNewRoleRef("rbac.authorization.k8s.io", "Role", settings.name())
-                        .addNewSubject().withKind("ServiceAccount").withName(settings.name())
-                        .withNamespace(common.getNamespace()).endSubject().build());
+                binding(metadata, settings.name(), List.of(settings.name()), common.getNamespace()));
+    }
+
+    private static PolicyRule leaseRule(GuardSettings settings, int ordinals) {
+        return new PolicyRuleBuilder().withApiGroups("coordination.k8s.io").withResources("leases")
+                .withResourceNames(leases(settings, ordinals).stream()
+                        .flatMap(lease -> Stream.of(lease, PodLayout.markerName(lease))).toList())
+                .withVerbs("get", "watch", "create", "update", "patch").build();
+    }
+
+    /** Pods have generated names. The agent reads its own and those of its peers. */
+    private static PolicyRule podRule(boolean patchesPods) {
+        return new PolicyRuleBuilder().withApiGroups("").withResources("pods")
+                .withVerbs(patchesPods ? List.of("get", "patch") : List.of("get")).build();
+    }
+
+    private static PolicyRule tokenRule(String account) {
+        return new PolicyRuleBuilder().withApiGroups("").withResources("serviceaccounts/token")
+                .withResourceNames(account).withVerbs("create").build();
     }
 
     private static List<HasMetadata> grant(String name, PolicyRule rule, List<String> accounts, ObjectMeta common) {
         ObjectMeta metadata = new ObjectMetaBuilder(common).withName(name).build();
         return List.of(new RoleBuilder().withMetadata(metadata).withRules(rule).build(),
-                new RoleBindingBuilder().withMetadata(metadata)
-                        .withNewRoleRef("rbac.authorization.k8s.io", "Role", name)
-                        .withSubjects(accounts.stream().map(account -> new SubjectBuilder().withKind("ServiceAccount")
-                                .withName(account).withNamespace(common.getNamespace()).build()).toList())
-                        .build());
+                binding(metadata, name, accounts, common.getNamespace()));
+    }
+
+    private static HasMetadata binding(ObjectMeta metadata, String role, List<String> accounts,
+            @Nullable String namespace) {
+        return new RoleBindingBuilder().withMetadata(metadata).withNewRoleRef("rbac.authorization.k8s.io", "Role", role)
+                .withSubjects(accounts.stream().distinct()
+                        .map(account -> new SubjectBuilder().withKind("ServiceAccount")
+                                .withName(account).withNamespace(namespace).build())
+                        .toList())
+                .build();
     }
 }
