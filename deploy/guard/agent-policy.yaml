@@ -59,6 +59,10 @@ spec:
       expression: request.name.split('.')[1]
     - name: prefix
       expression: request.name.substring(request.name.indexOf('.', 6) + 1) + '-'
+    # The standbys of an injected object NAME are the pods of NAME-standby.
+    - name: prefixes
+      expression: >-
+        variables.kind in ['deployment', 'statefulset'] ? [variables.prefix, variables.prefix + 'standby-'] : [variables.prefix]
     - name: generated
       expression: "'[bcdfghjklmnpqrstvwxz2456789]'"
     - name: random
@@ -72,8 +76,8 @@ spec:
         : variables.kind == 'cronjob' ? '[0-9]{8}-([0-9]+-)?' + variables.random
         : '([4-9bcdf]{5,9}|' + variables.generated + '{10})-' + variables.random
     # Kubernetes cuts a generated name to 58 characters before it appends the random ones.
-    - name: cutPrefix
-      expression: "size(variables.prefix) > 58 ? variables.prefix.substring(0, 58) : variables.prefix"
+    - name: cutPrefixes
+      expression: "variables.prefixes.map(prefix, size(prefix) > 58 ? prefix.substring(0, 58) : prefix)"
     - name: cutSuffix
       expression: >-
         variables.kind == 'cronjob' ? '[0-9]*(-[0-9]+-)?' + variables.random
@@ -83,9 +87,10 @@ spec:
     - expression: >-
         has(request.userInfo.extra) && 'authentication.kubernetes.io/pod-name' in request.userInfo.extra
         && request.userInfo.extra['authentication.kubernetes.io/pod-name'].exists(pod,
-        (pod.startsWith(variables.prefix) && pod.substring(size(variables.prefix)).matches('^' + variables.suffix + '$'))
-        || (size(pod) == 63 && pod.startsWith(variables.cutPrefix)
-        && pod.substring(size(variables.cutPrefix)).matches('^' + variables.cutSuffix + '$')))
+        variables.prefixes.exists(prefix,
+        pod.startsWith(prefix) && pod.substring(size(prefix)).matches('^' + variables.suffix + '$'))
+        || (size(pod) == 63 && variables.cutPrefixes.exists(prefix,
+        pod.startsWith(prefix) && pod.substring(size(prefix)).matches('^' + variables.cutSuffix + '$'))))
       message: only the pods of a guarded workload may request tokens of its agent
       reason: Forbidden
 ---
@@ -95,4 +100,79 @@ metadata:
   name: token.guard.highlander.plexobject.io
 spec:
   policyName: token.guard.highlander.plexobject.io
+  validationActions: ["Deny"]
+---
+# A token that is bound to nothing could renew itself without end. One that is bound to the agent's Secret ends with it.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: renewal.guard.highlander.plexobject.io
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    resourceRules:
+      - apiGroups: [""]
+        apiVersions: ["v1"]
+        operations: ["CREATE"]
+        resources: ["serviceaccounts/token"]
+  matchConditions:
+    - name: by-an-agent
+      expression: >-
+        request.userInfo.username.matches('^system:serviceaccount:[^:]+:guard[.](process|service|cronjob|persistent|deployment|statefulset)[.]')
+  validations:
+    - expression: >-
+        has(object.spec) && has(object.spec.boundObjectRef) && has(object.spec.boundObjectRef.kind) && has(object.spec.boundObjectRef.name)
+        && object.spec.boundObjectRef.kind == 'Secret'
+        && request.userInfo.username == 'system:serviceaccount:' + request.namespace + ':' + object.spec.boundObjectRef.name
+      message: a guard's agent may request only tokens that are bound to its Secret
+      reason: Forbidden
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: renewal.guard.highlander.plexobject.io
+spec:
+  policyName: renewal.guard.highlander.plexobject.io
+  validationActions: ["Deny"]
+---
+# The Role of an injected object is also bound to its pods' account, which other pods may share.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: lease.guard.highlander.plexobject.io
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    resourceRules:
+      - apiGroups: ["coordination.k8s.io"]
+        apiVersions: ["v1"]
+        operations: ["CREATE", "UPDATE", "DELETE"]
+        resources: ["leases"]
+  matchConditions:
+    - name: of-a-guard
+      expression: >-
+        has(request.name) && request.name.matches('^(witnessed[.])?guard[.](process|service|cronjob|persistent|deployment|statefulset)[.]')
+    - name: by-an-account-of-its-namespace
+      expression: request.userInfo.username.startsWith('system:serviceaccount:' + request.namespace + ':')
+  variables:
+    - name: account
+      expression: request.userInfo.username.split(':')[3]
+    - name: lease
+      expression: "request.name.startsWith('witnessed.') ? request.name.substring(size('witnessed.')) : request.name"
+  validations:
+    # A persistent set has a Lease for each ordinal.
+    - expression: >-
+        variables.lease == variables.account
+        || (variables.lease.startsWith(variables.account + '.') && variables.account.matches('^guard[.][a-z]+[.]')
+        && variables.lease.substring(size(variables.account)).matches('^[.][0-9]+$'))
+        || authorizer.group('coordination.k8s.io').resource('leases').namespace(request.namespace).check('update').allowed()
+      message: only its agent, or an account that may update all Leases of the namespace, may write a guard's Lease
+      reason: Forbidden
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: lease.guard.highlander.plexobject.io
+spec:
+  policyName: lease.guard.highlander.plexobject.io
   validationActions: ["Deny"]

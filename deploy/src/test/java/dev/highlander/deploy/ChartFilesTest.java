@@ -93,7 +93,8 @@ class ChartFilesTest {
 
             assertThat(release.manifest()).filteredOn(object -> object.getKind().equals("ValidatingAdmissionPolicy"))
                     .extracting(object -> object.getMetadata().getName().replace(".highlander.plexobject.io", ""))
-                    .containsExactlyInAnyOrder("epoch", "fence", "agent.guard", "token.guard");
+                    .containsExactlyInAnyOrder("epoch", "fence", "agent.guard", "token.guard", "renewal.guard",
+                            "lease.guard");
             assertThat(release.manifest()).extracting(GenericKubernetesResource::getKind).contains("FlowSchema",
                     "PriorityLevelConfiguration");
             assertThat(cluster.client().apiextensions().v1().customResourceDefinitions().list().getItems())

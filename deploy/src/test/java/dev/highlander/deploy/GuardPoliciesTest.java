@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.highlander.testkit.TestCluster;
 import io.fabric8.kubernetes.api.model.PodBuilder;
+import io.fabric8.kubernetes.api.model.SecretBuilder;
 import io.fabric8.kubernetes.api.model.ServiceAccountBuilder;
+import io.fabric8.kubernetes.api.model.coordination.v1.LeaseBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
@@ -18,6 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The objects of {@code deploy/guard} as the chart installs them on the embedded API server. {@code lab/e2e} tries them on Kubernetes. */
 @Tag("integration")
@@ -46,13 +49,13 @@ class GuardPoliciesTest {
             HelmRelease second = HelmRelease.install(shared, "second", "second", Map.of("tenant", "b"));
             first.upgrade(Map.of());
             second.upgrade(Map.of());
-            assertThat(guardKinds(first)).hasSize(6);
+            assertThat(guardKinds(first)).hasSize(10);
             assertThat(guardKinds(second)).isEmpty();
 
             first.uninstall();
             second.upgrade(Map.of());
 
-            assertThat(guardKinds(second)).hasSize(6);
+            assertThat(guardKinds(second)).hasSize(10);
         }
     }
 
@@ -93,6 +96,13 @@ class GuardPoliciesTest {
             deployment.db   | db-0                       | 403
             deployment.a.b  | a.b-7d4b9c6f58-x2k9q       | 201
             deployment.a.b  | a-b-7d4b9c6f58-x2k9q       | 403
+            deployment.db   | db-standby-7d4b9c6f58-x2k9q | 201
+            deployment.db   | db-standby-backup-7d4b9c6f58-x2k9q | 403
+            deployment.db   | db-backup-standby-7d4b9c6f58-x2k9q | 403
+            deployment.db   | db-standby-0               | 403
+            statefulset.db  | db-standby-0               | 201
+            statefulset.db  | db-backup-standby-0        | 403
+            service.db      | db-standby-7d4b9c6f58-x2k9q | 403
             service.db      | db-7d4b9c6f58-x2k9q        | 201
             statefulset.db  | db-12                      | 201
             statefulset.db  | db-backup-0                | 403
@@ -121,24 +131,105 @@ class GuardPoliciesTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {39, 45, 49, 52, 55})
+    void aStandbysNameThatKubernetesHasCutIsRecognised(int length) throws Exception {
+        String name = "a".repeat(length);
+        assertThat(requestToken("guard.deployment." + name, (name + "-standby-7d4b9c6f58-").substring(0, 58) + "x2k9q"))
+                .isEqualTo(201);
+    }
+
+    @Test
+    void anAgentGetsOnlyTokensThatAreBoundToItsSecret() throws Exception {
+        String account = "guard.deployment.renewed";
+        for (String name : List.of(account, "other")) {
+            cluster.client().secrets().inNamespace("default")
+                    .resource(new SecretBuilder().withNewMetadata().withName(name).endMetadata().build()).create();
+        }
+        String bound = "{\"boundObjectRef\":{\"apiVersion\":\"v1\",\"kind\":\"%s\",\"name\":\"%s\"}}";
+
+        assertThat(requestToken(account, account, "", bound.formatted("Secret", account)).code()).isEqualTo(201);
+        for (String spec : List.of("{}", bound.formatted("Secret", "other"), bound.formatted("Node", account))) {
+            HttpResponse<String> response = requestToken(account, account, "", spec);
+            assertThat(response.code()).isEqualTo(403);
+            assertThat(response.body()).contains("only tokens that are bound to its Secret");
+        }
+    }
+
+    @Test
+    void aGuardsLeaseIsWrittenOnlyByItsAgentAndByWhoeverMayWriteAllLeases() {
+        cluster.client().resourceList("""
+                apiVersion: rbac.authorization.k8s.io/v1
+                kind: Role
+                metadata: {name: some-leases, namespace: default}
+                rules:
+                  - apiGroups: [coordination.k8s.io]
+                    resources: [leases]
+                    resourceNames: [guard.persistent.db, witnessed.guard.persistent.db, guard.persistent.db.1,
+                      witnessed.guard.persistent.db.1, guard.persistent.db.backup, guard.rail]
+                    verbs: [create, update, patch]
+                ---
+                apiVersion: rbac.authorization.k8s.io/v1
+                kind: RoleBinding
+                metadata: {name: some-leases, namespace: default}
+                roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: some-leases}
+                subjects: [{kind: ServiceAccount, name: guard.persistent.db}, {kind: ServiceAccount, name: app}]
+                ---
+                apiVersion: rbac.authorization.k8s.io/v1
+                kind: Role
+                metadata: {name: all-leases, namespace: default}
+                rules: [{apiGroups: [coordination.k8s.io], resources: [leases], verbs: [create, update, patch]}]
+                ---
+                apiVersion: rbac.authorization.k8s.io/v1
+                kind: RoleBinding
+                metadata: {name: all-leases, namespace: default}
+                roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: all-leases}
+                subjects: [{kind: ServiceAccount, name: controller}]
+                """).create();
+        String denial = "may write a guard's Lease";
+
+        for (String lease : List.of("guard.persistent.db", "witnessed.guard.persistent.db", "guard.persistent.db.1",
+                "witnessed.guard.persistent.db.1")) {
+            assertThatThrownBy(() -> writeLease("app", lease)).as("creation").hasMessageContaining(denial);
+            writeLease("guard.persistent.db", lease);
+            assertThatThrownBy(() -> writeLease("app", lease)).as("update").hasMessageContaining(denial);
+            writeLease("controller", lease);
+        }
+        assertThatThrownBy(() -> writeLease("guard.persistent.db", "guard.persistent.db.backup"))
+                .hasMessageContaining(denial);
+        writeLease("app", "guard.rail");
+    }
+
+    private static void writeLease(String account, String name) {
+        cluster.client("system:serviceaccount:default:" + account).leases().inNamespace("default")
+                .resource(new LeaseBuilder().withNewMetadata().withName(name).endMetadata().withNewSpec()
+                        .withHolderIdentity(account).endSpec().build())
+                .forceConflicts().serverSideApply();
+    }
+
     /** As the account {@code default}, with a token that is bound to a pod. */
     private static int requestToken(String account, String pod) throws Exception {
-        KubernetesClient admin = cluster.client();
-        admin.serviceAccounts().inNamespace("default")
-                .resource(new ServiceAccountBuilder().withNewMetadata().withName(account).endMetadata().build())
-                .serverSideApply();
-        HttpResponse<String> response = admin.getHttpClient().sendAsync(admin.getHttpClient().newHttpRequestBuilder()
-                .uri(admin.getMasterUrl() + "api/v1/namespaces/default/serviceaccounts/" + account + "/token")
-                .header("Impersonate-User", "system:serviceaccount:default:default")
-                .header("Impersonate-Group", UNRESTRICTED)
-                .header("Impersonate-Extra-authentication.kubernetes.io%2Fpod-name", pod)
-                .post("application/json",
-                        "{\"apiVersion\":\"authentication.k8s.io/v1\",\"kind\":\"TokenRequest\",\"spec\":{}}")
-                .build(), String.class).get();
+        HttpResponse<String> response = requestToken("default", account, pod, "{}");
         if (!response.isSuccessful()) {
             assertThat(response.body()).contains("only the pods of a guarded workload");
         }
         return response.code();
+    }
+
+    private static HttpResponse<String> requestToken(String requester, String account, String pod, String spec)
+            throws Exception {
+        KubernetesClient admin = cluster.client();
+        admin.serviceAccounts().inNamespace("default")
+                .resource(new ServiceAccountBuilder().withNewMetadata().withName(account).endMetadata().build())
+                .serverSideApply();
+        return admin.getHttpClient().sendAsync(admin.getHttpClient().newHttpRequestBuilder()
+                .uri(admin.getMasterUrl() + "api/v1/namespaces/default/serviceaccounts/" + account + "/token")
+                .header("Impersonate-User", "system:serviceaccount:default:" + requester)
+                .header("Impersonate-Group", UNRESTRICTED)
+                .header("Impersonate-Extra-authentication.kubernetes.io%2Fpod-name", pod)
+                .post("application/json",
+                        "{\"apiVersion\":\"authentication.k8s.io/v1\",\"kind\":\"TokenRequest\",\"spec\":" + spec + "}")
+                .build(), String.class).get();
     }
 
     private static void createPod(String name, String agent) {

@@ -199,11 +199,15 @@ final class Cluster {
         return pod.getStatus().getContainerStatuses().stream().mapToInt(ContainerStatus::getRestartCount).sum();
     }
 
-    /** How many requests the guard's admission policies have denied since the API server started. */
+    /**
+     * How many requests the guard's admission policies have denied since the API server started. The renewal policy is left out, because it is meant to
+     * deny the unbound tokens that agents of 0.3.0 request.
+     */
     long guardPolicyDenials() {
         return kubectl("get --raw /metrics").lines()
                 .filter(line -> line.startsWith("apiserver_validating_admission_policy_check_total{")
-                        && line.contains("enforcement_action=\"deny\"") && line.contains(".guard.highlander."))
+                        && line.contains("enforcement_action=\"deny\"") && line.contains(".guard.highlander.")
+                        && !line.contains("renewal.guard."))
                 .mapToLong(line -> Long.parseLong(line.substring(line.lastIndexOf(' ') + 1))).sum();
     }
 

@@ -89,8 +89,25 @@ class GuardPolicyTest {
     }
 
     @Test
-    void anAgentRenewsItsOwnToken() {
-        assertThat(requestToken(token(AGENT), AGENT).status).isEqualTo(201);
+    void anAgentRenewsItsOwnTokenOnlyBoundToItsSecret() {
+        String bound = TOKEN_REQUEST.replace("{}",
+                "{\"boundObjectRef\":{\"apiVersion\":\"v1\",\"kind\":\"Secret\",\"name\":\"" + AGENT + "\"}}");
+
+        assertThat(send(token(AGENT), "POST", "serviceaccounts/" + AGENT + "/token", bound).status).isEqualTo(201);
+        assertDenied(requestToken(token(AGENT), AGENT), "only tokens that are bound to its Secret");
+    }
+
+    /** A CronJob has no standbys, so its pods' account is a subject of the Role for its Lease. */
+    @Test
+    void onlyTheAgentWritesItsLease() {
+        String agent = "guard.cronjob.report";
+        String path = "/apis/coordination.k8s.io/v1/namespaces/" + namespace.name() + "/leases/" + agent;
+        String lease = "{\"apiVersion\":\"coordination.k8s.io/v1\",\"kind\":\"Lease\",\"metadata\":{\"name\":\""
+                + agent + "\"}}";
+        String apply = path + "?fieldManager=test&dryRun=All";
+
+        assertDenied(send(podToken("report"), "PATCH", apply, "apply-patch+yaml", lease), "may write a guard's Lease");
+        assertThat(send(token(agent), "PATCH", apply, "apply-patch+yaml", lease).status).isIn(200, 201);
     }
 
     @ParameterizedTest
@@ -146,9 +163,13 @@ class GuardPolicyTest {
     }
 
     private Response send(String token, String method, String resource, String body) {
-        String output = curl(token, path(resource), "--request", method, "--data", body, "--write-out", "%{http_code}",
-                "--header",
-                "Content-Type: application/" + (method.equals("PATCH") ? "strategic-merge-patch+json" : "json"));
+        return send(token, method, path(resource), method.equals("PATCH") ? "strategic-merge-patch+json" : "json",
+                body);
+    }
+
+    private Response send(String token, String method, String path, String type, String body) {
+        String output = curl(token, path, "--request", method, "--data", body, "--write-out", "%{http_code}",
+                "--header", "Content-Type: application/" + type);
         int end = output.length() - 3;
         return new Response(Integer.parseInt(output.substring(end)), output.substring(0, end));
     }
