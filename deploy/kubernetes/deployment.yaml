@@ -80,6 +80,11 @@ rules:
   - apiGroups: [""]
     resources: ["nodes"]
     verbs: ["get"]
+  # Whether a policy confines the pods that may request an agent's tokens.
+  - apiGroups: ["admissionregistration.k8s.io"]
+    resources: ["validatingadmissionpolicybindings"]
+    resourceNames: ["token.guard.highlander.plexobject.io"]
+    verbs: ["get"]
   # The definitions of their custom resources, which they bring with them.
   - apiGroups: ["apiextensions.k8s.io"]
     resources: ["customresourcedefinitions"]

@@ -81,6 +81,11 @@ rules:
   - apiGroups: [""]
     resources: ["nodes"]
     verbs: ["get"]
+  # Whether a policy confines the pods that may request an agent's tokens.
+  - apiGroups: ["admissionregistration.k8s.io"]
+    resources: ["validatingadmissionpolicybindings"]
+    resourceNames: ["token.guard.highlander.plexobject.io"]
+    verbs: ["get"]
   # What it has to tell, and what the console shows.
   - apiGroups: [""]
     resources: ["events"]

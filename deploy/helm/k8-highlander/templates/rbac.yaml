@@ -45,6 +45,11 @@ rules:
   - apiGroups: [""]
     resources: ["nodes"]
     verbs: ["get"]
+  # Whether a policy confines the pods that may request an agent's tokens.
+  - apiGroups: ["admissionregistration.k8s.io"]
+    resources: ["validatingadmissionpolicybindings"]
+    resourceNames: ["token.guard.highlander.plexobject.io"]
+    verbs: ["get"]
   {{- if (.Values.guard).fencingDrivers }}
   # To detach the volumes of a guarded workload from a lost node.
   - apiGroups: [""]

@@ -1,5 +1,5 @@
 # Rendered by `kubectl kustomize` from files with this digest; with -Dhighlander.deploy=write the test does it anew.
-# 7e19ff8fd33373a42c5c01ffd9eeaa61267ab41c7718fa180082e1456d12c285
+# 13eeb9eab2b5ae063d7b09b9996aa29e59004778f856d79c485b72cb7f2f8511
 apiVersion: v1
 kind: Namespace
 metadata:
@@ -125,6 +125,14 @@ rules:
   - ""
   resources:
   - nodes
+  verbs:
+  - get
+- apiGroups:
+  - admissionregistration.k8s.io
+  resourceNames:
+  - token.guard.highlander.plexobject.io
+  resources:
+  - validatingadmissionpolicybindings
   verbs:
   - get
 - apiGroups:

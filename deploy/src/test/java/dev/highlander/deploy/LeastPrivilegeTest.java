@@ -62,6 +62,7 @@ class LeastPrivilegeTest {
             "create serviceaccounts", "create secrets", "create rbac.authorization.k8s.io/roles",
             "update rbac.authorization.k8s.io/roles", "create rbac.authorization.k8s.io/rolebindings",
             "delete secrets", "create serviceaccounts/token",
+            "get admissionregistration.k8s.io/validatingadmissionpolicybindings",
             "list networking.k8s.io/networkpolicies",
             // asked when an injected object gains or loses its guard
             "list apps/replicasets", "patch apps/replicasets/scale",

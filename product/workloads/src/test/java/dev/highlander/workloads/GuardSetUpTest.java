@@ -9,13 +9,17 @@ import dev.highlander.resources.custom.WorkloadRecord;
 import dev.highlander.workloads.guard.GuardedPod;
 import dev.highlander.workloads.report.PodFacts;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.authorization.v1.SubjectAccessReviewBuilder;
 import io.fabric8.kubernetes.api.model.rbac.PolicyRule;
 import io.fabric8.kubernetes.api.model.rbac.Role;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** What the leader does before and around a guarded pod. No agent runs. */
@@ -52,7 +56,7 @@ class GuardSetUpTest {
 
             assertThat(
                     cluster.all(Role.class).stream().filter(role -> role.getMetadata().getName().startsWith("guard."))
-                            .flatMap(role -> role.getRules().stream())
+                            .flatMap(role -> Stream.ofNullable(role.getRules()).flatMap(List::stream))
                             .filter(rule -> rule.getResources().contains("pods") && rule.getVerbs().contains("patch")))
                     .singleElement().extracting(PolicyRule::getResourceNames)
                     .isEqualTo(
@@ -116,6 +120,41 @@ class GuardSetUpTest {
             cluster.until("the Secret is new", () -> Optional.ofNullable(secret.get())
                     .filter(found -> !found.getMetadata().getUid().equals(first)).isPresent());
         }
+    }
+
+    @Test
+    void thePodsAccountMayRequestTheAgentsTokensWhereThatIsSafe() throws Exception {
+        try (WorkloadCluster cluster = new WorkloadCluster()) {
+            cluster.client
+                    .resource("---\n{apiVersion: v1, kind: ServiceAccount, metadata: {name: app, namespace: default}}")
+                    .create();
+            String single = RUN.formatted("a") + "replicas: 1, guard: {standbys: 0}";
+            cluster.apply(WorkloadKind.SERVICE, "web", single);
+            cluster.lead();
+            cluster.until("it is granted", () -> mayRequestTokens(cluster, "default"));
+            assertThat(mayRequestTokens(cluster, "app")).isFalse();
+
+            cluster.apply(WorkloadKind.SERVICE, "web",
+                    single + ", template: {spec: {serviceAccountName: app, containers: [{name: main}]}}");
+            await().until(() -> mayRequestTokens(cluster, "app"));
+
+            cluster.apply(WorkloadKind.SERVICE, "web", RUN.formatted("a") + "replicas: 1, guard: {standbys: 1}");
+            await().until(() -> !mayRequestTokens(cluster, "default") && !mayRequestTokens(cluster, "app"));
+
+            cluster.client.resourceList(Files.readString(Path.of("../../deploy/guard/agent-policy.yaml"))).create();
+            cluster.stopLeader();
+            cluster.lead();
+            await().until(() -> mayRequestTokens(cluster, "default"));
+        }
+    }
+
+    private static boolean mayRequestTokens(WorkloadCluster cluster, String account) {
+        return cluster.client.authorization().v1().subjectAccessReview()
+                .create(new SubjectAccessReviewBuilder().withNewSpec()
+                        .withUser("system:serviceaccount:default:" + account).withNewResourceAttributes()
+                        .withNamespace("default").withResource("serviceaccounts").withSubresource("token")
+                        .withName("guard.service.web").withVerb("create").endResourceAttributes().endSpec().build())
+                .getStatus().getAllowed();
     }
 
     private static List<Pod> running(WorkloadCluster cluster) {

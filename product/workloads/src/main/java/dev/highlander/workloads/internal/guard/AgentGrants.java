@@ -7,8 +7,11 @@ import dev.highlander.workloads.guard.GuardSettings;
 import dev.highlander.workloads.guard.GuardedPod;
 import dev.highlander.workloads.internal.LeaderContext;
 import dev.highlander.workloads.internal.apply.ApiErrors;
+import dev.highlander.workloads.internal.desired.Rendering;
 import dev.highlander.workloads.internal.snapshot.Snapshot;
+import dev.highlander.workloads.render.PodTemplates;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
+import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.rbac.Role;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.util.List;
@@ -23,14 +26,28 @@ final class AgentGrants {
     private static final Logger log = LoggerFactory.getLogger(AgentGrants.class);
     /** Pods that are gone stay listed for a while: an agent of version 0.2.0 expects 404, not 403, when it unlabels the previous holder. */
     private static final int RECENT_PODS = Guard.MOST_STANDBYS + 1;
+    private static final String TOKEN_POLICY = "/apis/admissionregistration.k8s.io/v1/validatingadmissionpolicybindings/"
+            + "token.guard.highlander.plexobject.io";
 
     private final LeaderContext leader;
     private final Map<WorkloadKey, List<String>> labelledPods;
+    private final Map<WorkloadKey, TokenClient> tokenClients;
     private volatile boolean toldOfTokens;
+
+    /** The account that one version of a workload's pods runs as, and whether their agents may patch pods. */
+    private record TokenClient(String fingerprint, String account, boolean readyStandbys) {
+        static TokenClient of(Snapshot snapshot, GuardSettings settings) {
+            Rendering rendering = snapshot.rendering().orElseThrow();
+            PodTemplateSpec pod = PodTemplates.of(rendering.plain().getFirst().object()).orElseThrow();
+            return new TokenClient(rendering.fingerprint(), GuardRights.accountOf(pod.getSpec()),
+                    settings.readyStandbys());
+        }
+    }
 
     AgentGrants(LeaderContext leader) {
         this.leader = leader;
         this.labelledPods = leader.memory().newMap();
+        this.tokenClients = leader.memory().newMap();
     }
 
     /** Lets the agents patch the pods that exist. A new pod is scheduled only after this, when the leader opens its scheduling gate. */
@@ -53,11 +70,33 @@ final class AgentGrants {
         }
     }
 
-    /** Lets the agents renew their tokens. They work without this, so a controller that may not grant it goes on. */
-    void allowTokens(GuardSettings settings, ObjectMeta common) {
+    /** Whether {@link #allowTokens} has dealt with the workload's present pod template. */
+    boolean coversPods(Snapshot snapshot, GuardSettings settings) {
+        TokenClient known = tokenClients.get(snapshot.key());
+        if (known == null || known.readyStandbys != settings.readyStandbys()) {
+            return false;
+        }
+        // Finding the account renders the pod, which is too slow for every reconciliation.
+        if (known.fingerprint.equals(snapshot.rendering().orElseThrow().fingerprint())) {
+            return true;
+        }
+        TokenClient current = TokenClient.of(snapshot, settings);
+        return current.account.equals(known.account) && tokenClients.replace(snapshot.key(), known, current);
+    }
+
+    /**
+     * Lets the agents renew their tokens, and the pods' account request them, which is the only way where no Secret gets a token. An agent with ready
+     * standbys may patch pods, so then the token policy must keep other pods of that account from doing the same. A controller that may not grant the
+     * right goes on.
+     */
+    void allowTokens(Snapshot snapshot, GuardSettings settings, ObjectMeta common) {
+        TokenClient client = TokenClient.of(snapshot, settings);
         try {
             GuardRights.forTokens(settings.name(), Optional.empty(), common)
                     .forEach(object -> leader.api().createIfAbsent(object, false));
+            GuardRights.forPodTokens(settings.name(),
+                    Optional.of(client.account).filter(_ -> !client.readyStandbys || hasTokenPolicy()), common)
+                    .forEach(object -> leader.api().createIfAbsent(object, object instanceof Role));
         } catch (KubernetesClientException e) {
             if (e.getCode() != 403) {
                 throw e;
@@ -68,6 +107,20 @@ final class AgentGrants {
                         "guards use the tokens of their Secrets only, as the controller may not grant serviceaccounts/token error=\"{}\"",
                         ApiErrors.message(e));
             }
+        }
+        tokenClients.put(snapshot.key(), client);
+    }
+
+    private boolean hasTokenPolicy() {
+        try {
+            return leader.reader().json(TOKEN_POLICY).filter(binding -> binding.at("/spec/validationActions")
+                    .valueStream().anyMatch(action -> action.asText().equals("Deny"))).isPresent();
+        } catch (KubernetesClientException e) {
+            if (e.getCode() != 403) {
+                throw e;
+            }
+            log.debug("cannot tell whether the token policy is installed error=\"{}\"", ApiErrors.message(e));
+            return false;
         }
     }
 }

@@ -86,7 +86,7 @@ public final class GuardProvisioner {
         if (last != null && owner.isPresent()) {
             tokens.reissueIfStale(snapshot, (WorkloadRecord) owner.get(), last.rights);
         }
-        if (last != null && owner.isPresent()
+        if (last != null && owner.isPresent() && grants.coversPods(snapshot, settings)
                 && last.rights.equals(rights(snapshot, settings, owner.get()))
                 && (!snapshot.tracked().guard().status().holder().isEmpty()
                         || context.time.since(last.at).compareTo(REPAIR) < 0)) {
@@ -111,7 +111,7 @@ public final class GuardProvisioner {
         // First, as the Role of an earlier version allowed to label every pod.
         grants.allowLabels(snapshot, ownedBy(snapshot, existing), true);
         rights.forEach(object -> api.createIfAbsent(object, object instanceof Role));
-        grants.allowTokens(settings, ownedBy(snapshot, existing));
+        grants.allowTokens(snapshot, settings, ownedBy(snapshot, existing));
         written.put(key, new Written(rights, context.time.nanos()));
         return Optional.empty();
     }
