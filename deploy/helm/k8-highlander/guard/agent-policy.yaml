@@ -59,38 +59,43 @@ spec:
       expression: request.name.split('.')[1]
     - name: prefix
       expression: request.name.substring(request.name.indexOf('.', 6) + 1) + '-'
-    # The standbys of an injected object NAME are the pods of NAME-standby.
-    - name: prefixes
-      expression: >-
-        variables.kind in ['deployment', 'statefulset'] ? [variables.prefix, variables.prefix + 'standby-'] : [variables.prefix]
     - name: generated
       expression: "'[bcdfghjklmnpqrstvwxz2456789]'"
     - name: random
       expression: variables.generated + '{5}'
-    # What follows the prefix: an ordinal; a Job's scheduled minute and a completion index; or a ReplicaSet's hash, as Kubernetes or
-    # the embedded cluster writes it.
+    # A ReplicaSet's hash, as Kubernetes or the embedded cluster writes it.
+    - name: ofDeployment
+      expression: "'([4-9bcdf]{5,9}|' + variables.generated + '{10})-' + variables.random"
+    - name: ofDeploymentCut
+      expression: variables.generated + '{5,15}'
+    # What follows the prefix: an ordinal; a Job's scheduled minute and a completion index; or the above.
     - name: suffix
       expression: >-
         variables.kind == 'process' ? 'pod'
         : variables.kind in ['statefulset', 'persistent'] ? '[0-9]+'
         : variables.kind == 'cronjob' ? '[0-9]{8}-([0-9]+-)?' + variables.random
-        : '([4-9bcdf]{5,9}|' + variables.generated + '{10})-' + variables.random
+        : variables.ofDeployment
     # Kubernetes cuts a generated name to 58 characters before it appends the random ones.
-    - name: cutPrefixes
-      expression: "variables.prefixes.map(prefix, size(prefix) > 58 ? prefix.substring(0, 58) : prefix)"
     - name: cutSuffix
       expression: >-
         variables.kind == 'cronjob' ? '[0-9]*(-[0-9]+-)?' + variables.random
-        : variables.kind in ['deployment', 'service'] ? variables.generated + '{5,15}'
+        : variables.kind in ['deployment', 'service'] ? variables.ofDeploymentCut
         : variables.suffix
+    # Each is a prefix, a suffix, and the suffix of a name that was cut. The standbys of an injected object are the pods of a Deployment NAME-standby.
+    - name: forms
+      expression: >-
+        [[variables.prefix, variables.suffix, variables.cutSuffix]]
+        + (variables.kind in ['deployment', 'statefulset']
+        ? [[variables.prefix + 'standby-', variables.ofDeployment, variables.ofDeploymentCut]] : [])
   validations:
     - expression: >-
         has(request.userInfo.extra) && 'authentication.kubernetes.io/pod-name' in request.userInfo.extra
         && request.userInfo.extra['authentication.kubernetes.io/pod-name'].exists(pod,
-        variables.prefixes.exists(prefix,
-        pod.startsWith(prefix) && pod.substring(size(prefix)).matches('^' + variables.suffix + '$'))
-        || (size(pod) == 63 && variables.cutPrefixes.exists(prefix,
-        pod.startsWith(prefix) && pod.substring(size(prefix)).matches('^' + variables.cutSuffix + '$'))))
+        variables.forms.exists(form,
+        (pod.startsWith(form[0]) && pod.substring(size(form[0])).matches('^' + form[1] + '$'))
+        || (size(pod) == 63 && (size(form[0]) > 58
+        ? pod.startsWith(form[0].substring(0, 58)) && pod.substring(58).matches('^' + form[2] + '$')
+        : pod.startsWith(form[0]) && pod.substring(size(form[0])).matches('^' + form[2] + '$')))))
       message: only the pods of a guarded workload may request tokens of its agent
       reason: Forbidden
 ---

@@ -100,7 +100,8 @@ class GuardPoliciesTest {
             deployment.db   | db-standby-backup-7d4b9c6f58-x2k9q | 403
             deployment.db   | db-backup-standby-7d4b9c6f58-x2k9q | 403
             deployment.db   | db-standby-0               | 403
-            statefulset.db  | db-standby-0               | 201
+            statefulset.db  | db-standby-0               | 403
+            statefulset.db  | db-standby-7d4b9c6f58-x2k9q | 201
             statefulset.db  | db-backup-standby-0        | 403
             service.db      | db-standby-7d4b9c6f58-x2k9q | 403
             service.db      | db-7d4b9c6f58-x2k9q        | 201

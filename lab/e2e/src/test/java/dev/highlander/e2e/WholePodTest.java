@@ -67,14 +67,14 @@ class WholePodTest {
                       concurrencyPolicy: Forbid
                       jobTemplate: {spec: {template: {metadata: {labels: {app: report}}, spec: {restartPolicy: Never, %s}}}}
                     """.formatted(pod("sleep 1"))));
-            cluster.kubectl("create job report-29000000 --from cronjob/report -n " + namespace.name());
+            cluster.kubectl("create job by-hand --from cronjob/report -n " + namespace.name());
             cluster.kubectl("wait job --all --for=condition=Complete --timeout=3m -n " + namespace.name());
             List<String> starts = starts();
             assertThat(starts).hasSize(4);
 
             // As the Job controller would make it, had the first pod been lost after its work.
             Pod first = namespace.pods("report").getFirst();
-            Pod second = new Pod().edit().withNewMetadata().withName("report-29000000-bbbbb")
+            Pod second = new Pod().edit().withNewMetadata().withName("replacement")
                     .withNamespace(namespace.name()).addToLabels("app", "report")
                     .addToLabels("batch.kubernetes.io/controller-uid",
                             first.getMetadata().getLabels().get("batch.kubernetes.io/controller-uid"))

@@ -12,6 +12,7 @@ import io.fabric8.kubernetes.api.model.rbac.PolicyRuleBuilder;
 import io.fabric8.kubernetes.api.model.rbac.RoleBindingBuilder;
 import io.fabric8.kubernetes.api.model.rbac.RoleBuilder;
 import io.fabric8.kubernetes.api.model.rbac.SubjectBuilder;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -52,7 +53,8 @@ public final class GuardRights {
     /**
      * The rights of a pod that no controller manages. They outlast their release, because the agent needs them until the program has stopped.
      *
-     * <p>Without ready standbys they are a ServiceAccount, one Role and one RoleBinding, which also binds the pod's account. There is no Secret.
+     * <p>Without ready standbys they are a ServiceAccount, one Role and one RoleBinding, which also binds the pod's account. Only a CronJob also gets
+     * a Secret, as the token policy does not recognise the pods of a Job that somebody creates from it under a name of their own.
      *
      * <p>Pod names are not known in advance, so an agent that labels the holder may patch every pod, unless an admission policy confines it. Only if it is
      * confined may the pod's own account request its tokens.
@@ -67,11 +69,15 @@ public final class GuardRights {
                     Optional.of(accountOf(pod)).filter(_ -> policyInstalled), kept).stream()).toList();
         }
         ObjectMeta metadata = new ObjectMetaBuilder(kept).withName(settings.name()).build();
-        return List.of(new ServiceAccountBuilder().withMetadata(metadata).build(),
+        List<HasMetadata> rights = new ArrayList<>(List.of(new ServiceAccountBuilder().withMetadata(metadata).build(),
                 new RoleBuilder().withMetadata(metadata)
                         .withRules(leaseRule(settings, 1), podRule(false), tokenRule(settings.name())).build(),
                 // A subject without a namespace is in that of its binding.
-                binding(metadata, settings.name(), List.of(settings.name(), accountOf(pod)), null));
+                binding(metadata, settings.name(), List.of(settings.name(), accountOf(pod)), null)));
+        if (settings.name().startsWith(GuardSettings.name("cronjob", ""))) {
+            rights.add(1, tokenSecret(metadata));
+        }
+        return List.copyOf(rights);
     }
 
     /** The same for a cluster that may lack the policy. */
@@ -119,12 +125,16 @@ public final class GuardRights {
         ObjectMeta metadata = new ObjectMetaBuilder(common).withName(settings.name()).build();
         return List.of(
                 new ServiceAccountBuilder().withMetadata(metadata).withAutomountServiceAccountToken(false).build(),
-                new SecretBuilder().withMetadata(metadata).editMetadata()
-                        .addToAnnotations("kubernetes.io/service-account.name", settings.name()).endMetadata()
-                        .withType("kubernetes.io/service-account-token").build(),
+                tokenSecret(metadata),
                 new RoleBuilder().withMetadata(metadata).withRules(leaseRule(settings, ordinals), podRule(patchesPods))
                         .build(),
                 binding(metadata, settings.name(), List.of(settings.name()), common.getNamespace()));
+    }
+
+    private static HasMetadata tokenSecret(ObjectMeta account) {
+        return new SecretBuilder().withMetadata(account).editMetadata()
+                .addToAnnotations("kubernetes.io/service-account.name", account.getName()).endMetadata()
+                .withType("kubernetes.io/service-account-token").build();
     }
 
     private static PolicyRule leaseRule(GuardSettings settings, int ordinals) {

@@ -107,7 +107,7 @@ class InjectTest {
     void anApiServerAcceptsTheResult() {
         try (TestCluster cluster = TestCluster.start()) {
             assertThat(cluster.client().load(new ByteArrayInputStream(inject(CHART).getBytes(StandardCharsets.UTF_8)))
-                    .inNamespace("default").create()).hasSize(18);
+                    .inNamespace("default").create()).hasSize(19);
         }
     }
 
