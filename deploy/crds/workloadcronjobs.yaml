@@ -3575,6 +3575,15 @@ spec:
                       type: boolean
                       description: Set to false to leave the workload unguarded, also where the controller's `guard.default`
                         is on.
+                    passive:
+                      type: array
+                      maxItems: 100
+                      items:
+                        type: string
+                        pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                        maxLength: 63
+                      description: Names of sidecars and init containers that run without the lease, also in a standby. List
+                        only those that write nothing shared, such as a metrics exporter.
                   description: Makes the workload hold a lease itself, so that it fails over from a lost node and never runs
                     twice.
                 restartOnChange:
@@ -3808,6 +3817,30 @@ spec:
                         type: string
                         maxLength: 65536
                       description: The standbys and controllers that vouch for the holder during an outage.
+                    guardedContainers:
+                      type: array
+                      items:
+                        type: string
+                        maxLength: 65536
+                      description: The containers that run only under the lease.
+                    passiveContainers:
+                      type: array
+                      items:
+                        type: string
+                        maxLength: 65536
+                      description: The containers that are declared to run without the lease.
+                    unguardedContainers:
+                      type: array
+                      items:
+                        type: string
+                        maxLength: 65536
+                      description: The other containers that run without the lease, such as those that a webhook adds.
+                    warnings:
+                      type: array
+                      items:
+                        type: string
+                        maxLength: 65536
+                      description: What the guard does not provide for this workload, and what to do.
                   description: 'For a guarded workload: the state of its lease.'
               description: The observed state.
               default:

@@ -3,6 +3,7 @@ package dev.highlander.resources;
 import dev.highlander.resources.schema.Field;
 import dev.highlander.resources.schema.Format;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 /** Makes a workload hold a lease itself, and stop before that can expire elsewhere. */
@@ -11,7 +12,8 @@ public record Guard(
         @Field(doc = "Pods of a process or service that wait to take over.", byDefault = "0", min = 0, max = Guard.MOST_STANDBYS) int standbys,
         @Field(doc = "For how long witnesses on other nodes keep the program running without the API server; 15m unless set, and `0s` for no witnesses.", format = Format.DURATION) Optional<Duration> outageTolerance,
         @Field(doc = "CPU and memory of the agent. By default it has a CPU limit only if another container has, and keeps a pod Guaranteed.") Optional<ResourceAmounts> resources,
-        @Field(doc = "Set to false to leave the workload unguarded, also where the controller's `guard.default` is on.") Optional<Boolean> enabled) {
+        @Field(doc = "Set to false to leave the workload unguarded, also where the controller's `guard.default` is on.") Optional<Boolean> enabled,
+        @Field(doc = "Names of sidecars and init containers that run without the lease, also in a standby. List only those that write nothing shared, such as a metrics exporter.", format = Format.NAME, max = 100) List<String> passive) {
     /** The most standbys. */
     public static final int MOST_STANDBYS = 8;
     /** The shortest lease: a twentieth of it is the gate's time to kill the program. */
@@ -24,6 +26,12 @@ public record Guard(
 
     /** What {@code guard: {}} means. */
     public static final Guard DEFAULT = new Guard(Duration.ofSeconds(15), 0);
+
+    /** Without passive containers. */
+    public Guard(Duration leaseDuration, int standbys, Optional<Duration> outageTolerance,
+            Optional<ResourceAmounts> resources, Optional<Boolean> enabled) {
+        this(leaseDuration, standbys, outageTolerance, resources, enabled, List.of());
+    }
 
     /** With the agent's default resources. */
     public Guard(Duration leaseDuration, int standbys, Optional<Duration> outageTolerance) {

@@ -7,6 +7,8 @@ import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Finds what cannot be guarded. */
 public final class GuardRules {
@@ -95,6 +97,24 @@ public final class GuardRules {
                 .flatMap(pod -> of(pod).stream())
                 .forEach(found -> obstacles
                         .add(new Obstacle("template.spec." + found.field(), found.found(), found.expected())));
+        obstacles.addAll(ofPassive(template, guard.passive()));
         return obstacles;
+    }
+
+    private static List<Obstacle> ofPassive(PodTemplate template, List<String> passive) {
+        String main = template.mainContainer().map(Container::getName).orElse("main");
+        List<String> others = Stream.concat(
+                template.template().map(PodTemplateSpec::getSpec).stream()
+                        .flatMap(pod -> Stream.concat(pod.getInitContainers().stream(), pod.getContainers().stream()))
+                        .map(Container::getName),
+                template.sidecars().stream().map(Sidecar::name))
+                .filter(name -> name != null && !name.equals(main)).distinct().toList();
+        String remedy = others.isEmpty()
+                ? "expected it to be left out: the pod has no sidecar or init container"
+                : "expected the name of a sidecar or init container: " + String.join(", ", others);
+        return IntStream.range(0, passive.size()).filter(i -> !others.contains(passive.get(i)))
+                .mapToObj(i -> new Obstacle("guard.passive[" + i + "]", passive.get(i),
+                        passive.get(i).equals(main) ? remedy + "; the main container is always guarded" : remedy))
+                .toList();
     }
 }

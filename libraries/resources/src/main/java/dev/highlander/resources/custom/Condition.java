@@ -37,6 +37,8 @@ public record Condition(
     public static final String RECONCILING = "Reconciling";
     /** It is not ready, and is unlikely to become so without a change. */
     public static final String STALLED = "Stalled";
+    /** A standby waits on another node than the holder. Only a workload with a holder and a standby has this condition. */
+    public static final String NODE_REDUNDANT = "NodeRedundant";
 
     // What an API server hands back may lack what its schema did not demand.
     public Condition {

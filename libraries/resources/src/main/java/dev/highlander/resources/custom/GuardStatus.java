@@ -20,7 +20,11 @@ public record GuardStatus(
         @Field(doc = "How to give those pods the current gate.") @JsonInclude(JsonInclude.Include.NON_EMPTY) String remedy,
         @Field(doc = "Whether the program would outlast an outage of the API server: Protected, Unprotected or Off. OnWitnesses while it does; AwaitingWitnesses while a failover waits for one.") @JsonInclude(JsonInclude.Include.NON_EMPTY) String protection,
         @Field(doc = "Why it is not protected, and what to do.") @JsonInclude(JsonInclude.Include.NON_EMPTY) String protectionMessage,
-        @Field(doc = "The standbys and controllers that vouch for the holder during an outage.") @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> witnesses) {
+        @Field(doc = "The standbys and controllers that vouch for the holder during an outage.") @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> witnesses,
+        @Field(doc = "The containers that run only under the lease.") @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> guardedContainers,
+        @Field(doc = "The containers that are declared to run without the lease.") @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> passiveContainers,
+        @Field(doc = "The other containers that run without the lease, such as those that a webhook adds.") @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> unguardedContainers,
+        @Field(doc = "What the guard does not provide for this workload, and what to do.") @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> warnings) {
     /** Of a workload without a guard. */
     public static final GuardStatus NONE = new GuardStatus("", 0, 0, "", "", 0);
 
@@ -34,6 +38,18 @@ public record GuardStatus(
         protection = requireNonNullElse(protection, "");
         protectionMessage = requireNonNullElse(protectionMessage, "");
         witnesses = List.copyOf(requireNonNullElse(witnesses, List.of()));
+        guardedContainers = List.copyOf(requireNonNullElse(guardedContainers, List.of()));
+        passiveContainers = List.copyOf(requireNonNullElse(passiveContainers, List.of()));
+        unguardedContainers = List.copyOf(requireNonNullElse(unguardedContainers, List.of()));
+        warnings = List.copyOf(requireNonNullElse(warnings, List.of()));
+    }
+
+    /** Without containers and warnings. */
+    public GuardStatus(String holder, long epoch, int standbys, String lastFailoverTime, String lastFailoverCause,
+            long lastFailoverGapMillis, List<String> outdatedPods, String remedy, String protection,
+            String protectionMessage, List<String> witnesses) {
+        this(holder, epoch, standbys, lastFailoverTime, lastFailoverCause, lastFailoverGapMillis, outdatedPods, remedy,
+                protection, protectionMessage, witnesses, List.of(), List.of(), List.of(), List.of());
     }
 
     /** Without the protection. */
@@ -52,6 +68,14 @@ public record GuardStatus(
     /** The same with that protection. */
     public GuardStatus withProtection(String state, String message, List<String> names) {
         return new GuardStatus(holder, epoch, standbys, lastFailoverTime, lastFailoverCause, lastFailoverGapMillis,
-                outdatedPods, remedy, state, message, names);
+                outdatedPods, remedy, state, message, names, guardedContainers, passiveContainers, unguardedContainers,
+                warnings);
+    }
+
+    /** The same with these containers and warnings. */
+    public GuardStatus withContainers(List<String> guarded, List<String> passive, List<String> unguarded,
+            List<String> messages) {
+        return new GuardStatus(holder, epoch, standbys, lastFailoverTime, lastFailoverCause, lastFailoverGapMillis,
+                outdatedPods, remedy, protection, protectionMessage, witnesses, guarded, passive, unguarded, messages);
     }
 }

@@ -6,6 +6,7 @@ import dev.highlander.resources.schema.Field;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * What the controller says of a workload.
@@ -76,6 +77,15 @@ public record WorkloadStatus(
         return new WorkloadStatus(active, healthy, phase, observedGeneration, conditions, lastError, lastTransitionTime,
                 podName, restarts, failuresInRow, replicas, readyReplicas, selector, activeJobs, lastScheduleTime,
                 other);
+    }
+
+    /** The same with a condition, in place of any of its type. */
+    public WorkloadStatus withCondition(Condition condition) {
+        return new WorkloadStatus(active, healthy, phase, observedGeneration,
+                Stream.concat(conditions.stream().filter(other -> !other.type().equals(condition.type())),
+                        Stream.of(condition)).toList(),
+                lastError, lastTransitionTime, podName, restarts, failuresInRow, replicas, readyReplicas, selector,
+                activeJobs, lastScheduleTime, guard);
     }
 
     /** The condition of a type, if there is one. */

@@ -18,6 +18,9 @@ class GuardRulesTest {
             SERVICE    | command: [a], guard: {}, replicas: 2                                 | entry.replicas                    | `guard.standbys`
             PERSISTENT | command: [a], guard: {standbys: 1}                                   | entry.guard.standbys              | processes and services
             CRON_JOB   | command: [a], guard: {}, schedule: 0 0 * * *, concurrencyPolicy: Allow | entry.concurrencyPolicy         | `Forbid` or `Replace`
+            PROCESS    | command: [a], guard: {passive: [proxi]}, sidecars: [{name: proxy, image: p}] | entry.guard.passive[0]    | init container: proxy
+            SERVICE    | command: [a], guard: {passive: [main]}                               | entry.guard.passive[0]            | main container is always guarded
+            PERSISTENT | guard: {passive: [a, db]}, template: {spec: {initContainers: [{name: a, image: a}], containers: [{name: db}]}} | passive[1] | always guarded
             """)
     void whatCannotBeGuardedIsRejectedWithFieldAndRemedy(WorkloadKind kind, String fields, String field,
             String remedy) {
