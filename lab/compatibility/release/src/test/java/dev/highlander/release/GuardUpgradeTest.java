@@ -4,12 +4,12 @@ import static dev.highlander.testsupport.Waits.awaitLong;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.highlander.guard.agent.PodLayout;
 import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.guard.lease.RemoteLeaseObject;
 import dev.highlander.resources.custom.RunHistory;
 import dev.highlander.resources.custom.WorkloadRecord;
 import dev.highlander.workloads.guard.ClientApi;
-import dev.highlander.workloads.guard.internal.BashGateTemplate;
 import dev.highlander.workloads.guard.internal.GateVersion;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -65,7 +65,6 @@ class GuardUpgradeTest {
               template:
                 spec:
                   terminationGracePeriodSeconds: 2
-                  initContainers: [{name: prepare, image: busybox, command: ["true"]}]
                   volumes: [{name: scratch, emptyDir: {}}]
                   containers:
                     - name: main
@@ -75,6 +74,22 @@ class GuardUpgradeTest {
                       readinessProbe: {exec: {command: ["true"]}, periodSeconds: 2}
                       livenessProbe: {exec: {command: ["true"]}}
                       lifecycle: {postStart: {exec: {command: ["true"]}}, preStop: {exec: {command: ["true"]}}}
+            """;
+    /** A workload of some kind and name, with a standby that its other containers no longer qualify it for. */
+    private static final String WITH_SIDECAR = """
+            apiVersion: highlander.plexobject.io/v1
+            kind: %1$s
+            metadata: {name: %2$s, namespace: default}
+            spec:
+              %3$s
+              guard: {leaseDuration: 5m, standbys: 1}
+              ports: [{name: http, containerPort: 8080}]
+              sidecars: [{name: sync, image: busybox, command: [sleep, "1800"]}]
+              template:
+                spec:
+                  terminationGracePeriodSeconds: 2
+                  initContainers: [{name: prepare, image: busybox, command: ["true"]}]
+                  containers: [{name: main, image: busybox, command: [sh, -c, "exec sleep 1800 # %2$s"]}]
             """;
     /** Runs only in a backfill, and notes the scheduled time. */
     private static final String REPORT = """
@@ -153,7 +168,9 @@ class GuardUpgradeTest {
             awaitLong().untilAsserted(() -> assertThat(guardStatus(client).fieldNames()).toIterable()
                     .contains("holder").doesNotContain("outdatedPods", "remedy"));
             assertThat(
-                    BashGateTemplate.isIn(client.batch().v1().cronjobs().inNamespace("default").withName("cron").get()))
+                    GateVersion
+                            .hasBashCommand(client.batch().v1().cronjobs().inNamespace("default").withName("cron").get()
+                                    .getSpec().getJobTemplate().getSpec().getTemplate().getSpec()))
                     .as("the next run has the Bash gate").isFalse();
         }
     }
@@ -214,6 +231,74 @@ class GuardUpgradeTest {
                 assertThat(directory.resolve("report")).hasContent("2024-02-29T00:00:00Z\n2020-02-29T00:00:00Z");
             });
         }
+    }
+
+    @ParameterizedTest
+    @EnumSource(from = "V0_2_0", to = "V0_3_0")
+    void standbysBesideASidecarStayWithAWarningUntilTheSpecChanges(Release release) throws Exception {
+        Cluster cluster = new Cluster(directory);
+        Files.writeString(cluster.config(), "storageType: memory\nworkloads: {}\n");
+        List<String> names = List.of("web", "worker");
+        List<Object> before;
+        try (Child old = cluster.up(release.build()); KubernetesClient client = cluster.client()) {
+            client.resource(WITH_SIDECAR.formatted("WorkloadService", "web", "replicas: 1")).create();
+            client.resource(WITH_SIDECAR.formatted("WorkloadProcess", "worker", "restartPolicy: Always")).create();
+            ConsoleClient console = new ConsoleClient(old);
+            awaitLong().untilAsserted(() -> assertHealthy(console, names, 1));
+            before = shape(client, names);
+            old.kill();
+        }
+
+        try (Child up = cluster.up(Build.current()); KubernetesClient client = cluster.client()) {
+            ConsoleClient console = new ConsoleClient(up);
+            awaitLong().during(OBSERVATION).untilAsserted(() -> {
+                assertHealthy(console, names, 1);
+                for (String name : names) {
+                    JsonNode details = console.detail(name).path("details");
+                    assertThat(details.path("unguardedContainers")).hasToString("[\"prepare\",\"sync\"]");
+                    assertThat(details.path("warnings").toString()).contains("until its spec changes", "no standby",
+                            "covers only the main container, not prepare, sync");
+                }
+            });
+            assertThat(shape(client, names)).isEqualTo(before);
+
+            for (String name : names) {
+                console.post(name, "restart");
+            }
+            awaitLong().untilAsserted(() -> {
+                assertHealthy(console, names, 0);
+                for (String name : names) {
+                    assertThat(pods(client, name)).hasSize(1);
+                    JsonNode details = console.detail(name).path("details");
+                    assertThat(details.path("guardedContainers")).hasToString("[\"main\",\"prepare\",\"sync\"]");
+                    assertThat(details.path("warnings")).singleElement().asString().startsWith("\"no standby");
+                }
+            });
+            assertThat(selector(client)).doesNotContainKey(PodLayout.ROLE_LABEL);
+        }
+    }
+
+    private static void assertHealthy(ConsoleClient console, List<String> names, int standbys)
+            throws IOException, InterruptedException {
+        Map<String, JsonNode> workloads = console.workloads();
+        assertThat(names).allSatisfy(name -> assertThat(workloads).hasEntrySatisfying(name, status -> {
+            assertThat(status.path("healthy").asBoolean()).as("%s", status).isTrue();
+            assertThat(status.at("/details/standbys").asInt()).isEqualTo(standbys);
+        }));
+    }
+
+    /** The pods, the Deployment's spec and the Service's selector. */
+    private static List<Object> shape(KubernetesClient client, List<String> names) {
+        return List.of(
+                names.stream().flatMap(name -> pods(client, name).stream())
+                        .map(pod -> List.of(pod.getMetadata().getUid(), pod.isMarkedForDeletion())).toList(),
+                client.apps().deployments().inNamespace("default").withName("web").require().getSpec(),
+                selector(client));
+    }
+
+    private static Map<String, String> selector(KubernetesClient client) {
+        return client.services().inNamespace("default").withLabel("app", "web").list().getItems().getFirst().getSpec()
+                .getSelector();
     }
 
     private static String backfillFrom(int year) {

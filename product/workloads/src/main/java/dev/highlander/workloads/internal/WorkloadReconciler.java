@@ -13,6 +13,7 @@ import dev.highlander.workloads.internal.guard.GuardProvisioner;
 import dev.highlander.workloads.internal.guard.GuardSupervisor;
 import dev.highlander.workloads.internal.guard.ImageConfigs;
 import dev.highlander.workloads.internal.guard.ReplacementCheck;
+import dev.highlander.workloads.internal.guard.SidecarImages;
 import dev.highlander.workloads.internal.guard.VolumeDetacher;
 import dev.highlander.workloads.internal.plan.KindStrategy;
 import dev.highlander.workloads.internal.plan.Plan;
@@ -53,6 +54,7 @@ final class WorkloadReconciler {
     private final GuardFaults guardFaults;
     private final VolumeDetacher volumes;
     private final ImageConfigs images;
+    private final SidecarImages sidecarImages;
     private final PlanExecutor executor;
     private final StatusWriter status;
 
@@ -66,6 +68,7 @@ final class WorkloadReconciler {
         this.guardFaults = new GuardFaults(leader);
         this.volumes = new VolumeDetacher(leader);
         this.images = new ImageConfigs(leader);
+        this.sidecarImages = new SidecarImages(leader);
         this.executor = new PlanExecutor(leader);
         this.status = new StatusWriter(leader);
     }
@@ -93,7 +96,7 @@ final class WorkloadReconciler {
         }
         snapshot = claim(snapshot, plan);
         plan = saveRecord(snapshot, plan);
-        plan = images.await(snapshot, superviseGuard(snapshot, plan));
+        plan = sidecarImages.await(snapshot, images.await(snapshot, superviseGuard(snapshot, plan)));
         if (plan.gone()) {
             finish(snapshot);
             return plan.requeueAfter();

@@ -47,7 +47,7 @@ public final class Renderer {
                 .mapToObj(i -> new Rendered(objects.get(i), fingerprints.get(i))).toList();
     }
 
-    private static List<HasMetadata> objects(Workload workload, RenderIdentity identity) {
+    static List<HasMetadata> objects(Workload workload, RenderIdentity identity) {
         WorkloadSpec spec = workload.spec()
                 .orElseThrow(() -> new IllegalArgumentException(
                         workload.key() + " refers to a spec that was not looked up"));

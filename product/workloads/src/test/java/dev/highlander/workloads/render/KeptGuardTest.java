@@ -8,6 +8,7 @@ import io.fabric8.kubernetes.api.model.apps.DeploymentBuilder;
 import org.junit.jupiter.api.Test;
 
 /** What an update keeps of a template with the guard of 0.2.0. {@code GuardUpgradeTest} has the templates that 0.2.0 itself writes. */
+@SuppressWarnings("deprecation")
 class KeptGuardTest {
     private static final String BASH = "/.highlander/bin/gate.sh";
     private static final String NATIVE = "/.highlander/bin/highlander-gate";

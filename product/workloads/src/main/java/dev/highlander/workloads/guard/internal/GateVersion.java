@@ -8,7 +8,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import java.util.stream.Stream;
 
-/** Tells pods with the Bash gate of version 0.2.0 from those with the native gate. */
+/** Tells pods with the guard of an earlier version from those with the current one. */
 public final class GateVersion {
     private static final String SCRIPT = "/.highlander/bin/gate.sh";
     private static final String INSTALLER = "highlander-gate";
@@ -28,6 +28,13 @@ public final class GateVersion {
     public static boolean hasBashCommand(PodSpec pod) {
         return GuardedPod.isGuarded(pod)
                 && pod.getContainers().stream().anyMatch(container -> container.getCommand().contains(SCRIPT));
+    }
+
+    /** Whether a pod has the guard of 0.2.0 or 0.3.0, which gates only the main container. No later agent has a startup probe. */
+    public static boolean guardsOnlyMain(PodSpec pod) {
+        return hasBashCommand(pod) || (GuardedPod.isGuarded(pod) && pod.getInitContainers().stream()
+                .anyMatch(container -> GuardedPod.AGENT.equals(container.getName())
+                        && container.getStartupProbe() != null));
     }
 
     /** How to replace a workload's Bash gates. They hang on SIGINT and SIGQUIT, so the next pod must not start before the old ones have been killed. */

@@ -63,7 +63,9 @@ public final class RenderCache {
             Workload resolved = new Workload(workload.key(), workload.origin(),
                     workload.spec().map(spec -> GuardRules.resolve(spec, guardByDefault && modernCluster)),
                     workload.reference());
-            entry = new Entry(workload, Rendering.of(resolved, identity, guardImage, modernCluster));
+            // A default must not make a workload depend on a registry.
+            boolean readsImages = workload.spec().flatMap(spec -> spec.template().guard()).isPresent();
+            entry = new Entry(workload, Rendering.of(resolved, identity, guardImage, modernCluster, readsImages));
             cache.put(workload.key(), entry);
         }
         return entry.rendering;

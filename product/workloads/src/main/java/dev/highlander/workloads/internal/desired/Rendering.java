@@ -3,6 +3,7 @@ package dev.highlander.workloads.internal.desired;
 import dev.highlander.resources.Workload;
 import dev.highlander.resources.WorkloadSpec;
 import dev.highlander.workloads.guard.GuardSettings;
+import dev.highlander.workloads.guard.internal.Entrypoints;
 import dev.highlander.workloads.guard.internal.ImageConfig;
 import dev.highlander.workloads.internal.cache.ObjectName;
 import dev.highlander.workloads.render.PodTemplates;
@@ -26,11 +27,15 @@ import java.util.Optional;
  * @param guard how its pods are guarded, if they are
  * @param commandless the image of a guarded main container that has no command
  * @param image that image's configuration, once it is known
+ * @param guarding the rest of what the guard depends on
  */
 public record Rendering(Workload workload, RenderIdentity identity, List<ObjectName> names, List<String> fingerprints,
         String program, Safeguards safeguards,
-        Optional<GuardSettings> guard, Optional<String> commandless, Optional<ImageConfig> image) {
-    static Rendering of(Workload workload, RenderIdentity identity, String guardImage, boolean modernCluster) {
+        Optional<GuardSettings> guard, Optional<String> commandless, Optional<ImageConfig> image,
+        GuardRendering guarding) {
+    /** {@code readsImages} is whether registries may be asked for the entry points of sidecars and init containers. */
+    static Rendering of(Workload workload, RenderIdentity identity, String guardImage, boolean modernCluster,
+            boolean readsImages) {
         List<Rendered> objects = Renderer.desired(workload, identity);
         HasMetadata main = objects.getFirst().object();
         String program = PodTemplates.program(main);
@@ -42,12 +47,21 @@ public record Rendering(Workload workload, RenderIdentity identity, List<ObjectN
                 new Safeguards(program, main instanceof Pod ? "" : PodTemplates.fingerprint(main), modernCluster),
                 guard, guard.map(_ -> mainContainer(main)).filter(container -> container.getCommand().isEmpty())
                         .map(Container::getImage),
-                Optional.empty());
+                Optional.empty(), GuardRendering.of(main, workload.spec().orElseThrow(), readsImages));
     }
 
     public Rendering with(ImageConfig config) {
         return new Rendering(workload, identity, names, fingerprints, program, safeguards, guard, commandless,
-                Optional.of(config));
+                Optional.of(config), guarding);
+    }
+
+    public Rendering with(Entrypoints entrypoints) {
+        return with(guarding.with(entrypoints));
+    }
+
+    /** The same for a workload that has these objects already, whose guard it may have to keep. */
+    public Rendering over(List<HasMetadata> present) {
+        return guard.isEmpty() ? this : with(guarding.over(present, safeguards.template(), fingerprint()));
     }
 
     public WorkloadSpec spec() {
@@ -61,11 +75,14 @@ public record Rendering(Workload workload, RenderIdentity identity, List<ObjectN
 
     /** The objects to write. */
     public List<Rendered> objects() {
-        List<Rendered> objects = plain();
-        safeguards.applyTo(objects.getFirst().object(), spec());
-        image.ifPresent(config -> config.applyTo(mainContainer(objects.getFirst().object())));
-        guard.ifPresent(settings -> WorkloadGuard.applyTo(objects.getFirst().object(), workload, settings));
-        return objects;
+        List<Rendered> objects = unguarded();
+        return guard.map(settings -> guarding.applyTo(objects, workload, settings)).orElse(objects);
+    }
+
+    /** What the guard does not provide of what the spec asks for. */
+    public List<String> guardWarnings() {
+        return guard.map(settings -> guarding.warnings(() -> unguarded().getFirst().object(), workload, settings))
+                .orElse(List.of());
     }
 
     /** The objects without {@link Safeguards} and guard, to compare with what an earlier version wrote. */
@@ -77,8 +94,21 @@ public record Rendering(Workload workload, RenderIdentity identity, List<ObjectN
         Rendering suspended = of(
                 Workload.of(workload.key(), workload.origin(), spec().with(spec().template().with(true, Map.of()))),
                 identity,
-                guard.map(GuardSettings::image).orElse(""), safeguards.modernCluster());
+                guard.map(GuardSettings::image).orElse(""), safeguards.modernCluster(), guarding.readsImages())
+                .with(guarding.entrypoints()).over(guarding.kept().stream().toList());
         return image.map(suspended::with).orElse(suspended);
+    }
+
+    private Rendering with(GuardRendering other) {
+        return new Rendering(workload, identity, names, fingerprints, program, safeguards, guard, commandless, image,
+                other);
+    }
+
+    private List<Rendered> unguarded() {
+        List<Rendered> objects = plain();
+        safeguards.applyTo(objects.getFirst().object(), spec());
+        image.ifPresent(config -> config.applyTo(mainContainer(objects.getFirst().object())));
+        return objects;
     }
 
     private static Container mainContainer(HasMetadata object) {

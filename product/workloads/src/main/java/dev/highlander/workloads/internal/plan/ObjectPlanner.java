@@ -2,6 +2,7 @@ package dev.highlander.workloads.internal.plan;
 
 import dev.highlander.resources.custom.Phase;
 import dev.highlander.workloads.cron.CronState;
+import dev.highlander.workloads.guard.internal.KeptGuard;
 import dev.highlander.workloads.internal.desired.Rendering;
 import dev.highlander.workloads.internal.snapshot.Scope;
 import dev.highlander.workloads.internal.snapshot.Snapshot;
@@ -12,7 +13,6 @@ import dev.highlander.workloads.render.MarkedObject;
 import dev.highlander.workloads.render.Marks;
 import dev.highlander.workloads.render.PodTemplates;
 import dev.highlander.workloads.render.Rendered;
-import dev.highlander.workloads.render.WorkloadGuard;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import java.util.ArrayList;
@@ -45,7 +45,7 @@ public final class ObjectPlanner {
             desired = predecessor.isEmpty()
                     ? TemplateUpgrade.choose(main.get(), snapshot.observed().pods(), desired, rendering::plain)
                     : rendering.suspended().objects();
-            WorkloadGuard.keepImage(main.get(), desired.getFirst().object());
+            KeptGuard.keepImage(main.get(), desired.getFirst().object());
         }
         Plan plan = diff(snapshot.scope(), desired, snapshot.observed().objects(), snapshot.ownerUid(),
                 snapshot.tracked().writtenVersions());

@@ -72,7 +72,7 @@ public final class ProcessStrategy implements KindStrategy {
         Optional<Pod> pod = pod(snapshot, plan);
         // Only an event says why a pod stays in ContainerCreating.
         Plan explained = pod
-                .filter(it -> plan.is(Phase.Pending) && plan.message().isEmpty()
+                .filter(it -> plan.is(Phase.Pending) && plan.message().isEmpty() && !Switchover.isAtGate(it)
                         && new PodFacts(it).lastError().isEmpty())
                 .flatMap(snapshot.observed().warning())
                 .map(cause -> plan.reporting(Phase.Pending, cause.reason(), cause.message())).orElse(plan);
@@ -99,9 +99,8 @@ public final class ProcessStrategy implements KindStrategy {
         List<Pod> pods = snapshot.observed().objects().stream().map(Pod.class::cast).toList();
         String completion = snapshot.history().completion().fingerprint();
         boolean completed = !completion.isEmpty();
-        int replicas = completed
-                ? 1
-                : 1 + snapshot.rendering().orElseThrow().spec().template().guard().map(Guard::standbys).orElse(0);
+        Rendering rendering = snapshot.rendering().orElseThrow();
+        int replicas = completed ? 1 : 1 + rendering.guarding().standbys(rendering.spec());
         Optional<String> completedBy = snapshot.tracked().guard().completedBy(completion);
         Snapshot.PodTimers unseen = new Snapshot.PodTimers(
                 new Counters(snapshot.previous().restarts(), snapshot.previous().failuresInRow()),

@@ -13,6 +13,7 @@ import dev.highlander.workloads.internal.desired.DesiredState;
 import dev.highlander.workloads.internal.desired.Rendering;
 import dev.highlander.workloads.internal.guard.GuardState;
 import dev.highlander.workloads.internal.guard.ImageConfigs;
+import dev.highlander.workloads.internal.guard.SidecarImages;
 import dev.highlander.workloads.internal.process.ProcessStrategy;
 import dev.highlander.workloads.render.MarkedObject;
 import dev.highlander.workloads.report.Timestamps;
@@ -45,11 +46,12 @@ public final class SnapshotReader {
         Scope scope = scope(key, epoch);
         Optional<WorkloadResource> resource = context.desired.resource(key);
         DesiredState desired = context.desired.of(key);
-        Optional<Rendering> rendering = desired.valid().map(context.renderings::of)
-                .map(bare -> ImageConfigs.complete(context, bare));
+        Optional<Rendering> wanted = desired.valid().map(context.renderings::of)
+                .map(bare -> SidecarImages.complete(context, ImageConfigs.complete(context, bare)));
         Instant now = context.clock.instant();
 
-        List<HasMetadata> objects = context.pending.overlay(key, HasMetadata.class, () -> objects(key, rendering));
+        List<HasMetadata> objects = context.pending.overlay(key, HasMetadata.class, () -> objects(key, wanted));
+        Optional<Rendering> rendering = wanted.map(it -> it.over(objects.stream().filter(scope::owns).toList()));
         List<Pod> pods = cache.podsOf(key);
         List<Job> jobs = cache.jobsOf(key);
         boolean exists = objects.stream()
