@@ -11,6 +11,7 @@ import dev.highlander.guard.lease.LeaseRecord.Field;
 import dev.highlander.guard.lease.RemoteLeaseObject;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
+import dev.highlander.resources.custom.Phase;
 import dev.highlander.workloads.guard.ClientApi;
 import dev.highlander.workloads.guard.GuardSettings;
 import dev.highlander.workloads.guard.GuardedPod;
@@ -72,6 +73,31 @@ class InjectedWorkloadsTest {
                     .extracting(marker -> marker.getSpec().getNodeName()).isEqualTo(pod.getSpec().getNodeName());
             cluster.pass(Duration.ofMinutes(3));
             await().atMost(Duration.ofMinutes(1)).until(() -> pods(cluster, InjectedMarks.LOST_NODE, "true").isEmpty());
+        }
+    }
+
+    @Test
+    void theStandbysDeploymentCountsForItsWorkloadAndNeverStandsInForIt() throws Exception {
+        try (WorkloadCluster cluster = new WorkloadCluster()) {
+            Deployment standby = new DeploymentBuilder(injected("web", Map.of(InjectedMarks.STANDBY, "true")))
+                    .editMetadata().withName("web-standby").endMetadata().editSpec().withReplicas(2).editSelector()
+                    .addToMatchLabels(InjectedMarks.STANDBY, "true").endSelector().endSpec().build();
+            cluster.client.resource(standby).create();
+            cluster.lead();
+            await().untilAsserted(() -> assertThat(cluster.leader().injectedReports()).singleElement()
+                    .satisfies(report -> assertThat(report.status().conditions().toString())
+                            .contains("delete Deployment web-standby")));
+
+            Deployment web = cluster.client.resource(injected("web", Map.of())).create();
+            await().untilAsserted(
+                    () -> assertThat(cluster.leader().injectedReports()).singleElement().satisfies(report -> {
+                        assertThat(report.key()).isEqualTo(WEB);
+                        assertThat(report.status().replicas()).isEqualTo(3);
+                        assertThat(report.details()).containsEntry("guardedContainers", List.of("main"));
+                    }));
+
+            cluster.client.resource(web).patch(PatchContext.of(PatchType.JSON_MERGE), "{\"spec\": {\"replicas\": 0}}");
+            await().until(() -> cluster.leader().injectedReports().getFirst().status().phase() == Phase.Suspended);
         }
     }
 

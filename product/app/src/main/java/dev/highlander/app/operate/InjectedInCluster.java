@@ -49,7 +49,7 @@ record InjectedInCluster(KubernetesClient client, InstantSource clock) {
         String bare = name.substring(name.indexOf('/') + 1);
         List<HasMetadata> found = Stream.of(Deployment.class, StatefulSet.class, CronJob.class)
                 .<HasMetadata>flatMap(type -> named(type, namespace, bare).stream())
-                .filter(object -> new MarkedObject(object).workload().isEmpty())
+                .filter(object -> new MarkedObject(object).workload().isEmpty() && !InjectedWorkload.isStandby(object))
                 .filter(object -> InjectedWorkload.keyOf(object)
                         .filter(key -> choice.kind == null || choice.kind.name().equals(key.kind().type())).isPresent())
                 .toList();
@@ -87,7 +87,9 @@ record InjectedInCluster(KubernetesClient client, InstantSource clock) {
                         .filter(pod -> InjectedWorkload.keyOf(pod).equals(Optional.of(key))).toList(),
                 lease, lease.filter(record -> clock.instant()
                         .isBefore(record.time(LeaseRecord.Field.RENEWED).plus(InjectedWorkload.durationOf(record))))
-                        .isPresent());
+                        .isPresent(),
+                named(object.getClass(), Optional.of(key.namespace()), key.name() + "-standby").stream()
+                        .<HasMetadata>map(standby -> standby).filter(InjectedWorkload::isStandby).findFirst());
     }
 
     private <T extends HasMetadata> List<T> named(Class<T> type, Optional<String> namespace, String name) {

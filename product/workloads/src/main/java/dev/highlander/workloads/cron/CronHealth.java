@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNullElse;
 
 import dev.highlander.resources.ConcurrencyPolicy;
 import dev.highlander.resources.custom.RunHistory;
+import dev.highlander.workloads.guard.Switchover;
 import dev.highlander.workloads.render.PodTemplates;
 import dev.highlander.workloads.report.Fault;
 import dev.highlander.workloads.report.PodFacts;
@@ -54,7 +55,8 @@ public final class CronHealth {
         if (pods.stream().anyMatch(pod -> pod.running() || pod.exitedWithZero())) {
             return Optional.empty();
         }
-        return pods.stream().filter(pod -> !pod.ending())
+        return pods.stream()
+                .filter(pod -> !pod.ending() && !(pod.lastError().isEmpty() && Switchover.isAtGate(pod.pod())))
                 .flatMap(pod -> pod.lastError().isEmpty()
                         ? warnings.apply(pod.pod()).stream()
                         : Stream.of(new Fault("RunFailing", "Job " + run.name() + ": " + pod.lastError())))

@@ -5,6 +5,7 @@ import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.guard.lease.LeaseRecord.Field;
 import dev.highlander.guard.lease.RemoteLeaseObject;
 import dev.highlander.workloads.guard.internal.GateVersion;
+import dev.highlander.workloads.guard.internal.PodContainers;
 import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -14,7 +15,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * Asks the holder of a guard's lease to hand over to a standby. It names the successor in the Lease and deletes the holder's pod, so that the
@@ -92,13 +92,24 @@ public final class Switchover {
         }
     }
 
-    /** Whether a guarded pod's agent and containers run, so that it holds the lease or could take it. */
+    /** Whether a guarded pod's agent runs, and its containers or one of its guarded init containers, so that it holds the lease or could take it. */
     public static boolean isAtGate(Pod pod) {
-        return GuardedPod.isGuarded(pod.getSpec()) && !pod.isMarkedForDeletion() && pod.getStatus() != null
-                && "Running".equals(pod.getStatus().getPhase())
-                && Stream.concat(pod.getStatus().getContainerStatuses().stream(),
-                        pod.getStatus().getInitContainerStatuses().stream()
-                                .filter(status -> GuardedPod.AGENT.equals(status.getName())))
-                        .map(ContainerStatus::getState).allMatch(state -> state != null && state.getRunning() != null);
+        if (!GuardedPod.isGuarded(pod.getSpec()) || pod.isMarkedForDeletion() || pod.getStatus() == null) {
+            return false;
+        }
+        List<ContainerStatus> init = pod.getStatus().getInitContainerStatuses();
+        if (!init.stream().filter(status -> GuardedPod.AGENT.equals(status.getName())).allMatch(Switchover::runs)) {
+            return false;
+        }
+        if ("Pending".equals(pod.getStatus().getPhase())) {
+            List<String> guarded = PodContainers.of(pod.getMetadata(), pod.getSpec()).guarded();
+            return init.stream().anyMatch(status -> runs(status) && guarded.contains(status.getName()));
+        }
+        return "Running".equals(pod.getStatus().getPhase())
+                && pod.getStatus().getContainerStatuses().stream().allMatch(Switchover::runs);
+    }
+
+    private static boolean runs(ContainerStatus status) {
+        return status.getState() != null && status.getState().getRunning() != null;
     }
 }

@@ -1,6 +1,9 @@
 package dev.highlander.workloads.report;
 
 import dev.highlander.guard.gate.Gate;
+import dev.highlander.guard.internal.pod.GuardedContainer;
+import dev.highlander.workloads.guard.GuardedPod;
+import dev.highlander.workloads.guard.internal.PodContainers;
 import dev.highlander.workloads.render.MarkedObject;
 import dev.highlander.workloads.render.Marks;
 import io.fabric8.kubernetes.api.model.ContainerState;
@@ -58,8 +61,7 @@ public record PodFacts(Pod pod) {
     /** Whether it was stopped from outside: deleted, evicted, preempted, shut down with its node, or stopped by its guard. */
     public boolean interrupted() {
         return ending()
-                || (!annotation(Marks.GUARD).isEmpty()
-                        && exit().filter(exit -> Objects.equals(exit.getExitCode(), Gate.LEASE_LOST)).isPresent())
+                || stoppedByGuard()
                 || (pod.getStatus() != null && (DISRUPTIONS.contains(String.valueOf(pod.getStatus().getReason()))
                         || pod.getStatus().getConditions().stream()
                                 .anyMatch(condition -> "DisruptionTarget".equals(condition.getType())
@@ -184,6 +186,34 @@ public record PodFacts(Pod pod) {
                         .findFirst();
     }
 
+    /** A sidecar also loses the lease after the main container has ended by itself, so it decides nothing. */
+    private boolean stoppedByGuard() {
+        if (annotation(Marks.GUARD).isEmpty() || pod.getStatus() == null) {
+            return false;
+        }
+        return exit().filter(PodFacts::isByGate).isPresent()
+                || pod.getStatus().getInitContainerStatuses().stream()
+                        .anyMatch(status -> hasLostLease(status) && !isSidecar(status.getName()));
+    }
+
+    private boolean hasLostLease(ContainerStatus status) {
+        return Optional.ofNullable(status.getState()).map(ContainerState::getTerminated)
+                .filter(PodFacts::isByGate).isPresent()
+                && GuardedPod.isGuarded(pod.getSpec())
+                && PodContainers.of(pod.getMetadata(), pod.getSpec()).guarded().contains(status.getName());
+    }
+
+    private static boolean isByGate(ContainerStateTerminated exit) {
+        return Objects.equals(exit.getExitCode(), Gate.LEASE_LOST)
+                || Objects.equals(exit.getExitCode(), GuardedContainer.POD_OUTDATED);
+    }
+
+    private boolean isSidecar(String name) {
+        return pod.getSpec().getInitContainers().stream()
+                .anyMatch(
+                        container -> name.equals(container.getName()) && "Always".equals(container.getRestartPolicy()));
+    }
+
     private String restartPolicy() {
         return pod.getSpec() == null ? "" : Objects.requireNonNullElse(pod.getSpec().getRestartPolicy(), "");
     }
@@ -197,7 +227,8 @@ public record PodFacts(Pod pod) {
         return Stream.ofNullable(pod.getStatus())
                 .flatMap(status -> Stream.concat(status.getInitContainerStatuses().stream(),
                         status.getContainerStatuses().stream()))
-                .filter(status -> !mainName().equals(status.getName()) && status.getState() != null && exit().isEmpty())
+                .filter(status -> !mainName().equals(status.getName()) && status.getState() != null && exit().isEmpty()
+                        && !hasLostLease(status))
                 .flatMap(status -> error(status.getState()).map(error -> "container " + status.getName() + " " + error)
                         .stream())
                 .findFirst();

@@ -27,7 +27,8 @@ public final class StatusPatch {
             written.putNull("guard");
         } else {
             ObjectNode guard = written.withObjectProperty("guard");
-            Stream.of("outdatedPods", "remedy", "protection", "protectionMessage", "witnesses")
+            Stream.of("outdatedPods", "remedy", "protection", "protectionMessage", "witnesses", "guardedContainers",
+                    "passiveContainers", "unguardedContainers", "warnings")
                     .filter(field -> !guard.has(field)).forEach(guard::putNull);
         }
         return written;

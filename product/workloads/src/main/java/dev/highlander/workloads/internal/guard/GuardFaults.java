@@ -36,6 +36,10 @@ public final class GuardFaults {
 
     /** The fault, if there is one. */
     public Optional<Fault> find(Snapshot snapshot) {
+        Optional<Fault> blocked = snapshot.tracked().guard().blocked();
+        if (blocked.isPresent()) {
+            return blocked;
+        }
         String holder = snapshot.tracked().guard().status().holder();
         List<Pod> pods = snapshot.observed().pods();
         Optional<Pod> waiting = pods.stream().filter(Switchover::isAtGate).findFirst();
@@ -46,7 +50,7 @@ public final class GuardFaults {
         // Such a pod was ready as a standby, and stays so until its probe has failed several times.
         return pods.stream()
                 .filter(pod -> pod.getMetadata().getName().equals(holder) && GuardedPod.labelsHolder(pod.getSpec())
-                        && new PodFacts(pod).label(PodLayout.ROLE_LABEL).isEmpty())
+                        && new PodFacts(pod).running() && new PodFacts(pod).label(PodLayout.ROLE_LABEL).isEmpty())
                 .findFirst().map(_ -> new Fault("HolderNotReady",
                         "pod " + holder + " holds the lease, and gets no traffic until its program is ready"));
     }

@@ -17,8 +17,11 @@ import dev.highlander.workloads.guard.ClientApi;
 import dev.highlander.workloads.guard.GuardedPod;
 import dev.highlander.workloads.guard.LeaseWatch;
 import dev.highlander.workloads.guard.internal.GateVersion;
+import dev.highlander.workloads.guard.internal.PodContainers;
+import dev.highlander.workloads.guard.internal.UnguardedWriters;
 import dev.highlander.workloads.internal.LeaderContext;
 import dev.highlander.workloads.internal.apply.SchedulingGate;
+import dev.highlander.workloads.internal.process.PodPlanner;
 import dev.highlander.workloads.internal.snapshot.Snapshot;
 import dev.highlander.workloads.report.PodFacts;
 import dev.highlander.workloads.report.Timestamps;
@@ -43,7 +46,7 @@ import java.util.stream.Collectors;
  *
  * <ol>
  * <li>A lease that was not renewed for its duration is freed, so that a new pod need not wait it out again. If it has witnesses, one must clear that.
- * <li>The pod that held it is removed at once, whatever its node says.
+ * <li>The pod that held it is removed at once, whatever its node says, unless it has {@link UnguardedWriters}.
  * <li>Standbys on that node are removed when a pod on another node holds the lease. Until then one of them may be taking over.
  * <li>A holder whose node is not heard of, but whose agent still renews, is asked to hand over, and then removed.
  * <li>An outage of the API server is no node loss: holders get a whole lease to renew after it, and kubelets two minutes to report.
@@ -145,7 +148,9 @@ public final class GuardSupervisor implements LeaseWatch.Listener {
     /** Lets guarded pods start at once, as they wait for their lease by themselves; if possible not on a node that has just lost one. */
     public void openGates(Snapshot snapshot) {
         for (Pod cached : snapshot.observed().pods()) {
-            if (SchedulingGate.isWaiting(cached) && GuardedPod.isGuarded(cached.getSpec())) {
+            if (SchedulingGate.isWaiting(cached) && GuardedPod.isGuarded(cached.getSpec())
+                    && !UnguardedWriters.delay(cached, snapshot.observed().pods(), PodPlanner.SLOW_NODE,
+                            snapshot.now())) {
                 Pod pod = new PodBuilder(cached).build();
                 states.avoidLostNodes(snapshot.key(), pod.getSpec());
                 GuardedPod.requireArchitecture(pod.getSpec(), leader.controller().settings.guard().architectures());
@@ -219,13 +224,29 @@ public final class GuardSupervisor implements LeaseWatch.Listener {
         reportFailover(snapshot, known, record);
 
         for (Pod pod : pods) {
-            removeIfLost(snapshot, lease, record, pod, duration);
+            if (!pod.isMarkedForDeletion() && PodContainers.mustBeReplaced(pod)) {
+                replace(snapshot, pod);
+            } else if (canFailOver(pod, record, pods)) {
+                removeIfLost(snapshot, lease, record, pod, duration);
+            }
         }
         return left.isPositive() ? shorter(left, poll) : poll;
     }
 
     private static Duration shorter(Duration one, Duration other) {
         return one.compareTo(other) < 0 ? one : other;
+    }
+
+    private void replace(Snapshot snapshot, Pod pod) {
+        leader.api().delete(pod);
+        leader.events().warning(snapshot, "PodReplaced", "deleted pod " + pod.getMetadata().getName()
+                + ": another pod has held the lease since its init containers ran, and only a new pod runs them again");
+    }
+
+    /** A pod with unguarded writers is never removed. If it holds the lease, it may still hand over to a standby. */
+    static boolean canFailOver(Pod pod, LeaseRecord record, List<Pod> pods) {
+        return !UnguardedWriters.areIn(pod) || (pod.getMetadata().getUid().equals(record.get(Field.POD_UID))
+                && GuardState.standbys(pods, List.of(record)) > 0);
     }
 
     private void removeIfLost(Snapshot snapshot, LeaseObject lease, LeaseRecord record, Pod pod, Duration duration)
@@ -346,7 +367,8 @@ public final class GuardSupervisor implements LeaseWatch.Listener {
                 records.stream().filter(record -> !record.get(Field.COMPLETED).isEmpty()).findFirst()
                         .map(record -> new GuardState.Completion(record.get(Field.COMPLETED),
                                 record.get(Field.PREVIOUS_HOLDER)))
-                        .or(states.of(key)::completion));
+                        .or(states.of(key)::completion),
+                records.stream().flatMap(record -> UnguardedWriters.fault(pods, record).stream()).findFirst());
     }
 
     /** A lease's first grant is none, nor is the next run of a cron job, or a restart in the same pod after a crash. */

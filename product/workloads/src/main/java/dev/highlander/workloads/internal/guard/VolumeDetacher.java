@@ -5,6 +5,8 @@ import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.guard.lease.LeaseRecord.Field;
 import dev.highlander.workloads.guard.ClientApi;
 import dev.highlander.workloads.guard.GuardedPod;
+import dev.highlander.workloads.guard.Switchover;
+import dev.highlander.workloads.guard.internal.UnguardedWriters;
 import dev.highlander.workloads.internal.LeaderContext;
 import dev.highlander.workloads.internal.apply.ApiErrors;
 import dev.highlander.workloads.internal.snapshot.Snapshot;
@@ -74,10 +76,14 @@ public final class VolumeDetacher {
         return drivers.isEmpty()
                 ? List.of()
                 : snapshot.observed().pods().stream()
-                        .filter(pod -> snapshot.scope().ownsByLabel(pod) && GuardedPod.isGuarded(pod.getSpec())
-                                && new PodFacts(pod).phase().equals("Pending") && !pod.isMarkedForDeletion()
-                                && pod.getSpec().getNodeName() != null && !claims(pod).isEmpty())
-                        .toList();
+                        .filter(pod -> snapshot.scope().ownsByLabel(pod) && mayGetVolumes(pod)).toList();
+    }
+
+    /** Whether a pod may be waiting for a volume, and the expiry of its lease shows that nothing in its predecessor still writes that. */
+    static boolean mayGetVolumes(Pod pod) {
+        return GuardedPod.isGuarded(pod.getSpec()) && new PodFacts(pod).phase().equals("Pending")
+                && !pod.isMarkedForDeletion() && pod.getSpec().getNodeName() != null && !claims(pod).isEmpty()
+                && !Switchover.isAtGate(pod) && !UnguardedWriters.areIn(pod);
     }
 
     /** The node on which the pod's lease has expired, if nobody there has taken it since and the node is not ready. */

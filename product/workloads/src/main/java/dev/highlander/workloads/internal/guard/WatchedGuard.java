@@ -29,11 +29,12 @@ public final class WatchedGuard {
                 .filter(record -> !record.get(Field.CLAIM).isEmpty()
                         && GuardSupervisor.isFailover(snapshot.key(), record))
                 .max(Comparator.comparing(record -> record.time(Field.ACQUIRED)));
-        return new GuardStatus(String.join(",", holders),
+        GuardStatus status = new GuardStatus(String.join(",", holders),
                 leases.stream().mapToLong(seen -> seen.record().epoch()).max().orElse(0),
                 GuardState.standbys(pods, leases.stream().map(LeaseWatch.Seen::record).toList()),
                 failover.map(record -> record.get(Field.ACQUIRED)).orElse(""),
                 failover.map(record -> record.get(Field.CAUSE)).orElse(""),
                 failover.map(record -> record.number(Field.GAP_MILLIS)).orElse(0L));
+        return GuardCoverage.of(snapshot, status.holder()).addTo(status);
     }
 }

@@ -7,6 +7,7 @@ import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.guard.lease.LeaseRecord.Field;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
+import dev.highlander.resources.custom.GuardStatus;
 import dev.highlander.resources.custom.Phase;
 import dev.highlander.resources.custom.RunHistory;
 import dev.highlander.resources.custom.WorkloadStatus;
@@ -16,10 +17,15 @@ import dev.highlander.workloads.WorkloadReport;
 import dev.highlander.workloads.guard.GuardSettings;
 import dev.highlander.workloads.guard.GuardedPod;
 import dev.highlander.workloads.guard.Switchover;
+import dev.highlander.workloads.guard.internal.InjectedMarks;
+import dev.highlander.workloads.guard.internal.UnguardedWriters;
 import dev.highlander.workloads.history.HolderHistory;
+import dev.highlander.workloads.internal.guard.GuardCoverage;
 import dev.highlander.workloads.internal.guard.GuardState;
 import dev.highlander.workloads.internal.guard.GuardSupervisor;
+import dev.highlander.workloads.render.MarkedObject;
 import dev.highlander.workloads.render.PodTemplates;
+import dev.highlander.workloads.report.Fault;
 import dev.highlander.workloads.report.Figures;
 import dev.highlander.workloads.report.Finding;
 import dev.highlander.workloads.report.PodFacts;
@@ -45,13 +51,19 @@ import java.util.stream.Stream;
  * @param object empty if it is gone, or no longer labelled
  * @param pods the guarded ones
  * @param renewed whether the Lease has changed within its duration
+ * @param standby the object {@code NAME-standby}, whose pods use the same Lease
  */
 public record InjectedWorkload(WorkloadKey key, Optional<HasMetadata> object, List<Pod> pods,
-        Optional<LeaseRecord> lease, boolean renewed) {
+        Optional<LeaseRecord> lease, boolean renewed, Optional<HasMetadata> standby) {
     /** The entry of a report's details that only injected workloads have. */
     public static final String DETAIL = "injected";
     private static final Map<WorkloadKind, String> KINDS = Map.of(WorkloadKind.SERVICE, "Deployment",
             WorkloadKind.PERSISTENT, "StatefulSet", WorkloadKind.CRON_JOB, "CronJob");
+
+    /** Whether an object holds the standbys of another, and so is no workload of its own. */
+    public static boolean isStandby(HasMetadata object) {
+        return new MarkedObject(object).label(InjectedMarks.STANDBY).equals("true");
+    }
 
     /** The workload that a guarded pod, or an object with a guarded template, belongs to by the name of its Lease. */
     public static Optional<WorkloadKey> keyOf(HasMetadata object) {
@@ -108,6 +120,7 @@ public record InjectedWorkload(WorkloadKey key, Optional<HasMetadata> object, Li
                 .map(record -> record.get(Field.ACQUIRED)).orElse(""));
         details.put("lastFailoverCause", handedOver.map(record -> record.get(Field.CAUSE)).orElse(""));
         details.put("lastFailoverGapMillis", handedOver.map(record -> record.number(Field.GAP_MILLIS)).orElse(0L));
+        details.putAll(GuardCoverage.details(GuardCoverage.ofInjected(pods, object, holder).addTo(GuardStatus.NONE)));
         return new WorkloadReport(key, "injected " + kindOf(key) + " " + key.namespace() + "/" + key.name(), status,
                 details);
     }
@@ -119,6 +132,11 @@ public record InjectedWorkload(WorkloadKey key, Optional<HasMetadata> object, Li
 
     private Finding finding() {
         Optional<PodFacts> holder = holder();
+        if (object.isEmpty() && standby.isPresent() && !live().allMatch(PodFacts::ending)) {
+            return unhealthy(Phase.Stalled, "GuardedPodsRemain", "it is gone or has no guard, and its standbys remain;"
+                    + " inject it again, or delete " + kindOf(key) + " " + standby.get().getMetadata().getName(),
+                    holder.isPresent());
+        }
         if (!isGuarded()) {
             return live().allMatch(PodFacts::ending)
                     ? healthy(Phase.Stopping, holder.isPresent())
@@ -131,13 +149,15 @@ public record InjectedWorkload(WorkloadKey key, Optional<HasMetadata> object, Li
             boolean suspended = Boolean.TRUE.equals(cron.getSpec().getSuspend());
             return healthy(suspended ? Phase.Suspended : Phase.Scheduled, !suspended);
         }
-        if (replicas() == 0) {
+        if (replicas(object) == 0) {
             return healthy(Phase.Suspended, holder.isPresent());
         }
         if (holder.isPresent()) {
-            return holder.get().ready()
-                    ? healthy(Phase.Running, true)
-                    : unhealthy(Phase.Running, "NotReady", "the holder's pod is not ready", true);
+            return findingOf(holder.get());
+        }
+        Optional<Fault> blocked = lease.flatMap(record -> UnguardedWriters.fault(pods, record));
+        if (blocked.isPresent()) {
+            return unhealthy(Phase.Pending, blocked.get().reason(), blocked.get().message(), false);
         }
         if (live().findAny().isEmpty()) {
             return unhealthy(Phase.Pending, "NoPod", "it has no guarded pod; the events may say why", false);
@@ -151,6 +171,19 @@ public record InjectedWorkload(WorkloadKey key, Optional<HasMetadata> object, Li
                                 + GuardedPod.AGENT + " says why",
                         false)
                 : unhealthy(Phase.Pending, "Starting", "no pod has started yet", false);
+    }
+
+    /** A holder keeps the lease while it initialises and during a back-off. */
+    private Finding findingOf(PodFacts holder) {
+        if (holder.waitingFor().equals("CrashLoopBackOff") || holder.exit().isPresent()) {
+            return unhealthy(Phase.BackingOff, "CrashLoopBackOff", "its program fails", false);
+        }
+        if (holder.phase().equals("Pending") || !holder.waitingFor().isEmpty()) {
+            return unhealthy(Phase.Pending, "Starting", "the holder's program has not started yet", false);
+        }
+        return holder.ready()
+                ? healthy(Phase.Running, true)
+                : unhealthy(Phase.Running, "NotReady", "the holder's pod is not ready", true);
     }
 
     private Finding healthy(Phase phase, boolean active) {
@@ -197,6 +230,10 @@ public record InjectedWorkload(WorkloadKey key, Optional<HasMetadata> object, Li
     }
 
     private int replicas() {
+        return replicas(object) + replicas(standby);
+    }
+
+    private static int replicas(Optional<HasMetadata> object) {
         return switch (object.orElse(null)) {
             case Deployment deployment -> requireNonNullElse(deployment.getSpec().getReplicas(), 1);
             case StatefulSet set -> requireNonNullElse(set.getSpec().getReplicas(), 1);

@@ -64,14 +64,16 @@ public final class InjectedWorkloads implements AutoCloseable {
     public Optional<InjectedWorkload> get(WorkloadKey key) {
         Optional<LeaseWatch.Seen> seen = context.leases.latest(lease(key));
         Optional<LeaseRecord> lease = seen.map(LeaseWatch.Seen::record);
+        List<HasMetadata> owners = objects.stream()
+                .<HasMetadata>flatMap(informer -> informer.byIndex(BY_KEY, key.toString()).stream()).toList();
         InjectedWorkload workload = new InjectedWorkload(key,
-                objects.stream().<HasMetadata>flatMap(informer -> informer.byIndex(BY_KEY, key.toString()).stream())
-                        .findFirst(),
+                owners.stream().filter(object -> !InjectedWorkload.isStandby(object)).findFirst(),
                 pods.byIndex(BY_KEY, key.toString()).stream().filter(pod -> !LostNodeMarkers.isMarker(pod)).toList(),
                 lease,
                 seen.filter(
                         last -> context.time.since(last.at()).compareTo(InjectedWorkload.durationOf(last.record())) < 0)
-                        .isPresent());
+                        .isPresent(),
+                owners.stream().filter(InjectedWorkload::isStandby).findFirst());
         return Optional.of(workload).filter(found -> found.exists() && !context.desired.isDeclared(key));
     }
 

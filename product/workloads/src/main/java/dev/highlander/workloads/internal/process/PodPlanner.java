@@ -7,6 +7,7 @@ import dev.highlander.resources.NodeLossPolicy;
 import dev.highlander.resources.ProcessSpec;
 import dev.highlander.resources.RestartPolicy;
 import dev.highlander.resources.custom.Phase;
+import dev.highlander.workloads.guard.internal.UnguardedWriters;
 import dev.highlander.workloads.internal.plan.Action;
 import dev.highlander.workloads.internal.plan.ObjectPlanner;
 import dev.highlander.workloads.internal.plan.Plan;
@@ -149,9 +150,11 @@ public record PodPlanner(Scope scope, ProcessSpec spec, String ownerUid, String 
     }
 
     private Plan terminating(Pod pod, Duration terminatingFor) {
-        boolean replace = spec.nodeLossPolicy() == NodeLossPolicy.REPLACE;
+        boolean writes = UnguardedWriters.areIn(pod);
+        boolean replace = spec.nodeLossPolicy() == NodeLossPolicy.REPLACE && !writes;
         Plan plan = Plan.of(spec.template().suspend() ? Phase.Stopping : Phase.Replacing, "Ending",
-                "waits until the old pod is gone" + (replace ? ", or its node is known to be lost" : ""))
+                "waits until the old pod is gone" + (replace ? ", or its node is known to be lost" : "")
+                        + (writes ? "; " + UnguardedWriters.notRemoved(pod) : ""))
                 .with(Planner.releaseLegacyFinalizer(pod));
         if (!replace || !plan.actions().isEmpty()) {
             return plan;

@@ -8,6 +8,7 @@ import dev.highlander.resources.custom.WorkloadStatus;
 import dev.highlander.workloads.WorkloadReport;
 import dev.highlander.workloads.internal.cache.WorkloadMemory;
 import dev.highlander.workloads.internal.desired.Rendering;
+import dev.highlander.workloads.internal.guard.GuardCoverage;
 import dev.highlander.workloads.internal.snapshot.Snapshot;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -76,6 +77,7 @@ public final class StatusCache {
             details.put("outdatedPods", guard.outdatedPods());
             details.put("remedy", guard.remedy());
         }
+        details.putAll(GuardCoverage.details(guard));
         return new WorkloadReport(snapshot.key(), snapshot.desired().origin(), status, details);
     }
 

@@ -9,11 +9,13 @@ import dev.highlander.resources.custom.WorkloadStatus;
 import dev.highlander.workloads.internal.ControllerContext;
 import dev.highlander.workloads.internal.LeaderContext;
 import dev.highlander.workloads.internal.apply.StatusPatch;
+import dev.highlander.workloads.internal.guard.GuardCoverage;
 import dev.highlander.workloads.internal.plan.Plan;
 import dev.highlander.workloads.internal.snapshot.Snapshot;
 import dev.highlander.workloads.report.Figures;
 import dev.highlander.workloads.report.Finding;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -28,8 +30,13 @@ public record StatusWriter(LeaderContext leader) {
     public void write(Snapshot snapshot, WorkloadStatus derived) {
         ControllerContext context = leader.controller();
         WorkloadStatus before = snapshot.previous();
-        WorkloadStatus status = context.statuses.put(snapshot.key(),
-                context.guards.of(snapshot.key()).addTo(derived, snapshot));
+        WorkloadStatus guarded = context.guards.of(snapshot.key()).addTo(derived, snapshot);
+        GuardCoverage coverage = GuardCoverage.of(snapshot, guarded.guard().holder());
+        WorkloadStatus status = context.statuses.put(snapshot.key(), coverage.addTo(guarded, before, snapshot.now()));
+        List<String> warnings = coverage.warningsSince(before.guard());
+        if (!warnings.isEmpty()) {
+            leader.events().warning(snapshot, "GuardLimited", String.join(". ", warnings));
+        }
         if (status.active()) {
             context.metrics.active(snapshot.key());
         }

@@ -1,0 +1,56 @@
+package dev.highlander.workloads.internal.injected;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.highlander.guard.lease.LeaseRecord;
+import dev.highlander.guard.lease.LeaseRecord.Field;
+import dev.highlander.resources.custom.Condition;
+import dev.highlander.resources.custom.WorkloadStatus;
+import dev.highlander.workloads.GuardedPods;
+import dev.highlander.workloads.render.PodTemplates;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.apps.Deployment;
+import io.fabric8.kubernetes.api.model.apps.DeploymentBuilder;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class InjectedWorkloadTest {
+    private static final Pod POD = GuardedPods.of("a", "node", """
+            volumes: [{name: data, persistentVolumeClaim: {claimName: data}}],
+              initContainers: [{name: migrate, image: app, command: [migrate]}],
+              containers: [{name: main, image: app, command: [serve]},
+                {name: sync, image: app, volumeMounts: [{name: data, mountPath: /data}]}]""");
+    private static final Pod IN_INIT = GuardedPods.in(POD, "Pending", Map.of("migrate", GuardedPods.RUNNING));
+    private static final LeaseRecord HELD = LeaseRecord.fresh().with(Field.HOLDER, "a").with(Field.POD_UID, "a");
+
+    @Test
+    void aPodAtTheGateOfAnInitContainerWaitsForTheLease() {
+        assertThat(state(IN_INIT, LeaseRecord.fresh())).isEqualTo("Pending WaitingForLease");
+    }
+
+    @Test
+    void aHolderIsRunningOnlyWhileItsMainContainerIs() {
+        assertThat(state(IN_INIT, HELD)).isEqualTo("Pending Starting");
+        assertThat(state(GuardedPods.in(POD, "Running", Map.of("main", GuardedPods.BACKING_OFF)), HELD))
+                .isEqualTo("BackingOff CrashLoopBackOff");
+        assertThat(state(GuardedPods.running(POD), HELD)).isEqualTo("Running Running active");
+    }
+
+    @Test
+    void aLostPodWithAnUnguardedWriterIsTheCause() {
+        assertThat(state(GuardedPods.running(POD), HELD.expired(Instant.EPOCH))).isEqualTo("Pending UnguardedWriter");
+    }
+
+    private static String state(Pod pod, LeaseRecord lease) {
+        Deployment web = new DeploymentBuilder().withNewMetadata().withName("web").withNamespace("default")
+                .endMetadata().withNewSpec().withTemplate(PodTemplates.of(POD).orElseThrow()).endSpec().build();
+        WorkloadStatus status = new InjectedWorkload(InjectedWorkload.keyOf(web).orElseThrow(), Optional.of(web),
+                List.of(pod), Optional.of(lease), true, Optional.empty()).report(WorkloadStatus.UNKNOWN, Instant.EPOCH)
+                .status();
+        return status.phase() + " " + status.condition(Condition.HEALTHY).orElseThrow().reason()
+                + (status.active() ? " active" : "");
+    }
+}
