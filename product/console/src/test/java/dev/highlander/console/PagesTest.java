@@ -99,6 +99,13 @@ class PagesTest {
     }
 
     @Test
+    void aGuardedWorkloadNamesItsContainersAndWarnings() {
+        open(GUARDED);
+        assertThat(browser.texts(".facts dd")).contains("main, migrate", "mesh");
+        assertThat(browser.texts(".cause.care")).contains("Warning: container mesh is not guarded");
+    }
+
+    @Test
     void aWorkloadsOwnEventsStandApartAndALogWithoutHeadersNamesNoPod() {
         open(GUARDED);
         assertThat(browser.texts("#events b")).containsExactly("Warning: Failover");

@@ -79,7 +79,9 @@ final class ScenarioSource extends SampleSource {
                         w.restarts(), w.lastTransition(), w.lastError(), w.origin(),
                         Map.of("guarded", true, "holder", "id-generator-b", "epoch", 3, "standbys", 1,
                                 "lastFailoverTime", now.minusSeconds(600).toString(), "lastFailoverCause", "expired",
-                                "lastFailoverGapMillis", 15_000));
+                                "lastFailoverGapMillis", 15_000, "guardedContainers", List.of("main", "migrate"),
+                                "unguardedContainers", List.of("mesh"), "warnings",
+                                List.of("container mesh is not guarded")));
     }
 
     @Override

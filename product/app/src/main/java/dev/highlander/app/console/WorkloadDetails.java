@@ -191,7 +191,10 @@ public final class WorkloadDetails {
         String name = pod.getMetadata().getName();
         String role = guarded && holders.contains(name) ? "holder" : Switchover.isAtGate(pod) ? "standby" : "";
         PodStatus status = requireNonNullElse(pod.getStatus(), new PodStatus());
-        return new WorkloadDetail.Pod(name, state(pod), requireNonNullElse(pod.getSpec().getNodeName(), ""), role,
+        // Such a pod waits at the gate of an init container, which its kubelet reports as initialising.
+        boolean waits = role.equals("standby") && facts.phase().equals("Pending");
+        return new WorkloadDetail.Pod(name, waits ? "WaitingForLease" : state(pod),
+                requireNonNullElse(pod.getSpec().getNodeName(), ""), role,
                 facts.ready(), facts.restartsInPlace(), Timestamps.parse(pod.getMetadata().getCreationTimestamp()),
                 facts.ready() ? "" : facts.lastError(),
                 Stream.concat(status.getContainerStatuses().stream(), status.getInitContainerStatuses().stream())

@@ -11,6 +11,7 @@ import dev.highlander.app.operate.Table;
 import dev.highlander.resources.GuardRules;
 import dev.highlander.resources.schema.Spans;
 import dev.highlander.workloads.guard.ClientApi;
+import dev.highlander.workloads.guard.internal.InjectedMarks;
 import dev.highlander.workloads.render.Marks;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.Toleration;
@@ -58,7 +59,7 @@ record Singletons(List<ManifestObject> objects) {
     void print(PrintWriter out) {
         List<ManifestObject> singletons = objects.stream()
                 .filter(object -> List.of("Deployment", "StatefulSet").contains(object.kind()) && object.replicas() == 1
-                        && !object.isGuarded())
+                        && !object.isGuarded() && !object.texts("/metadata/labels").containsKey(InjectedMarks.STANDBY))
                 .sorted(Comparator.comparing(ManifestObject::namespace).thenComparing(ManifestObject::name)).toList();
         if (singletons.isEmpty()) {
             out.println("no unguarded Deployment or StatefulSet has one replica");
@@ -113,7 +114,10 @@ record Singletons(List<ManifestObject> objects) {
             }
             return MainContainer.of(object, pod, Optional.empty(), objects, _ -> {}).getCommand().isEmpty()
                     ? "yes, with the entry point from its registry"
-                    : "yes";
+                    : Stream.concat(pod.getInitContainers().stream(), pod.getContainers().stream())
+                            .anyMatch(container -> container.getCommand().isEmpty())
+                                    ? "yes, with the entry points of its other containers from their registries"
+                                    : "yes";
         } catch (UserError e) {
             return "no: " + e.getMessage();
         }

@@ -11,6 +11,7 @@ import dev.highlander.ownership.time.SystemTime;
 import dev.highlander.resources.schema.Spans;
 import dev.highlander.workloads.guard.GuardedPod;
 import dev.highlander.workloads.guard.Switchover;
+import dev.highlander.workloads.guard.internal.StandbyPlacement;
 import dev.highlander.workloads.internal.injected.InjectedWorkload;
 import dev.highlander.workloads.report.PodFacts;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -65,6 +66,9 @@ public final class DrillCommand implements Callable<Integer> {
     @Option(names = "--without-standby", description = "Go on although no standby waits; a controller must then replace the pod.")
     boolean withoutStandby;
 
+    @Option(names = "--allow-same-node", description = "Go on although every standby is on the holder's node, as in a cluster of one node.")
+    boolean allowSameNode;
+
     @Option(names = "--timeout", paramLabel = "DURATION", converter = DurationConverter.class, description = "How long to wait for a ready successor. Default: the lease and two minutes.")
     @Nullable
     Duration timeout;
@@ -112,10 +116,15 @@ public final class DrillCommand implements Callable<Integer> {
             throw new IOException("no standby waits to take over from " + holder
                     + ", so nothing was stopped; add one, or pass --without-standby");
         }
+        Optional<String> sameNode = StandbyPlacement.of(guarded.getValue(), holder).flatMap(StandbyPlacement::warning);
+        if (sameNode.isPresent() && !allowSameNode) {
+            throw new IOException(sameNode.get() + ". Nothing was stopped; to drill anyway, pass --allow-same-node");
+        }
         out.println("Cluster:   " + client.getMasterUrl());
         out.println("Holder:    " + where + "/" + holder + " on " + lease.get(Field.NODE) + ", lease "
                 + Spans.format(InjectedWorkload.durationOf(lease)));
         out.println("Standbys:  " + (standbys.isEmpty() ? "none" : String.join(", ", standbys)));
+        sameNode.ifPresent(warning -> out.println("Warning:   " + warning));
         out.flush();
         confirm();
         DrillResult result = drill.run(lease,

@@ -44,6 +44,7 @@ final class Description {
         if (detail.path("details").has("protection")) {
             field("API outage", protection(detail.path("details")));
         }
+        guard(detail.path("details"));
         field("Times in", ZoneId.systemDefault().getId());
         if (detail.hasNonNull("lastExit")) {
             lastExit(detail.path("lastExit"));
@@ -65,6 +66,19 @@ final class Description {
         }
         timeline(detail.path("timeline"));
         section("Events", EventsCommand.HEAD, events.getOrDefault(true, List.of()), EventsCommand::row);
+    }
+
+    private void guard(JsonNode details) {
+        containers("Guarded", details.path("guardedContainers"));
+        containers("Passive", details.path("passiveContainers"));
+        containers("Unguarded", details.path("unguardedContainers"));
+        details.path("warnings").forEach(warning -> field("Warning", warning.asText()));
+    }
+
+    private void containers(String title, JsonNode names) {
+        if (!names.isEmpty()) {
+            field(title, names.valueStream().map(JsonNode::asText).collect(Collectors.joining(", ")));
+        }
     }
 
     private void podEvents(List<JsonNode> oldestFirst, String workload) {

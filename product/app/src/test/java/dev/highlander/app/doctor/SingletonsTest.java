@@ -20,6 +20,7 @@ class SingletonsTest {
         create(client, "Deployment", "scaled", 3, WITH_COMMAND);
         create(client, "Deployment", "host-pid", 1, "hostPID: true, " + WITH_COMMAND);
         create(client, "Deployment", "pinned", 1, "nodeSelector: {kubernetes.io/hostname: a}, " + WITH_COMMAND);
+        create(client, "Deployment", "prepared", 1, "initContainers: [{name: prepare, image: app}], " + WITH_COMMAND);
         create(client, "StatefulSet", "store", 1, "containers: [{name: main, image: app}]");
 
         assertThat(rows(client, Optional.empty())).containsExactly(
@@ -27,6 +28,7 @@ class SingletonsTest {
                 "default | Deployment | host-pid | down for about 5m50s; runs twice if the node is only cut off | no: it sets hostPID",
                 "default | Deployment | pinned | down until the node is back: it names its node | yes, but it cannot leave its node",
                 "default | Deployment | plain | down for about 5m50s; runs twice if the node is only cut off | yes",
+                "default | Deployment | prepared | down for about 5m50s; runs twice if the node is only cut off | yes, with the entry points of its other containers from their registries",
                 "default | StatefulSet | store | down until the node is back or deleted | yes, with the entry point from its registry");
         assertThat(rows(client, Optional.of("kube-system")))
                 .containsExactly("no unguarded Deployment or StatefulSet has one replica");

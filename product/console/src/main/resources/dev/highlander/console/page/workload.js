@@ -58,6 +58,7 @@ function notFound(why) {
 }
 
 const PROTECTION = { Off: 'Witnesses off', OnWitnesses: 'Runs on witnesses', AwaitingWitnesses: 'Failover waits' };
+const CONTAINERS = { guardedContainers: 'Guarded containers', passiveContainers: 'Passive containers', unguardedContainers: 'Unguarded containers' };
 
 function status(w) {
   const holder = w.pods.find((pod) => pod.role === 'holder');
@@ -73,6 +74,7 @@ function status(w) {
     w.details.outdatedPods ? h('p', { class: 'cause care' }, `The gate of version 0.2.0 is still in ${w.details.outdatedPods.join(', ')}: ${w.details.remedy}.`) : '',
     w.details.protectionMessage && w.details.protectionMessage !== w.cause.message
       ? h('p', { class: 'cause care' }, `${PROTECTION[w.details.protection] ?? w.details.protection}: ${w.details.protectionMessage}`) : '',
+    (w.details.warnings ?? []).map((warning) => h('p', { class: 'cause care' }, `Warning: ${warning}`)),
     w.lastExit?.exitCode && !w.healthy ? lastExit(w.lastExit) : '',
     h('dl', { class: 'facts' },
       fact('Last change', sinceText(w.lastTransition, 'ago')),
@@ -82,6 +84,7 @@ function status(w) {
         fact('Holder', holder?.name ?? 'none', { more: holder?.node ? `on ${holder.node}` : '' }),
         fact('Epoch', epoch ? String(epoch) : '–'),
         fact('Standbys', String(w.pods.filter((pod) => pod.role === 'standby').length))] : '',
+      Object.entries(CONTAINERS).filter(([key]) => w.details[key]).map(([key, title]) => fact(title, w.details[key].join(', '))),
       w.details.protection ? fact('API outage', PROTECTION[w.details.protection] ?? w.details.protection,
         { more: w.details.witnesses?.length ? `by ${w.details.witnesses.join(', ')}` : '' }) : '',
       fact('Ran twice?', verdict(w.timeline).answer, { bad: w.timeline.verdict === 'overlap',

@@ -74,7 +74,11 @@ public final class FailoverDrill {
         while (time.since(began).compareTo(timeout) < 0) {
             stopped = stopped.isPresent() ? stopped : logged(holder, Drill.STOPPED + claim);
             Optional<LeaseRecord> now = held();
-            if (now.filter(record -> record.get(Field.CLAIM).equals(claim)).isPresent()) {
+            // A pod that resumes keeps its claim, and gets a higher epoch.
+            boolean gone = stopped.isPresent();
+            if (now.filter(
+                    record -> record.get(Field.CLAIM).equals(claim) && !(gone && record.epoch() > before.epoch()))
+                    .isPresent()) {
                 lastRenewal = now.get().time(Field.RENEWED);
             } else if (now.isPresent()) {
                 LeaseRecord next = now.get();
@@ -117,7 +121,7 @@ public final class FailoverDrill {
         do {
             Pod pod = client.pods().inNamespace(namespace).withName(next.get(Field.HOLDER)).get();
             if (pod != null && new PodFacts(pod).ready() && isSelected(pod)
-                    && held().filter(record -> record.epoch() == next.epoch()).isPresent()) {
+                    && held().filter(record -> record.get(Field.CLAIM).equals(next.get(Field.CLAIM))).isPresent()) {
                 return Optional.of(time.since(began));
             }
             Thread.sleep(POLL);
