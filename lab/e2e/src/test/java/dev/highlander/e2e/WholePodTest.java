@@ -43,7 +43,7 @@ class WholePodTest {
         assertThat(starts()).startsWith("init " + epoch).containsExactlyInAnyOrder("init " + epoch, "proxy " + epoch,
                 "main " + epoch, "cron " + epoch);
         release.controllers().awaitHealthy("whole");
-        assertThat(release.controllers().highlander("describe whole")).contains("init, proxy, main, cron");
+        assertThat(release.controllers().highlander("describe whole")).contains("cron, init, main, proxy");
 
         for (String container : List.of("cron", "proxy", "main")) {
             int before = starts().size();
