@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.highlander.guard.agent.PodLayout;
 import dev.highlander.guard.internal.StandbyScaler;
+import dev.highlander.guard.internal.pod.StandbyObject;
 import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.guard.lease.LeaseRecord.Field;
 import dev.highlander.guard.lease.RemoteLeaseObject;
@@ -79,9 +80,9 @@ class InjectedWorkloadsTest {
     @Test
     void theStandbysDeploymentCountsForItsWorkloadAndNeverStandsInForIt() throws Exception {
         try (WorkloadCluster cluster = new WorkloadCluster()) {
-            Deployment standby = new DeploymentBuilder(injected("web", Map.of(InjectedMarks.STANDBY, "true")))
+            Deployment standby = new DeploymentBuilder(injected("web", Map.of(StandbyObject.LABEL, "true")))
                     .editMetadata().withName("web-standby").endMetadata().editSpec().withReplicas(2).editSelector()
-                    .addToMatchLabels(InjectedMarks.STANDBY, "true").endSelector().endSpec().build();
+                    .addToMatchLabels(StandbyObject.LABEL, "true").endSelector().endSpec().build();
             cluster.client.resource(standby).create();
             cluster.lead();
             await().untilAsserted(() -> assertThat(cluster.leader().injectedReports()).singleElement()

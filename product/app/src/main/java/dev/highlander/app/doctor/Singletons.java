@@ -5,10 +5,10 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.app.UserError;
 import dev.highlander.app.operate.Table;
+import dev.highlander.guard.internal.pod.StandbyObject;
 import dev.highlander.resources.GuardRules;
 import dev.highlander.resources.schema.Spans;
 import dev.highlander.workloads.guard.ClientApi;
-import dev.highlander.workloads.guard.internal.InjectedMarks;
 import dev.highlander.workloads.guard.internal.inject.MainContainer;
 import dev.highlander.workloads.guard.internal.inject.ManifestException;
 import dev.highlander.workloads.guard.internal.inject.ManifestObject;
@@ -60,7 +60,7 @@ record Singletons(List<ManifestObject> objects) {
     void print(PrintWriter out) {
         List<ManifestObject> singletons = objects.stream()
                 .filter(object -> List.of("Deployment", "StatefulSet").contains(object.kind()) && object.replicas() == 1
-                        && !object.isGuarded() && !object.texts("/metadata/labels").containsKey(InjectedMarks.STANDBY))
+                        && !object.isGuarded() && !object.texts("/metadata/labels").containsKey(StandbyObject.LABEL))
                 .sorted(Comparator.comparing(ManifestObject::namespace).thenComparing(ManifestObject::name)).toList();
         if (singletons.isEmpty()) {
             out.println("no unguarded Deployment or StatefulSet has one replica");

@@ -7,6 +7,7 @@ import dev.highlander.app.console.WorkloadDetails;
 import dev.highlander.console.Json;
 import dev.highlander.console.model.EventView;
 import dev.highlander.console.model.WorkloadStatusView;
+import dev.highlander.guard.internal.pod.StandbyObject;
 import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.guard.lease.RemoteLeaseObject;
 import dev.highlander.resources.WorkloadKey;
@@ -88,8 +89,8 @@ record InjectedInCluster(KubernetesClient client, InstantSource clock) {
                 lease, lease.filter(record -> clock.instant()
                         .isBefore(record.time(LeaseRecord.Field.RENEWED).plus(InjectedWorkload.durationOf(record))))
                         .isPresent(),
-                named(object.getClass(), Optional.of(key.namespace()), key.name() + "-standby").stream()
-                        .<HasMetadata>map(standby -> standby).filter(InjectedWorkload::isStandby).findFirst());
+                named(Deployment.class, Optional.of(key.namespace()), key.name() + StandbyObject.SUFFIX).stream()
+                        .map(HasMetadata.class::cast).filter(InjectedWorkload::isStandby).findFirst());
     }
 
     private <T extends HasMetadata> List<T> named(Class<T> type, Optional<String> namespace, String name) {

@@ -3,6 +3,7 @@ package dev.highlander.app.guard;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.app.Main;
+import dev.highlander.guard.internal.pod.StandbyObject;
 import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.guard.lease.LeaseRecord.Field;
 import dev.highlander.guard.lease.RemoteLeaseObject;
@@ -11,7 +12,6 @@ import dev.highlander.workloads.guard.ClientApi;
 import dev.highlander.workloads.guard.GuardSettings;
 import dev.highlander.workloads.guard.internal.GuardShape;
 import dev.highlander.workloads.guard.internal.GuardTemplate;
-import dev.highlander.workloads.guard.internal.InjectedMarks;
 import dev.highlander.workloads.render.PodTemplates;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
@@ -56,7 +56,7 @@ class StandbyCommandsTest {
     @BeforeEach
     void start() throws IOException {
         Pod holder = create("web", "{app: web}");
-        Pod _ = create("web-standby", "{app: web, " + InjectedMarks.STANDBY + ": 'true'}");
+        Pod _ = create("web-standby", "{app: web, " + StandbyObject.LABEL + ": 'true'}");
         String now = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString().replace("Z", ".000000Z");
         assertThat(new RemoteLeaseObject(new ClientApi(client, Duration.ofMinutes(1)), "default",
                 "guard.deployment.web")

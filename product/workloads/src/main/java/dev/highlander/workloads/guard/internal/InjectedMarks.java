@@ -8,8 +8,6 @@ public final class InjectedMarks {
     public static final String INJECTED = BlockedRollout.INJECTED;
     /** With the value {@code true} on a pod that marks a lost node. Injected pods prefer nodes without one. */
     public static final String LOST_NODE = "highlander.plexobject.io/lost-node";
-    /** With the value {@code true} on the object {@code NAME-standby} that holds the standbys of an injected object, and on its pods. */
-    public static final String STANDBY = "highlander.plexobject.io/standby";
 
     private InjectedMarks() {}
 }

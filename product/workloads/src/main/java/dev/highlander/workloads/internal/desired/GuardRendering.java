@@ -4,9 +4,9 @@ import dev.highlander.resources.Guard;
 import dev.highlander.resources.Workload;
 import dev.highlander.resources.WorkloadSpec;
 import dev.highlander.workloads.guard.GuardSettings;
-import dev.highlander.workloads.guard.internal.Entrypoints;
 import dev.highlander.workloads.guard.internal.GuardShape;
 import dev.highlander.workloads.guard.internal.KeptGuard;
+import dev.highlander.workloads.guard.internal.SidecarEntrypoints;
 import dev.highlander.workloads.render.MarkedObject;
 import dev.highlander.workloads.render.Marks;
 import dev.highlander.workloads.render.PodTemplates;
@@ -31,17 +31,19 @@ import java.util.stream.Stream;
  * @param entrypoints what is known of them
  * @param kept the object that shows that the guard of version 0.2.0 or 0.3.0 stays: its Deployment or StatefulSet, or a pod of a process
  */
-public record GuardRendering(GuardShape shape, Set<String> commandless, boolean readsImages, Entrypoints entrypoints,
+public record GuardRendering(GuardShape shape, Set<String> commandless, boolean readsImages,
+        SidecarEntrypoints entrypoints,
         Optional<HasMetadata> kept) {
     static GuardRendering of(HasMetadata main, WorkloadSpec spec, boolean readsImages) {
         Set<String> commandless = spec.template().guard().stream()
-                .flatMap(guard -> Entrypoints.neededBy(PodTemplates.of(main).orElseThrow(), guard.passive()).stream())
+                .flatMap(guard -> SidecarEntrypoints.neededBy(PodTemplates.of(main).orElseThrow(), guard.passive())
+                        .stream())
                 .map(Container::getImage).collect(Collectors.toUnmodifiableSet());
-        return new GuardRendering(WorkloadGuard.shape(main, spec), commandless, readsImages, Entrypoints.NONE,
+        return new GuardRendering(WorkloadGuard.shape(main, spec), commandless, readsImages, SidecarEntrypoints.NONE,
                 Optional.empty());
     }
 
-    GuardRendering with(Entrypoints known) {
+    GuardRendering with(SidecarEntrypoints known) {
         return new GuardRendering(shape, commandless, readsImages, known, kept);
     }
 

@@ -3,8 +3,8 @@ package dev.highlander.workloads.internal.desired;
 import dev.highlander.resources.Workload;
 import dev.highlander.resources.WorkloadSpec;
 import dev.highlander.workloads.guard.GuardSettings;
-import dev.highlander.workloads.guard.internal.Entrypoints;
 import dev.highlander.workloads.guard.internal.ImageConfig;
+import dev.highlander.workloads.guard.internal.SidecarEntrypoints;
 import dev.highlander.workloads.internal.cache.ObjectName;
 import dev.highlander.workloads.render.PodTemplates;
 import dev.highlander.workloads.render.RenderIdentity;
@@ -55,7 +55,7 @@ public record Rendering(Workload workload, RenderIdentity identity, List<ObjectN
                 Optional.of(config), guarding);
     }
 
-    public Rendering with(Entrypoints entrypoints) {
+    public Rendering with(SidecarEntrypoints entrypoints) {
         return with(guarding.with(entrypoints));
     }
 

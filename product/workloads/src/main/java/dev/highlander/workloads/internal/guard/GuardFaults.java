@@ -1,22 +1,20 @@
 package dev.highlander.workloads.internal.guard;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.highlander.guard.agent.PodLayout;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.workloads.guard.GuardedPod;
 import dev.highlander.workloads.guard.Switchover;
+import dev.highlander.workloads.guard.internal.NetworkPolicies;
 import dev.highlander.workloads.internal.LeaderContext;
 import dev.highlander.workloads.internal.snapshot.Snapshot;
 import dev.highlander.workloads.report.Fault;
 import dev.highlander.workloads.report.PodFacts;
-import io.fabric8.kubernetes.api.model.LabelSelector;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /** Finds out why a guarded workload is of no use although its pods run. One for each term; thread-safe for different workloads. */
 public final class GuardFaults {
@@ -73,7 +71,8 @@ public final class GuardFaults {
                     .json("/apis/networking.k8s.io/v1/namespaces/" + pod.getMetadata().getNamespace()
                             + "/networkpolicies")
                     .stream().flatMap(list -> list.path("items").valueStream())
-                    .filter(policy -> restrictsEgress(policy.path("spec"), pod.getMetadata().getLabels()))
+                    .filter(policy -> NetworkPolicies.restrictsEgress(policy.path("spec"),
+                            pod.getMetadata().getLabels()))
                     .map(policy -> policy.at("/metadata/name").asText()).sorted().toList();
             return Optional.of(String.join(", ", names)).filter(text -> !text.isEmpty())
                     .map(text -> new Fault(EGRESS_RESTRICTED, "NetworkPolicy " + text
@@ -84,21 +83,5 @@ public final class GuardFaults {
             }
             return Optional.empty(); // the agent's own warning names a NetworkPolicy as a possible cause
         }
-    }
-
-    private boolean restrictsEgress(JsonNode policy, Map<String, String> labels) {
-        return policy.path("policyTypes").valueStream().anyMatch(type -> type.asText().equals("Egress"))
-                && selects(leader.reader().client().getKubernetesSerialization()
-                        .convertValue(policy.get("podSelector"), LabelSelector.class), labels);
-    }
-
-    private static boolean selects(@Nullable LabelSelector selector, Map<String, String> labels) {
-        return selector == null || (labels.entrySet().containsAll(selector.getMatchLabels().entrySet())
-                && selector.getMatchExpressions().stream().allMatch(term -> switch (term.getOperator()) {
-                    case "In" -> term.getValues().contains(labels.get(term.getKey()));
-                    case "NotIn" -> !term.getValues().contains(labels.get(term.getKey()));
-                    case "Exists" -> labels.containsKey(term.getKey());
-                    default -> !labels.containsKey(term.getKey());
-                }));
     }
 }

@@ -8,8 +8,8 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.custom.Phase;
 import dev.highlander.resources.custom.WorkloadRecord;
-import dev.highlander.workloads.guard.internal.Entrypoints;
 import dev.highlander.workloads.guard.internal.ImageConfig;
+import dev.highlander.workloads.guard.internal.SidecarEntrypoints;
 import dev.highlander.workloads.internal.ControllerContext;
 import dev.highlander.workloads.internal.LeaderContext;
 import dev.highlander.workloads.internal.desired.Rendering;
@@ -44,7 +44,7 @@ public final class SidecarImages {
     private final Map<WorkloadKey, Lookup> lookups;
 
     /** The annotation's content. */
-    record Stored(String template, Entrypoints entrypoints) {
+    record Stored(String template, SidecarEntrypoints entrypoints) {
         Stored {
             requireNonNull(template, "template");
             requireNonNull(entrypoints, "entrypoints");
@@ -101,7 +101,7 @@ public final class SidecarImages {
         }
         if (record.isPresent() && lookup.responses.values().stream().allMatch(Future::isDone)) {
             store(record.get(), new Stored(template,
-                    collect(lookup.responses, stored.map(Stored::entrypoints).orElse(Entrypoints.NONE))));
+                    collect(lookup.responses, stored.map(Stored::entrypoints).orElse(SidecarEntrypoints.NONE))));
         }
         return false;
     }
@@ -121,7 +121,7 @@ public final class SidecarImages {
     }
 
     /** An image whose registry fails keeps what was read for an earlier template. */
-    private static Entrypoints collect(Map<String, Future<ImageConfig>> responses, Entrypoints earlier) {
+    private static SidecarEntrypoints collect(Map<String, Future<ImageConfig>> responses, SidecarEntrypoints earlier) {
         Map<String, ImageConfig> configs = new HashMap<>();
         Map<String, String> failures = new HashMap<>();
         responses.forEach((image, response) -> {
@@ -140,7 +140,7 @@ public final class SidecarImages {
                         response.exceptionNow().getMessage());
             }
         });
-        return new Entrypoints(configs, failures);
+        return new SidecarEntrypoints(configs, failures);
     }
 
     private void store(WorkloadRecord old, Stored stored) {

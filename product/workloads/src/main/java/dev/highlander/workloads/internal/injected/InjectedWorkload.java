@@ -2,6 +2,7 @@ package dev.highlander.workloads.internal.injected;
 
 import static java.util.Objects.requireNonNullElse;
 
+import dev.highlander.guard.internal.pod.StandbyObject;
 import dev.highlander.guard.internal.witness.WitnessedLease;
 import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.guard.lease.LeaseRecord.Field;
@@ -17,7 +18,6 @@ import dev.highlander.workloads.WorkloadReport;
 import dev.highlander.workloads.guard.GuardSettings;
 import dev.highlander.workloads.guard.GuardedPod;
 import dev.highlander.workloads.guard.Switchover;
-import dev.highlander.workloads.guard.internal.InjectedMarks;
 import dev.highlander.workloads.guard.internal.UnguardedWriters;
 import dev.highlander.workloads.history.HolderHistory;
 import dev.highlander.workloads.internal.guard.GuardCoverage;
@@ -51,7 +51,7 @@ import java.util.stream.Stream;
  * @param object empty if it is gone, or no longer labelled
  * @param pods the guarded ones
  * @param renewed whether the Lease has changed within its duration
- * @param standby the object {@code NAME-standby}, whose pods use the same Lease
+ * @param standby the Deployment {@code NAME-standby}, whose pods use the same Lease
  */
 public record InjectedWorkload(WorkloadKey key, Optional<HasMetadata> object, List<Pod> pods,
         Optional<LeaseRecord> lease, boolean renewed, Optional<HasMetadata> standby) {
@@ -62,7 +62,7 @@ public record InjectedWorkload(WorkloadKey key, Optional<HasMetadata> object, Li
 
     /** Whether an object holds the standbys of another, and so is no workload of its own. */
     public static boolean isStandby(HasMetadata object) {
-        return new MarkedObject(object).label(InjectedMarks.STANDBY).equals("true");
+        return new MarkedObject(object).label(StandbyObject.LABEL).equals("true");
     }
 
     /** The workload that a guarded pod, or an object with a guarded template, belongs to by the name of its Lease. */
@@ -134,7 +134,7 @@ public record InjectedWorkload(WorkloadKey key, Optional<HasMetadata> object, Li
         Optional<PodFacts> holder = holder();
         if (object.isEmpty() && standby.isPresent() && !live().allMatch(PodFacts::ending)) {
             return unhealthy(Phase.Stalled, "GuardedPodsRemain", "it is gone or has no guard, and its standbys remain;"
-                    + " inject it again, or delete " + kindOf(key) + " " + standby.get().getMetadata().getName(),
+                    + " inject it again, or delete Deployment " + standby.get().getMetadata().getName(),
                     holder.isPresent());
         }
         if (!isGuarded()) {

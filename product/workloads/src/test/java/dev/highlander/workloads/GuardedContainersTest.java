@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Guarded workloads with several containers or pods. The test plays kubelets and agents. */
-class WholePodTest {
+class GuardedContainersTest {
     private static final Duration LEASE = Duration.ofHours(1);
     private static final String RUN = "image: app, command: [serve], args: [web], ";
     private static final String WITH_INIT = RUN
@@ -45,7 +45,7 @@ class WholePodTest {
 
     private final WorkloadCluster cluster = new WorkloadCluster();
 
-    WholePodTest() throws InterruptedException {}
+    GuardedContainersTest() throws InterruptedException {}
 
     @AfterEach
     void close() {

@@ -14,11 +14,11 @@ import java.util.Map;
  * @param configs by image
  * @param failures by image, why it could not be read
  */
-public record Entrypoints(Map<String, ImageConfig> configs, Map<String, String> failures) {
+public record SidecarEntrypoints(Map<String, ImageConfig> configs, Map<String, String> failures) {
     /** Nothing was read. */
-    public static final Entrypoints NONE = new Entrypoints(Map.of(), Map.of());
+    public static final SidecarEntrypoints NONE = new SidecarEntrypoints(Map.of(), Map.of());
 
-    public Entrypoints {
+    public SidecarEntrypoints {
         configs = Map.copyOf(configs);
         failures = Map.copyOf(failures);
     }
