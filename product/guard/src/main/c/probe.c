@@ -1,4 +1,4 @@
-// Runs a container's probes and hooks only where the program runs: probe STATUS_FILE KIND DELAY TIMEOUT [ACTION...]
+// Runs a container's probes and hooks only where the program runs: probe STATUS_FILE KIND [DELAY TIMEOUT [ACTION...]]
 //
 //   startup      waits until the program has run for DELAY seconds; then as ACTION
 //   liveness     succeeds until the program has run for DELAY seconds; then as ACTION. Fails when the agent hands over
@@ -360,16 +360,16 @@ int probe_run(const struct probe *probe) {
 
 int probe_main(int argc, char **argv) {
     static const char *const kinds[] = {"startup", "liveness", "readiness", "started", "post-start", "pre-stop"};
-    for (int kind = STARTUP; argc >= 4 && kind <= PRE_STOP; kind++) {
+    for (int kind = STARTUP; (argc == 2 || argc >= 4) && kind <= PRE_STOP; kind++) {
         if (strcmp(argv[1], kinds[kind]) == 0) {
             return probe_run(&(struct probe){
                 .status = locate(argv[0]),
                 .kind = (enum probe_kind)kind,
-                .delay = parse_number("DELAY", argv[2]) * 100,
-                .timeout = parse_number("TIMEOUT", argv[3]) * 100,
-                .action = argv + 4,
+                .delay = argc == 2 ? 0 : parse_number("DELAY", argv[2]) * 100,
+                .timeout = argc == 2 ? 0 : parse_number("TIMEOUT", argv[3]) * 100,
+                .action = argv + (argc == 2 ? 2 : 4),
             });
         }
     }
-    fail("usage: highlander-gate probe STATUS_FILE startup|liveness|readiness|started|post-start|pre-stop DELAY TIMEOUT [ACTION...]");
+    fail("usage: highlander-gate probe STATUS_FILE startup|liveness|readiness|started|post-start|pre-stop [DELAY TIMEOUT [ACTION...]]");
 }

@@ -191,9 +191,10 @@ public final class GatedProbes {
     }
 
     private static ExecAction wrapper(String kind, int delay, int timeout, List<String> action) {
-        return new ExecAction(Stream.concat(Stream.of(PodLayout.TOOLS.program().toString(), "probe",
+        List<String> command = Stream.concat(Stream.of(PodLayout.TOOLS.program().toString(), "probe",
                 PodLayout.FILES.statusFile().toString(), kind, Integer.toString(delay), Integer.toString(timeout)),
-                action.stream()).toList());
+                action.stream()).toList();
+        return new ExecAction(delay == 0 && action.isEmpty() ? command.subList(0, WRAPPER_WORDS - 2) : command);
     }
 
     private static List<String> command(ExecAction exec) {

@@ -67,6 +67,15 @@ public record ImageConfig(String digest, List<String> entrypoint, List<String> c
         }
     }
 
+    /** The same for a container that is guarded only if it has a command. If the image has no entry point, the arguments become that. */
+    public void applyToSidecar(Container container) {
+        applyTo(container);
+        if (container.getCommand().isEmpty()) {
+            container.setCommand(container.getArgs());
+            container.setArgs(List.of());
+        }
+    }
+
     /** The kubelet expands {@code $(NAME)} and {@code $$} in a container's words, but not in the image's. */
     public static List<String> literal(List<String> words) {
         return words.stream().map(word -> word.replaceAll("\\$(?=[$(])", "\\$\\$")).toList();

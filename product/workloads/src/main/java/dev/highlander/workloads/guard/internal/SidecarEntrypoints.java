@@ -39,12 +39,7 @@ public record SidecarEntrypoints(Map<String, ImageConfig> configs, Map<String, S
             String image = container.getImage();
             ImageConfig config = configs.get(image);
             if (config != null && config.hasProgram(container)) {
-                config.applyTo(container);
-                // An image without an entry point runs its arguments.
-                if (container.getCommand().isEmpty()) {
-                    container.setCommand(container.getArgs());
-                    container.setArgs(List.of());
-                }
+                config.applyToSidecar(container);
             } else if (failures.containsKey(image)) {
                 warnings.add("the entry point of " + image + " could not be read for container " + container.getName()
                         + ": " + failures.get(image) + "; `highlander restart` tries again");

@@ -112,7 +112,7 @@ final class Entrypoints {
             if (!config.hasProgram(container)) {
                 return Optional.of("its image has no entry point");
             }
-            config.applyTo(container);
+            config.applyToSidecar(container);
             return Optional.empty();
         } catch (IOException e) {
             return Optional.of("image `" + container.getImage() + "` cannot be read: " + e.getMessage());

@@ -32,7 +32,7 @@ import java.util.stream.Collectors;
 
 /** Adds the guard to Deployments, StatefulSets and CronJobs. All pods of one object share one lease, so replicas beyond the first become standbys. */
 public final class Injector {
-    /** On each object that was added for a guard: its name. */
+    /** The guard's name, on each object that was added for it and has another. */
     static final String RIGHTS_OF = "highlander.plexobject.io/rights-of";
     /** The annotations by which Helm and Argo CD keep the rights together with their workload. */
     private static final List<String> INHERITED = List.of("postrenderer.helm.sh/postrender-filename",
@@ -196,7 +196,9 @@ public final class Injector {
         entrypoints.complete(target.object, target.pod, target.main);
         Set<String> passive = target.annotations.passive();
         List<Container> containers = PodContainers.all(target.pod).toList();
-        containers.stream().filter(container -> !passive.contains(container.getName()))
+        containers.stream()
+                .filter(container -> !passive.contains(container.getName())
+                        && !container.getName().equals(target.main.getName()))
                 .forEach(container -> entrypoints.completeIfKnown(target.object, target.pod, container)
                         .ifPresent(why -> warn.accept("container " + container.getName() + ": " + why
                                 + ". Or give it as --entrypoint '" + container.getName() + "=[\"WORD\", \"WORD\"]'")));
@@ -288,6 +290,8 @@ public final class Injector {
     }
 
     private static List<ManifestObject> objects(List<HasMetadata> added) {
+        added.stream().map(HasMetadata::getMetadata)
+                .forEach(metadata -> metadata.getAnnotations().remove(RIGHTS_OF, metadata.getName()));
         return added.stream().map(object -> new ManifestObject(ManifestObject.JSON.valueToTree(object))).toList();
     }
 }

@@ -1,5 +1,6 @@
 package dev.highlander.workloads.guard.internal.inject;
 
+import dev.highlander.workloads.guard.internal.InjectedMarks;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -34,7 +35,8 @@ public final class Uninjector {
         Original.restore(object);
         HolderServices.selectAll(object, all);
         all.stream().filter(right -> right.namespace().equals(object.namespace())
-                && object.guardName().equals(right.texts("/metadata/annotations").get(Injector.RIGHTS_OF)))
+                && right.texts("/metadata/labels").containsKey(InjectedMarks.INJECTED) && object.guardName()
+                        .equals(right.texts("/metadata/annotations").getOrDefault(Injector.RIGHTS_OF, right.name())))
                 .forEach(manifest::remove);
         // `kubectl apply` deletes nothing, and no unguarded pod is scheduled while a standby exists.
         all.stream().filter(other -> Standbys.belongsTo(other, object)).forEach(standbys -> {

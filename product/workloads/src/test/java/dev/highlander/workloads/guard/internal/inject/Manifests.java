@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Runs {@code inject} and {@code uninject} with a registry in which every image but {@code missing} starts {@code /start serve}. */
+/** Runs {@code inject} and {@code uninject} with a registry in which every image but {@code missing} starts {@code /start serve}, and {@code bare} has no entry point. */
 final class Manifests {
     static final String DIGEST = "sha256:" + "a".repeat(64);
     private static final InjectOptions.Agent AGENT = new InjectOptions.Agent("highlander:1",
@@ -68,6 +68,9 @@ final class Manifests {
         lookups.add(image + architecture.map(name -> " " + name).orElse(""));
         if (image.contains("missing")) {
             throw new IOException("it has no such image");
+        }
+        if (image.contains("bare")) {
+            return new ImageConfig(DIGEST, List.of(), List.of("serve"), "");
         }
         return new ImageConfig(DIGEST, List.of("/start"), List.of("serve", "$(date)"), "SIGINT");
     }

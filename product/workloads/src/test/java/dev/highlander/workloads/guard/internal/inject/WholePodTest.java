@@ -69,6 +69,25 @@ class WholePodTest {
     }
 
     @Test
+    void anImageWithoutAnEntryPointIsGuardedByItsArguments() {
+        String plain = withOthers("StatefulSet", "replicas: 1,", "").replace("image: cron", "image: bare")
+                .replace("registry.test/web", "bare");
+        String injected = manifests.inject(plain);
+        assertThat(find(injected, "web").podSpec().getContainers().getFirst().getCommand()).endsWith("--", "serve");
+        assertThat(coverage(find(injected, "web")).unguarded()).isEmpty();
+        assertThat(manifests.warnings).isEmpty();
+        assertThat(find(manifests.uninject(injected), "web").podSpec()).isEqualTo(find(plain, "web").podSpec());
+    }
+
+    @Test
+    void aMinimalDeploymentStaysReviewable() {
+        String injected = manifests
+                .inject(workload("Deployment", "web", "replicas: 1, strategy: {type: Recreate},", "command: [serve]"));
+        assertThat(objects(injected)).hasSize(4);
+        assertThat(injected.lines()).hasSizeLessThanOrEqualTo(250);
+    }
+
+    @Test
     void theMainContainerCannotBePassive() {
         assertThatThrownBy(() -> manifests
                 .inject(withOthers("Deployment", "", "web").replace("annotations: {", "annotations: {"
