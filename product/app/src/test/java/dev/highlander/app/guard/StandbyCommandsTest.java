@@ -37,17 +37,6 @@ import org.junit.jupiter.api.Test;
 
 /** {@code drill} and {@code describe} with only a kubeconfig, on an injected Deployment whose standby shares the holder's node. No agent runs. */
 class StandbyCommandsTest {
-    private static final String DEPLOYMENT = """
-            apiVersion: apps/v1
-            kind: Deployment
-            metadata: {name: %1$s, namespace: default, labels: %2$s}
-            spec:
-              selector: {matchLabels: %2$s}
-              template:
-                metadata: {labels: %2$s}
-                spec: {containers: [{name: main, image: app, command: [serve]}, {name: metrics, image: app}]}
-            """;
-
     private final TestCluster cluster = TestCluster.start(TestCluster.Options.defaults());
     private final KubernetesClient client = cluster.client();
 
@@ -91,7 +80,16 @@ class StandbyCommandsTest {
 
     /** Creates a guarded Deployment, and returns its running pod, to which a webhook has added a container. */
     private Pod create(String name, String labels) {
-        Deployment deployment = client.getKubernetesSerialization().unmarshal(DEPLOYMENT.formatted(name, labels),
+        Deployment deployment = client.getKubernetesSerialization().unmarshal("""
+                apiVersion: apps/v1
+                kind: Deployment
+                metadata: {name: %1$s, namespace: default, labels: %2$s}
+                spec:
+                  selector: {matchLabels: %2$s}
+                  template:
+                    metadata: {labels: %2$s}
+                    spec: {containers: [{name: main, image: app, command: [serve]}, {name: metrics, image: app}]}
+                """.formatted(name, labels),
                 Deployment.class);
         PodTemplateSpec template = deployment.getSpec().getTemplate();
         assertThat(GuardTemplate.applyTo(template, PodTemplates.main(template),

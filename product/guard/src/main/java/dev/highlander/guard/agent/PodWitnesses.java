@@ -40,7 +40,8 @@ final class PodWitnesses implements AgentWitnessing.Pods {
         this.protocol = new AgentWitnessing(settings,
                 new AgentWitnessing.Ports(new RemoteLeaseObject(api, namespace, lease),
                         new Marker(new RemoteLeaseObject(api, namespace, PodLayout.markerName(lease))),
-                        new UdpNetwork(), new MemoryFile(PodLayout.GRANT_VOLUME.resolve("witnesses")), Datagrams::random, this, log),
+                        new UdpNetwork(), new MemoryFile(PodLayout.GRANT_VOLUME.resolve("witnesses")),
+                        Datagrams::random, this, log),
                 time);
         this.promises = settings.tolerance().isZero()
                 ? Optional.empty()

@@ -78,7 +78,8 @@ final class StandbyPolicy {
     /** Why the pod is not to count as ready while it waits. */
     synchronized Optional<String> whyUnready(boolean proven) {
         if (standing == Standing.STOPPED) {
-            return Optional.of("this standby is idle, because its workload is deleted, scaled to 0 or has no standbys any more");
+            return Optional.of(
+                    "this standby is idle, because its workload is deleted, scaled to 0 or has no standbys any more");
         }
         if (isExcluded()) {
             return Optional.of("this standby does not take over, because its workload was changed without it; apply the"

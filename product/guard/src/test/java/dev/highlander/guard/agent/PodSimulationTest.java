@@ -44,7 +44,8 @@ class PodSimulationTest {
     @Test
     void allContainersStartUnderOneEpochWhileAnotherPodWaits() {
         SimulatedPods world = settled(WHOLE_POD);
-        assertThat(world.starts).extracting(Start::container).containsExactly("restore", "proxy", "migrate", "", "cron");
+        assertThat(world.starts).extracting(Start::container).containsExactly("restore", "proxy", "migrate", "",
+                "cron");
         assertThat(world.starts).allMatch(start -> start.epoch() == 1 && start.pod().equals("pod-1"));
     }
 

@@ -136,12 +136,12 @@ final class SimulatedPods implements TimeSource {
         private boolean frozen;
         private boolean slow;
         private String memory = "";
-        private @Nullable Process agent;
+        private @Nullable AgentProcess agent;
         private boolean inRequest;
         /** How many programs had started anywhere when this pod's first init container did. */
         private int preparedAt;
 
-        private record Process(PodGates gates, Agent agent, MainRestarts restarts) {}
+        private record AgentProcess(PodGates gates, Agent agent, MainRestarts restarts) {}
 
         private Pod(String name) {
             this.name = name;
@@ -242,7 +242,7 @@ final class SimulatedPods implements TimeSource {
                 return;
             }
             try {
-                Process process = agent == null ? startAgent() : agent;
+                AgentProcess process = agent == null ? startAgent() : agent;
                 agent = process;
                 boolean ending = deleted && containers.stream().noneMatch(container -> container.exists);
                 if (ending) {
@@ -263,7 +263,7 @@ final class SimulatedPods implements TimeSource {
             }
         }
 
-        private Process startAgent() throws IOException {
+        private AgentProcess startAgent() throws IOException {
             SimulatedPods time = SimulatedPods.this;
             KubernetesGuardLease lease = new KubernetesGuardLease(this,
                     new LeaseRecord.Candidate(name, name, name, LEASE),
@@ -273,7 +273,7 @@ final class SimulatedPods implements TimeSource {
                     new PodGates.Settings(GuardedContainer.parse(others), LEASE, completion, restartsStandby),
                     spec -> container(spec.name()), this, () -> "claim-" + ++ids,
                     () -> !List.of("", name).contains(lease.previousHolder()), time);
-            return new Process(gates, new Agent(gates, lease, LEASE, Duration.ZERO, time, this), new MainRestarts(gates,
+            return new AgentProcess(gates, new Agent(gates, lease, LEASE, Duration.ZERO, time, this), new MainRestarts(gates,
                     _ -> !cutOff && (deleted || hasStandbys), lease::requestEpochAbove, time, _ -> {}));
         }
 

@@ -110,7 +110,8 @@ public final class GuardedPod {
     /** Keeps the guarded pods of a Job that is to succeed once from repeating a run whose pod was lost after it had completed. */
     public static void completeOnce(PodSpec pod) {
         agentOf(pod).ifPresent(agent -> agent.setEnv(concat(agent.getEnv(), List
-                .of(GuardTemplate.field(Variable.GUARD_JOB.name(), "metadata.labels['batch.kubernetes.io/controller-uid']")))));
+                .of(GuardTemplate.field(Variable.GUARD_JOB.name(),
+                        "metadata.labels['batch.kubernetes.io/controller-uid']")))));
     }
 
     /** Whether a pod has an agent. */

@@ -61,11 +61,12 @@ class InjectedCommandsTest {
 
     @BeforeEach
     void inject() throws IOException {
-        Manifest manifest = Manifest.read("web.yaml", """
-                ---
-                {apiVersion: apps/v1, kind: Deployment, metadata: {name: web}, spec: {replicas: 2, selector: {matchLabels: {app: web}},
-                  template: {metadata: {labels: {app: web}}, spec: {containers: [{name: web, image: 'registry.test/web:1'}]}}}}
-                """);
+        Manifest manifest = Manifest.read("web.yaml",
+                """
+                        ---
+                        {apiVersion: apps/v1, kind: Deployment, metadata: {name: web}, spec: {replicas: 2, selector: {matchLabels: {app: web}},
+                          template: {metadata: {labels: {app: web}}, spec: {containers: [{name: web, image: 'registry.test/web:1'}]}}}}
+                        """);
         InjectOptions.Agent agent = new InjectOptions.Agent("highlander:1",
                 new ResourceAmounts(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty()), List.of(),
                 false);

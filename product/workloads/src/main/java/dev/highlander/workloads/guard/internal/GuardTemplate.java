@@ -143,7 +143,9 @@ public final class GuardTemplate {
         List<Container> others = PodContainers.all(pod).filter(container -> !main.getName().equals(container.getName())
                 && !passive.contains(container.getName()) && !container.getCommand().isEmpty()).toList();
         List<GuardedContainer> gates = others.stream().map(container -> new GuardedContainer(
-                !init.contains(container) ? Role.CONTAINER : PodContainers.isSidecar(container) ? Role.SIDECAR : Role.INIT,
+                !init.contains(container)
+                        ? Role.CONTAINER
+                        : PodContainers.isSidecar(container) ? Role.SIDECAR : Role.INIT,
                 container.getName())).toList();
         if (!gates.isEmpty()) {
             agent.addToEnv(value(Variable.GUARD_GATES,

@@ -118,7 +118,8 @@ final class Rollouts {
         }
         String standbyPath = apps + "deployments/" + key.name() + StandbyObject.SUFFIX;
         Optional<JsonNode> standbys = leader.reader().json(standbyPath).filter(
-                found -> found.at("/metadata/labels").has(StandbyObject.LABEL) && found.at("/spec/replicas").asInt() > 0);
+                found -> found.at("/metadata/labels").has(StandbyObject.LABEL)
+                        && found.at("/spec/replicas").asInt() > 0);
         if (standbys.isPresent()) {
             scale(standbyPath, standbys.get(), 0);
             log.info("scaled the standbys to 0, because the guard was removed workload=\"{}\"", key);

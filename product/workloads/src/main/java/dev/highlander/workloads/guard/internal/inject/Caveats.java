@@ -38,7 +38,8 @@ final class Caveats {
                         && NetworkPolicies.restrictsEgress(policy.tree().path("spec"), object.podLabels()))
                 .toList();
         if (!policies.isEmpty()
-                && policies.stream().noneMatch(policy -> NetworkPolicies.mayAllowApiServer(policy.tree().path("spec")))) {
+                && policies.stream()
+                        .noneMatch(policy -> NetworkPolicies.mayAllowApiServer(policy.tree().path("spec")))) {
             caveats.add(policies.stream().map(ManifestObject::toString).collect(Collectors.joining(" and "))
                     + " would keep the guard's agent from the API server, so that no program starts; allow egress to"
                     + " the endpoints of the Service default/kubernetes");

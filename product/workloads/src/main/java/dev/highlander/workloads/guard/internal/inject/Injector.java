@@ -75,7 +75,8 @@ public final class Injector {
         List<String> images = targets.stream()
                 .flatMap(target -> entrypoints.takerOfGeneral(target.object, target.main).stream()).distinct().toList();
         if (images.size() > 1) {
-            throw new ManifestException("--entrypoint would go to " + images.size() + " images, " + String.join(" and ", images)
+            throw new ManifestException("--entrypoint would go to " + images.size() + " images, "
+                    + String.join(" and ", images)
                     + "; name the image or container of each, as in --entrypoint " + images.getFirst() + "=WORD");
         }
         forEach(targets, target -> {
@@ -100,7 +101,8 @@ public final class Injector {
 
     private Target target(ManifestObject object, List<ManifestObject> all) {
         if (object.name().isEmpty()) {
-            throw new ManifestException("a " + object.kind() + " has no metadata.name, after which its Lease would be named");
+            throw new ManifestException(
+                    "a " + object.kind() + " has no metadata.name, after which its Lease would be named");
         }
         Annotations annotations = new Annotations(object);
         PodSpec pod = object.podSpec();

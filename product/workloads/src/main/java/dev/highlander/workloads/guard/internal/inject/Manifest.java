@@ -122,7 +122,9 @@ public final class Manifest {
         try (MappingIterator<JsonNode> values = ManifestObject.JSON.readerFor(JsonNode.class).readValues(plain)) {
             List<JsonNode> all = values.readAll();
             return Optional.of(all.stream()
-                    .map(value -> new Document(all.size() == 1 ? text : "---\n" + KubectlYaml.write(value), typed(value))).toList());
+                    .map(value -> new Document(all.size() == 1 ? text : "---\n" + KubectlYaml.write(value),
+                            typed(value)))
+                    .toList());
         } catch (IOException _) {
             return Optional.empty(); // YAML's flow style begins the same way, and its parser reports what is wrong
         }
@@ -135,7 +137,8 @@ public final class Manifest {
             Optional<Value> value = YamlDocument.readManifest(source + ", document " + (documents.size() + 1),
                     part.replaceFirst("^---#", "--- #"), problems);
             if (problems.hasErrors()) {
-                throw new ManifestException(problems.list().stream().map(Problem::toString).collect(Collectors.joining("\n")));
+                throw new ManifestException(
+                        problems.list().stream().map(Problem::toString).collect(Collectors.joining("\n")));
             }
             documents
                     .add(new Document(part, value.map(Manifest::json).map(Manifest::typed).orElse(JSON.missingNode())));

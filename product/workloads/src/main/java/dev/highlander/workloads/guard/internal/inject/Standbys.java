@@ -96,7 +96,8 @@ final class Standbys {
     private static boolean excludesItself(JsonNode template) {
         return template.at("/spec/hostNetwork").asBoolean() || !template.findValues("hostPort").isEmpty()
                 || template.at("/spec/affinity/podAntiAffinity/requiredDuringSchedulingIgnoredDuringExecution")
-                        .valueStream().anyMatch(term -> !term.path("topologyKey").asText().equals(Placement.WHOLE_CLUSTER));
+                        .valueStream()
+                        .anyMatch(term -> !term.path("topologyKey").asText().equals(Placement.WHOLE_CLUSTER));
     }
 
     private static String resource(ManifestObject object) {

@@ -24,7 +24,8 @@ class ChartsTest {
         String plain = Files.readString(Path.of("src/test/resources/charts", chart + ".yaml"));
 
         String injected = manifests.inject(plain);
-        assertThat(Manifests.objects(injected)).filteredOn(object -> object.isGuarded() && !Standbys.isStandbyObject(object))
+        assertThat(Manifests.objects(injected))
+                .filteredOn(object -> object.isGuarded() && !Standbys.isStandbyObject(object))
                 .map(object -> object.texts(object.template() + "/metadata/annotations").get(Marks.MAIN_CONTAINER))
                 .containsExactly(containers.split(" "));
         assertThat(manifests.inject(injected)).isEqualTo(injected);
@@ -35,8 +36,10 @@ class ChartsTest {
     }
 
     private static List<Object> pods(String text) {
-        return Manifests.objects(text).stream().filter(object -> !Standbys.isStandbyObject(object)).<Object>map(object -> object.isWorkload()
-                ? List.of(object.podLabels(), object.podSpec())
-                : object.tree()).toList();
+        return Manifests.objects(text).stream().filter(object -> !Standbys.isStandbyObject(object))
+                .<Object>map(object -> object.isWorkload()
+                        ? List.of(object.podLabels(), object.podSpec())
+                        : object.tree())
+                .toList();
     }
 }

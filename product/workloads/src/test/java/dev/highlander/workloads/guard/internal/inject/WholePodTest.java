@@ -40,8 +40,9 @@ class WholePodTest {
                 "highlander-guard", "migrate", "proxy");
         assertThat(coverage(web)).isEqualTo(new PodContainers(List.of("migrate", "proxy", "cron", "web"),
                 List.of("logs"), List.of(), List.of()));
-        assertThat(pod.getInitContainers().get(2).getEnv()).anyMatch(variable -> variable.getName().equals("GUARD_GATES")
-                && variable.getValue().equals("init.migrate sidecar.proxy container.cron"));
+        assertThat(pod.getInitContainers().get(2).getEnv())
+                .anyMatch(variable -> variable.getName().equals("GUARD_GATES")
+                        && variable.getValue().equals("init.migrate sidecar.proxy container.cron"));
         Container cron = pod.getContainers().getFirst();
         assertThat(cron.getCommand()).containsSequence("--grant", "/.highlander/agent/grant.container.cron");
         assertThat(cron.getVolumeMounts().getLast().getSubPath()).isEqualTo("container.cron");
@@ -214,7 +215,8 @@ class WholePodTest {
 
     private static String withOthers(String kind, String spec, String passive) {
         return workload(kind, "web", spec, "")
-                .replace("containers: [", "volumes: [{name: data, hostPath: {path: /data}}], " + OTHERS.replace('\n', ' '))
+                .replace("containers: [",
+                        "volumes: [{name: data, hostPath: {path: /data}}], " + OTHERS.replace('\n', ' '))
                 .replace("{labels:", "{annotations: {" + Annotations.PREFIX + "passive: '" + passive + "'}, labels:");
     }
 
