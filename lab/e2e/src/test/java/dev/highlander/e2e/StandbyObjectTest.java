@@ -81,7 +81,8 @@ class StandbyObjectTest {
             await("the unguarded program serves").until(() -> service.request().orElse(0) == 1);
             assertThat(cluster.pods(release.namespace(), "app=web")).hasSize(1);
             assertThat(witness.overlaps()).isZero();
-            cluster.kubectl("delete deployment,service web web-standby --ignore-not-found --cascade=foreground" + target);
+            cluster.kubectl(
+                    "delete deployment,service web web-standby --ignore-not-found --cascade=foreground" + target);
         }
     }
 

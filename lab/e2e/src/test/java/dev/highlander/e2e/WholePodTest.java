@@ -58,15 +58,18 @@ class WholePodTest {
     @Test
     void aJobEndsWithItsOrdinaryContainersAndAPodThatReplacesItStartsNothing() {
         try (TestNamespace namespace = new TestNamespace(cluster, "whole-job")) {
-            cluster.apply(namespace.name(), namespace.injectWith(Release.IMAGE, """
-                    apiVersion: batch/v1
-                    kind: CronJob
-                    metadata: {name: report}
-                    spec:
-                      schedule: '0 0 1 1 *'
-                      concurrencyPolicy: Forbid
-                      jobTemplate: {spec: {template: {metadata: {labels: {app: report}}, spec: {restartPolicy: Never, %s}}}}
-                    """.formatted(pod("sleep 1"))));
+            cluster.apply(namespace.name(),
+                    namespace.injectWith(Release.IMAGE,
+                            """
+                                    apiVersion: batch/v1
+                                    kind: CronJob
+                                    metadata: {name: report}
+                                    spec:
+                                      schedule: '0 0 1 1 *'
+                                      concurrencyPolicy: Forbid
+                                      jobTemplate: {spec: {template: {metadata: {labels: {app: report}}, spec: {restartPolicy: Never, %s}}}}
+                                    """
+                                    .formatted(pod("sleep 1"))));
             cluster.kubectl("create job by-hand --from cronjob/report -n " + namespace.name());
             cluster.kubectl("wait job --all --for=condition=Complete --timeout=3m -n " + namespace.name());
             List<String> starts = starts();
@@ -90,10 +93,13 @@ class WholePodTest {
     void aPodThatHasLostTheLeaseToAnotherIsReplacedAndNotResumed(Release release) {
         String target = " -n " + release.namespace();
         try (TestNamespace namespace = new TestNamespace(cluster, "whole-resume")) {
-            cluster.apply(release.namespace(), namespace.injectWith(Release.IMAGE, """
-                    {apiVersion: apps/v1, kind: Deployment, metadata: {name: stale}, spec: {selector: {matchLabels: {app: stale}},
-                      template: {metadata: {labels: {app: stale}}, spec: {%s}}}}
-                    """.formatted(pod(FOREVER))));
+            cluster.apply(release.namespace(),
+                    namespace.injectWith(Release.IMAGE,
+                            """
+                                    {apiVersion: apps/v1, kind: Deployment, metadata: {name: stale}, spec: {selector: {matchLabels: {app: stale}},
+                                      template: {metadata: {labels: {app: stale}}, spec: {%s}}}}
+                                    """
+                                    .formatted(pod(FOREVER))));
         }
         Pod first = await("the first pod").until(() -> cluster.pods(release.namespace(), "app=stale").stream()
                 .filter(Readiness::isPodReady).findFirst(), found -> found.isPresent()).orElseThrow();

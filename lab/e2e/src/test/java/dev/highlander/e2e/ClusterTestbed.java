@@ -1,0 +1,87 @@
+package dev.highlander.e2e;
+
+import dev.highlander.e2e.generated.Testbed;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import java.nio.file.Path;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The cluster as generated cases use it. It removes its namespaces and its controller when it is closed. */
+final class ClusterTestbed implements Testbed, AutoCloseable {
+    private final Cluster cluster;
+    private final TestNamespace namespace;
+    /** Guarded by {@code this}; installed for the first case that needs a controller. */
+    private @Nullable Release release;
+
+    /** Starts one pod for all runs of {@code inject}, on the node that is never cut off. */
+    ClusterTestbed(Cluster cluster) {
+        this.cluster = cluster;
+        namespace = new TestNamespace(cluster, "generated");
+        cluster.apply(namespace.name(), """
+                apiVersion: v1
+                kind: Pod
+                metadata: {name: inject}
+                spec:
+                  nodeName: %s
+                  terminationGracePeriodSeconds: 1
+                  containers: [{name: inject, image: '%s', command: [bash], stdin: true}]
+                """.formatted(Cluster.NODE, Release.IMAGE));
+        cluster.kubectl("wait pod/inject --for=condition=Ready --timeout=3m -n " + namespace.name());
+    }
+
+    @Override
+    public KubernetesClient client() {
+        return cluster.client();
+    }
+
+    @Override
+    public void run(String input, List<String> words) {
+        Command.run(input, words).succeeded();
+    }
+
+    @Override
+    public String inject(String manifest) {
+        return Command.run(manifest, List.of("kubectl", "exec", "inject", "--stdin", "-n", namespace.name(), "--",
+                "highlander", "inject", "--image", Release.IMAGE)).succeeded();
+    }
+
+    @Override
+    public String namespace(boolean withController) {
+        return withController ? release().namespace() : namespace.name();
+    }
+
+    @Override
+    public Path newDirectory(String prefix) {
+        return cluster.newDirectory(prefix);
+    }
+
+    @Override
+    public void cut(String node) {
+        cluster.script("cut", List.of(node));
+    }
+
+    @Override
+    public void reconnect(String node) {
+        cluster.script("reconnect", List.of(node));
+        cluster.kubectl("wait --for=condition=Ready --timeout=3m node/" + node);
+    }
+
+    @Override
+    public synchronized void close() {
+        namespace.close();
+        if (release != null) {
+            String system = release.controllers().namespace();
+            run("", List.of("helm", "uninstall", release.name(), "-n", system));
+            cluster.kubectl("delete namespace --wait=false " + release.namespace() + " " + system);
+        }
+    }
+
+    /** One controller on the node that is never cut off, so that no outage includes a change of leader. */
+    private synchronized Release release() {
+        if (release == null) {
+            release = Release.install(cluster, namespace.name() + "-served",
+                    "{replicaCount: 1, nodeSelector: {kubernetes.io/hostname: " + Cluster.NODE + "}}");
+        }
+        return release;
+    }
+}

@@ -1,0 +1,46 @@
+package dev.highlander.e2e;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.highlander.e2e.generated.Campaign;
+import dev.highlander.e2e.generated.CoreSeeds;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** Generated shapes and operations beside their unguarded twins: see the package {@code generated}. */
+@ExtendWith(EndToEnd.class)
+class GeneratedCasesTest {
+    /** The tag of the test that only {@code scripts/e2e generated} runs. */
+    private static final String GENERATED = "generated";
+
+    @Test
+    @Tag(EndToEnd.CORE)
+    void aWholePodAndAStandbyAreSafe(Cluster cluster) {
+        assertSafe(cluster, LongStream.of(CoreSeeds.WHOLE_POD, CoreSeeds.STANDBY));
+    }
+
+    @Test
+    @Tag(GENERATED)
+    @Timeout(value = 7, unit = TimeUnit.DAYS)
+    void everyCaseOfACampaignIsSafe(Cluster cluster) {
+        assertThat(cluster.nodes()).as("the nodes of scripts/kubernetes up --nodes 2").contains(Cluster.NODE, "node-2");
+        String seeds = System.getProperty("e2e.seeds", "");
+        assertSafe(cluster, seeds.isEmpty()
+                ? Campaign.seedsFor(Duration.ofMinutes(Long.getLong("e2e.minutes", 10)), Long.getLong("e2e.from", 1))
+                : Stream.of(seeds.split(",", -1)).mapToLong(Long::parseLong));
+    }
+
+    private static void assertSafe(Cluster cluster, LongStream seeds) {
+        try (ClusterTestbed testbed = new ClusterTestbed(cluster)) {
+            assertThat(new Campaign(testbed, Path.of(System.getProperty("e2e.logs")), seeds).run()).as("failed cases")
+                    .isEmpty();
+        }
+    }
+}

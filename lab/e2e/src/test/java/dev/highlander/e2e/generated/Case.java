@@ -1,0 +1,38 @@
+package dev.highlander.e2e.generated;
+
+import java.util.List;
+
+/**
+ * All that a seed decides.
+ *
+ * @param hasController whether a controller serves the case's namespace
+ * @param steps the first one installs
+ */
+record Case(long seed, Shape shape, Tool tool, boolean hasController, List<Step> steps) {
+    /** An operation, and the revision that must serve after it. */
+    record Step(Operation operation, Revision revision) {
+        @Override
+        public String toString() {
+            return operation + " (" + revision + ")";
+        }
+    }
+
+    List<Operation> operations() {
+        return steps.stream().map(Step::operation).toList();
+    }
+
+    /** Without a controller, nothing unblocks the return to an unguarded revision. */
+    boolean mayStall(Step step) {
+        return !hasController && !step.revision.guarded() && step.operation != Operation.INSTALL;
+    }
+
+    String describe() {
+        return """
+                seed:       %d
+                shape:      %s
+                tool:       %s, %s a controller
+                operations: %s
+                replay:     scripts/e2e generated --seeds %1$d
+                """.formatted(seed, shape, tool, hasController ? "with" : "without", steps);
+    }
+}

@@ -1,0 +1,28 @@
+package dev.highlander.e2e.generated;
+
+import io.fabric8.kubernetes.client.KubernetesClient;
+import java.nio.file.Path;
+import java.util.List;
+
+/** What generated cases need of a cluster. Several threads use it at once. */
+public interface Testbed {
+    KubernetesClient client();
+
+    /** Runs a program with the given standard input; throws an {@link AssertionError} with its output if it fails. */
+    void run(String input, List<String> words);
+
+    /** The output of {@code highlander inject}; throws an {@link AssertionError} if that fails. */
+    String inject(String manifest);
+
+    /** A namespace that a controller serves, or one that none does. Cases share them. */
+    String namespace(boolean withController);
+
+    /** A new directory that every node has at the same path, also while it is cut off. */
+    Path newDirectory(String prefix);
+
+    /** Drops all packets of a node. */
+    void cut(String node);
+
+    /** Ends a cut, and waits until the node is ready. */
+    void reconnect(String node);
+}

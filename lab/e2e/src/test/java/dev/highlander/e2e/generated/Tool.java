@@ -1,0 +1,14 @@
+package dev.highlander.e2e.generated;
+
+/** What writes a case's manifests to the cluster. */
+enum Tool {
+    HELM_3, HELM_4, CLIENT_SIDE_APPLY, SERVER_SIDE_APPLY;
+
+    boolean isHelm() {
+        return this == HELM_3 || this == HELM_4;
+    }
+
+    boolean appliesServerSide() {
+        return this == HELM_4 || this == SERVER_SIDE_APPLY;
+    }
+}
