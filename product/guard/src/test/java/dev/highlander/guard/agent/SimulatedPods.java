@@ -273,8 +273,9 @@ final class SimulatedPods implements TimeSource {
                     new PodGates.Settings(GuardedContainer.parse(others), LEASE, completion, restartsStandby),
                     spec -> container(spec.name()), this, () -> "claim-" + ++ids,
                     () -> !List.of("", name).contains(lease.previousHolder()), time);
-            return new AgentProcess(gates, new Agent(gates, lease, LEASE, Duration.ZERO, time, this), new MainRestarts(gates,
-                    _ -> !cutOff && (deleted || hasStandbys), lease::requestEpochAbove, time, _ -> {}));
+            return new AgentProcess(gates, new Agent(gates, lease, LEASE, Duration.ZERO, time, this),
+                    new MainRestarts(gates,
+                            _ -> !cutOff && (deleted || hasStandbys), lease::requestEpochAbove, time, _ -> {}));
         }
 
         private void tickKubelet() {
