@@ -7,8 +7,4 @@ enum Tool {
     boolean isHelm() {
         return this == HELM_3 || this == HELM_4;
     }
-
-    boolean appliesServerSide() {
-        return this == HELM_4 || this == SERVER_SIDE_APPLY;
-    }
 }
