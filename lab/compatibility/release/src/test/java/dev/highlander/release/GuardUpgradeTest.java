@@ -234,6 +234,7 @@ class GuardUpgradeTest {
     }
 
     @ParameterizedTest
+    @Tag("long")
     @EnumSource(from = "V0_2_0", to = "V0_3_0")
     void standbysBesideASidecarStayWithAWarningUntilTheSpecChanges(Release release) throws Exception {
         Cluster cluster = new Cluster(directory);

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * The deepest documents fit into three quarters of the 512 KiB of stack that the launchers set. A frame's size depends on its compiler, so each mode gets a
  * JVM of its own.
  */
-@Tag("integration")
+@Tag("long")
 public class DeepDocumentsTest {
     private static final String JSON = "application/json";
     private static final String THINGS = "/apis/example.com/v1/namespaces/default/things";
