@@ -15,7 +15,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The pod as the owner of the lease. More seeds: {@code scripts/it PodSimulationTest -Dhighlander.seeds=10000}. */
 class PodSimulationTest {
-    private static final long SEEDS = Long.getLong("highlander.seeds", Boolean.getBoolean("highlander.long") ? 300 : 15);
+    private static final long SEEDS = Long.getLong("highlander.seeds",
+            Boolean.getBoolean("highlander.long") ? 300 : 15);
     private static final String WHOLE_POD = "init.restore sidecar.proxy init.migrate container.cron";
     private static final Duration SOON = Duration.ofSeconds(3);
 

@@ -165,7 +165,9 @@ public final class Injector {
     private GuardShape shape(Target target, List<ManifestObject> all, Consumer<String> warn) {
         ManifestObject object = target.object;
         int standbys = standbys(target);
-        Optional<String> obstacle = standbys > 0 ? Standbys.obstacle(object, target.pod, all) : Optional.empty();
+        Optional<String> obstacle = standbys > 0
+                ? Standbys.obstacle(object, target.pod, options.keepReplicas() && object.replicas() > 1, all)
+                : Optional.empty();
         obstacle.ifPresent(why -> warn.accept("no standby: " + why));
         boolean keptApart = options.antiAffinity() && object.text("/spec/template/spec/nodeName").isEmpty();
         // Standbys among its own replicas are replaced one by one, which keeps an old pod too.

@@ -17,14 +17,19 @@ import java.util.Optional;
 final class Standbys {
     private Standbys() {}
 
-    /** Why an object must have none, with the remedy. */
-    static Optional<String> obstacle(ManifestObject object, PodSpec pod, List<ManifestObject> all) {
+    /**
+     * Why an object must have none, with the remedy.
+     *
+     * @param keepsPods whether they are replicas that the object has anyway, so that every pod keeps its name
+     */
+    static Optional<String> obstacle(ManifestObject object, PodSpec pod, boolean keepsPods, List<ManifestObject> all) {
         if (Selection.hasVolumesOfItsOwn(object)) {
             return Optional.of(Selection.ownVolumes());
         }
         String service = object.text("/spec/serviceName");
-        if (!service.isEmpty() && all.stream().noneMatch(other -> other.is("Service") && other.name().equals(service)
-                && other.mayShareNamespace(object) && !other.text("/spec/clusterIP").equals("None"))) {
+        if (!keepsPods && !service.isEmpty()
+                && all.stream().noneMatch(other -> other.is("Service") && other.name().equals(service)
+                        && other.mayShareNamespace(object) && !other.text("/spec/clusterIP").equals("None"))) {
             return Optional.of("clients may know its pod as " + object.name() + "-0." + service
                     + ", and a standby has another DNS name; use a Deployment if they do not");
         }

@@ -146,6 +146,14 @@ class WholePodTest {
                 .isEqualTo(!standby);
     }
 
+    @Test
+    void replicasThatAreKeptStayStandbysUnderTheirOwnNames() {
+        manifests.keepReplicas = true;
+        assertThat(manifests.inject(workload("StatefulSet", "web", "replicas: 2, serviceName: peers,", "") + SERVICE))
+                .contains("replicas: 2", "GUARD_LABELS_HOLDER").doesNotContain("web-standby", "deployments/scale");
+        assertThat(manifests.warnings).isEmpty();
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             envFrom: [{secretRef: {name: login}}]                                    | true
