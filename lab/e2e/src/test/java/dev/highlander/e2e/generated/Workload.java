@@ -90,8 +90,10 @@ final class Workload implements AutoCloseable {
         if (server.isEmpty()) {
             return Optional.of("the client is not served");
         }
+        // Undoing a restart changes only an annotation of the object, so a standby that runs the program goes on.
+        boolean mayGoOn = step.operation() == Operation.ROLLOUT_UNDO && server.get().pod().contains("-standby-");
         if (!server.get().revision().equals(expected)
-                || (step.operation().restartsProgram() && server.equals(before))) {
+                || (step.operation().restartsProgram() && !mayGoOn && server.equals(before))) {
             return Optional.of("the client is still served by " + server.get());
         }
         List<GenericKubernetesResource> objects = objects().stream()
