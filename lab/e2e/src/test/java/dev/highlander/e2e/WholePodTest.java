@@ -111,7 +111,9 @@ class WholePodTest {
 
         cluster.kubectl("annotate lease guard.deployment.stale guard.highlander.plexobject.io/switchover=*" + target);
         await("the first pod is gone").until(() -> cluster.client().resource(first).get() == null);
-        assertThat(starts()).map(start -> start.split(" ", -1)[0]).filteredOn("main"::equals).hasSize(2);
+        await("the second pod's programs").until(() -> starts().size() >= 8);
+        assertThat(starts()).map(start -> start.split(" ", -1)[0]).containsExactlyInAnyOrder("init", "proxy", "main",
+                "cron", "init", "proxy", "main", "cron");
         cluster.kubectl("delete deployment stale --cascade=foreground" + target);
     }
 
