@@ -101,7 +101,8 @@ class InjectUpgradeTest {
 
     @Test
     void theReleasedAnnotationsKeepTheirMeaning() throws Exception {
-        String injected = inject(Build.current(), directory, ORIGINAL.replace("template:\n    metadata: {labels: {app: web}}",
+        String injected = inject(Build.current(), directory, ORIGINAL.replace(
+                "template:\n    metadata: {labels: {app: web}}",
                 "template:\n    metadata: {labels: {app: web}, annotations: {inject.highlander.plexobject.io/passive: proxy}}"));
         assertAnnotationsWereRead(injected);
         assertThat(objects(injected)).filteredOn(object -> object.path("kind").asText().equals("Deployment"))
