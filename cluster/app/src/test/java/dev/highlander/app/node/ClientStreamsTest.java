@@ -107,6 +107,16 @@ class ClientStreamsTest {
     }
 
     @Test
+    void aCommandReadsTheInputOfAClientThatHasLeft() throws Exception {
+        Path copy = directory.resolve("late");
+        try (ExecWatch command = pod("web").redirectingInput().exec("sh", "-c", "sleep 0.3; cat >" + copy)) {
+            command.getInput().write("all of it".getBytes(UTF_8));
+            command.getInput().flush();
+        }
+        await().until(() -> Files.exists(copy) && Files.readString(copy).equals("all of it"));
+    }
+
+    @Test
     void aPortOfAPodIsReachedOverAConnection() throws Exception {
         try (ServerSocket service = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
                 LocalPortForward forward = pod("web").portForward(service.getLocalPort())) {

@@ -13,6 +13,8 @@ import java.io.OutputStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,12 +29,16 @@ final class CommandRelay implements CommandClient.Listener {
     private static final AtomicLong RELAYS = new AtomicLong();
     /** kubectl gives up after a minute without a sign of life. */
     private static final Duration SILENCE = Duration.ofSeconds(20);
+    /** For a process to read the input of a client that has left, as one that uploads a file does at once. */
+    static final Duration DRAIN = Duration.ofSeconds(2);
     private static final int BUFFER = 32 << 10;
 
     private final Session session;
     private final CommandClient client;
     private final String name = "stream-" + RELAYS.incrementAndGet();
+    private final CountDownLatch exited = new CountDownLatch(1);
     private volatile boolean clientGone;
+    private volatile boolean hadInput;
 
     private CommandRelay(Session session, CommandClient client) {
         this.session = session;
@@ -57,6 +63,7 @@ final class CommandRelay implements CommandClient.Listener {
                 client.showLife();
                 code = session.await(SILENCE);
             }
+            exited.countDown();
             output.join();
             error.join();
             status = status(code.get());
@@ -110,6 +117,12 @@ final class CommandRelay implements CommandClient.Listener {
     private void listen() throws IOException, InterruptedException {
         client.listen(this);
         clientGone = true;
+        if (hadInput) {
+            inputEnds();
+            if (!exited.await(DRAIN.toMillis(), TimeUnit.MILLISECONDS)) {
+                LOG.debug("event=process-outlives-its-input");
+            }
+        }
         session.close();
     }
 
@@ -136,6 +149,7 @@ final class CommandRelay implements CommandClient.Listener {
 
     @Override
     public void input(byte[] bytes, int from, int length) {
+        hadInput = true;
         OutputStream input = session.input();
         try {
             input.write(bytes, from, length);

@@ -11,6 +11,8 @@ import dev.highlander.controlplane.apiserver.streams.NodeStreams.Wanted;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 /** {@code pods/exec} and {@code pods/attach}: connects a client with a process on the pod's node. */
 public final class PodCommands {
@@ -81,7 +83,10 @@ public final class PodCommands {
             CommandClient client = channels != null
                     ? ChannelClient.accept(exchange, channels, wanted)
                     : SpdyClient.accept(exchange, spdy, wanted);
-            exchange.onClose(session::close);
+            // Not at once: the client's last messages may still be queued. This ends a relay that is stuck writing them.
+            exchange.onClose(() -> CompletableFuture
+                    .delayedExecutor(CommandRelay.DRAIN.toMillis(), TimeUnit.MILLISECONDS, Thread::startVirtualThread)
+                    .execute(session::close));
             CommandRelay.run(session, client);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
