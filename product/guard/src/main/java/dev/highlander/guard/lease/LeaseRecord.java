@@ -78,7 +78,11 @@ public record LeaseRecord(String version, Map<Field, String> fields, String uid)
         /** The epoch whose holder an operator knows to be gone, so that a taker needs no witness. */
         FORCE_FAILOVER,
         /** What the object's uid was when the lease was last granted or renewed. A restored copy has another. */
-        RECORDED_UID;
+        RECORDED_UID,
+        /** A claim and the boot id of the kernel on which it was made, separated by a comma. Released agents leave it behind, so compare the claim. */
+        BOOT_ID,
+        /** Not empty while the workload is paused. The leader writes and removes {@code tenant} and {@code workload}, and leaves other values alone. */
+        PAUSED;
 
         private final String specName;
 

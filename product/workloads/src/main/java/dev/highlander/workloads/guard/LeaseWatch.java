@@ -20,7 +20,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
  * One watch of all guards' Leases, by {@code namespace/name}. Nothing waits for it: without the right to list Leases it stays empty. Thread-safe.
  */
 public final class LeaseWatch implements AutoCloseable {
-    private static final List<Field> BY_OTHERS = List.of(Field.SWITCHOVER, Field.WITNESS_OFFERS, Field.FORCE_FAILOVER);
+    private static final List<Field> BY_OTHERS = List.of(Field.SWITCHOVER, Field.WITNESS_OFFERS, Field.FORCE_FAILOVER,
+            Field.PAUSED);
 
     private final KubernetesClient client;
     private final TimeSource time;
