@@ -17,18 +17,24 @@ import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.fabric8.kubernetes.client.informers.ResourceEventHandler;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Suspensions and restarts that operators have requested for entries of the config file; custom resources carry theirs in their spec.
+ * What operators have requested: pauses of any workload or of the tenant, and suspensions and restarts of entries of the config file (custom
+ * resources carry theirs in their spec).
  *
  * <p>They are stored in one ConfigMap for each tenant, which any controller updates by compare-and-swap and every controller watches. Thread-safe.
  */
@@ -38,6 +44,9 @@ public final class Overrides {
 
     private static final String SUSPENDED = "suspended";
     private static final String RESTARTED = "restartedAt";
+    /** The tenant's pause. Released controllers ignore and keep every key that does not begin with a kind. */
+    private static final String TENANT_PAUSE = "paused";
+    private static final String PAUSE_PREFIX = "paused.";
     private static final int MAX_ATTEMPTS = 10;
     private static final JsonMapper JSON = new JsonMapper();
 
@@ -48,6 +57,7 @@ public final class Overrides {
     private final Informer<ConfigMap> informer;
     /** Keeps the resulting instance stable, because {@link RenderCache} compares by identity. */
     private final ConcurrentHashMap<WorkloadKey, Applied> applied = new ConcurrentHashMap<>();
+    private final List<Runnable> tenantPauseListeners = new CopyOnWriteArrayList<>();
 
     private record Applied(Workload declared, String text, DesiredState desired) {}
 
@@ -55,6 +65,9 @@ public final class Overrides {
     public record Entry(boolean suspended, String restartedAt) {
         private static final Entry NONE = new Entry(false, "");
     }
+
+    /** Whether there was a pause to remove, and which pauses remain. */
+    public record Removal(boolean removed, boolean tenantPaused, List<WorkloadKey> pausedWorkloads) {}
 
     /** Starts the watch, which calls {@code changed} with every workload that a change may concern. */
     public Overrides(Informers informers, KubernetesClient client, WorkloadSettings settings,
@@ -65,20 +78,72 @@ public final class Overrides {
         this.name = "highlander-interventions-" + KubernetesFence.suffix(tenant);
         // By its name alone, so that nobody need let controllers see all ConfigMaps.
         this.informer = informers.watch(client, ConfigMap.class).inNamespace(namespace)
-                .withField("metadata.name", name).feedAll(this::concerned, changed).start();
+                .withField("metadata.name", name).feedAll(this::concerned, changed)
+                .handler(new TenantPauseHandler()).start();
     }
 
     private List<WorkloadKey> concerned(ConfigMap map) {
         return map.getMetadata().getName().equals(name)
-                ? entries(map).keySet().stream().flatMap(entry -> keyOf(entry).stream()).toList()
+                ? entries(map).keySet().stream().flatMap(entry -> keyOf(entry).or(() -> pausedKeyOf(entry)).stream())
+                        .distinct().toList()
                 : List.of();
+    }
+
+    /** The pause that applies to a workload, from the cache: the tenant's, or else its own. */
+    public Optional<Pause> pause(WorkloadKey key) {
+        Map<String, String> data = cached();
+        return pauseAt(data, TENANT_PAUSE).or(() -> pauseAt(data, pauseKey(key)));
+    }
+
+    /** The tenant's pause, from the cache. */
+    public Optional<Pause> tenantPause() {
+        return pauseAt(cached(), TENANT_PAUSE);
+    }
+
+    /** The pauses of single workloads, from the cache, including those of workloads that no longer exist. */
+    public SortedMap<WorkloadKey, Pause> workloadPauses() {
+        return workloadPauses(cached());
+    }
+
+    /** Calls {@code listener} when the tenant's pause begins, changes or ends. It runs on the watch's thread and must not block. */
+    public void onTenantPause(Runnable listener) {
+        tenantPauseListeners.add(listener);
+    }
+
+    /** Pauses a workload, or the tenant if {@code key} is empty. A pause that exists already stays as it is, and is returned. */
+    public Optional<Pause> addPause(Optional<WorkloadKey> key, Instant since, String reason) {
+        String entry = key.map(Overrides::pauseKey).orElse(TENANT_PAUSE);
+        String text = new Pause(key.isEmpty(), since.toString(), reason).write();
+        return pauseAt(update(data -> data.putIfAbsent(entry, text)), entry);
+    }
+
+    /** Ends the pause of a workload, or that of the tenant if {@code key} is empty. */
+    public Removal removePause(Optional<WorkloadKey> key) {
+        String entry = key.map(Overrides::pauseKey).orElse(TENANT_PAUSE);
+        Map<String, String> data = new TreeMap<>(update(next -> next.remove(entry)));
+        boolean removed = data.remove(entry) != null;
+        return new Removal(removed, data.containsKey(TENANT_PAUSE), List.copyOf(workloadPauses(data).keySet()));
+    }
+
+    private static SortedMap<WorkloadKey, Pause> workloadPauses(Map<String, String> data) {
+        SortedMap<WorkloadKey, Pause> pauses = new TreeMap<>();
+        data.forEach((entry, text) -> pausedKeyOf(entry).ifPresent(key -> pauses.put(key, Pause.read(false, text))));
+        return pauses;
+    }
+
+    private static Optional<Pause> pauseAt(Map<String, String> data, String entry) {
+        return Optional.ofNullable(data.get(entry)).map(text -> Pause.read(entry.equals(TENANT_PAUSE), text));
+    }
+
+    private Map<String, String> cached() {
+        return entries(informer.get(namespace + "/" + name));
     }
 
     /** The declared state with its override. */
     // Comparing by value would cost as much as applying the override again.
     @SuppressWarnings("ReferenceEquality")
     public DesiredState applyTo(WorkloadKey key, DesiredState declared) {
-        String text = entries(informer.get(namespace + "/" + name)).get(dataKey(key));
+        String text = cached().get(dataKey(key));
         if (text == null || !(declared instanceof DesiredState.Present(Workload workload))) {
             applied.remove(key);
             return declared;
@@ -104,30 +169,32 @@ public final class Overrides {
 
     /** Updates the override of a workload, and returns the previous one. */
     public Entry change(WorkloadKey key, UnaryOperator<Entry> next) {
-        for (int i = 0; i < MAX_ATTEMPTS; i++) {
-            ConfigMap seen = client.configMaps().inNamespace(namespace).withName(name).get();
-            Map<String, String> data = new TreeMap<>(entries(seen));
-            Entry before = Optional.ofNullable(data.get(dataKey(key))).flatMap(Overrides::read)
-                    .orElse(Entry.NONE);
-            Entry after = next.apply(before);
-            if (after.equals(before) && (seen == null || !data.containsKey(dataKey(key)) || isReadable(data, key))) {
-                return before;
-            }
+        return entryOf(update(data -> {
+            Entry after = next.apply(entryOf(data, key));
             if (after.equals(Entry.NONE)) {
                 data.remove(dataKey(key));
             } else {
                 data.put(dataKey(key), write(after));
             }
-            if (store(seen, data)) {
-                return before;
+        }), key);
+    }
+
+    private static Entry entryOf(Map<String, String> data, WorkloadKey key) {
+        return Optional.ofNullable(data.get(dataKey(key))).flatMap(Overrides::read).orElse(Entry.NONE);
+    }
+
+    /** Applies {@code edit} to the entries as the API server has them, and returns them as they were before. */
+    private Map<String, String> update(Consumer<Map<String, String>> edit) {
+        for (int i = 0; i < MAX_ATTEMPTS; i++) {
+            ConfigMap seen = client.configMaps().inNamespace(namespace).withName(name).get();
+            Map<String, String> data = new TreeMap<>(entries(seen));
+            edit.accept(data);
+            if (data.equals(entries(seen)) || store(seen, data)) {
+                return entries(seen);
             }
         }
         throw new IllegalStateException(
                 "ConfigMap " + namespace + "/" + name + " changed under " + MAX_ATTEMPTS + " tries to write it");
-    }
-
-    private static boolean isReadable(Map<String, String> data, WorkloadKey key) {
-        return read(data.getOrDefault(dataKey(key), "")).isPresent();
     }
 
     /** False on a conflict. */
@@ -160,6 +227,14 @@ public final class Overrides {
         return key.kind().type() + "." + key.namespace() + "." + key.name();
     }
 
+    private static String pauseKey(WorkloadKey key) {
+        return PAUSE_PREFIX + dataKey(key);
+    }
+
+    private static Optional<WorkloadKey> pausedKeyOf(String entry) {
+        return entry.startsWith(PAUSE_PREFIX) ? keyOf(entry.substring(PAUSE_PREFIX.length())) : Optional.empty();
+    }
+
     private static Optional<WorkloadKey> keyOf(String entry) {
         String[] parts = entry.split("\\.", 3);
         return parts.length < 3
@@ -190,6 +265,29 @@ public final class Overrides {
                     : Optional.empty();
         } catch (JsonProcessingException e) {
             return Optional.empty();
+        }
+    }
+
+    private final class TenantPauseHandler implements ResourceEventHandler<ConfigMap> {
+        @Override
+        public void onAdd(ConfigMap map) {
+            compare(null, map);
+        }
+
+        @Override
+        public void onUpdate(ConfigMap before, ConfigMap after) {
+            compare(before, after);
+        }
+
+        @Override
+        public void onDelete(ConfigMap map, boolean finalStateUnknown) {
+            compare(map, null);
+        }
+
+        private void compare(@Nullable ConfigMap before, @Nullable ConfigMap after) {
+            if (!Objects.equals(entries(before).get(TENANT_PAUSE), entries(after).get(TENANT_PAUSE))) {
+                tenantPauseListeners.forEach(Runnable::run);
+            }
         }
     }
 }
