@@ -244,7 +244,7 @@ public final class Injector {
         });
         GuardedPod.requireArchitecture(pod, options.agent().architectures());
         if (PodContainers.of(template.getMetadata(), pod).unguardedWriters().isEmpty()) {
-            Placement.tolerateBriefly(pod, settings.leaseDuration());
+            Placement.tolerateBriefly(object, pod, settings.leaseDuration());
         }
         Placement.avoidLostNodes(pod);
         if (object.is(ManifestObject.CRON_JOB)) {
