@@ -2,9 +2,12 @@ package dev.highlander.guard.agent;
 
 import dev.highlander.guard.gate.GateStatus;
 import dev.highlander.guard.internal.pod.PodGates;
+import dev.highlander.guard.lease.LeaseRecord;
+import dev.highlander.guard.lease.LeaseRecord.Field;
 import dev.highlander.ownership.time.TimeSource;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
@@ -16,24 +19,33 @@ final class MainRestarts {
     private static final Duration RECHECK = Duration.ofSeconds(2);
 
     private final PodGates gates;
-    private final Successor successor;
+    private final Evidence evidence;
     private final LongConsumer epochRequests;
     private final TimeSource time;
     private final Consumer<String> log;
     private String checked = "";
     private long checkedAt;
 
-    /** Finds the evidence. */
-    interface Successor {
-        /** Whether the lease is to go to another pod after this end of the main program. It takes a second or two at most. */
-        boolean isDue(GateStatus endedMain) throws IOException;
+    /** The evidence that another pod is to take over. Each request takes a second at most. */
+    interface Evidence {
+        /** The Lease as the agent has last seen it. */
+        Optional<LeaseRecord> lease();
+
+        /** Whether the workload has standbys, or an older pod waits for this one's revision to fail. */
+        boolean othersWait();
+
+        /** Asks whether this pod is gone or terminating. */
+        boolean isDeleted() throws IOException;
+
+        /** Fails unless a successor could get the traffic now. */
+        void checkTraffic() throws IOException;
     }
 
     /** Passes the epoch that the Lease is to exceed to {@code epochRequests}; 0 for none. */
-    MainRestarts(PodGates gates, Successor successor, LongConsumer epochRequests, TimeSource time,
+    MainRestarts(PodGates gates, Evidence evidence, LongConsumer epochRequests, TimeSource time,
             Consumer<String> log) {
         this.gates = gates;
-        this.successor = successor;
+        this.evidence = evidence;
         this.epochRequests = epochRequests;
         this.time = time;
         this.log = log;
@@ -61,7 +73,7 @@ final class MainRestarts {
         checkedAt = time.nanos();
         String error = "";
         try {
-            if (successor.isDue(ended)) {
+            if (hasSuccessor(ended)) {
                 return true;
             }
         } catch (IOException e) {
@@ -71,5 +83,20 @@ final class MainRestarts {
             log.accept("the program has ended; the pod keeps the lease for its restart" + error);
         }
         return false;
+    }
+
+    private boolean hasSuccessor(GateStatus ended) throws IOException {
+        Optional<LeaseRecord> lease = evidence.lease();
+        if (lease.filter(record -> !record.get(Field.SWITCHOVER).isEmpty()).isPresent()) {
+            return true;
+        }
+        boolean mayMove = evidence.othersWait() && lease.filter(PausePolicy::isPaused).isEmpty();
+        if ((mayMove || ended.flags().contains(GateStatus.Flag.TERMINATING)) && evidence.isDeleted()) {
+            return true;
+        }
+        if (mayMove) {
+            evidence.checkTraffic();
+        }
+        return mayMove;
     }
 }

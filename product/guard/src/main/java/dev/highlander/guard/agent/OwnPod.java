@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** The agent's own pod: whether the cluster still wants it, and its role label. Only the methods of {@link PodLease.Pod}, and those that take an API, are thread-safe. */
+/** The agent's own pod: whether the cluster still wants it, and its role label. Only {@link #abandoned}, {@link #view} and {@link #label} must be called from one thread. */
 final class OwnPod implements PodLease.Pod {
     /** A ReplicaSet removes the pod with the higher cost last, so an update hands over once. */
     private static final String DELETION_COST = "controller.kubernetes.io/pod-deletion-cost";
@@ -37,6 +37,10 @@ final class OwnPod implements PodLease.Pod {
         this.time = time;
     }
 
+    String name() {
+        return name;
+    }
+
     @Override
     public boolean isDeleted() throws IOException {
         return isDeleted(timed);
@@ -51,6 +55,10 @@ final class OwnPod implements PodLease.Pod {
      *
      * @throws IOException if not
      */
+    void tryLabel() throws IOException {
+        tryLabel(api);
+    }
+
     void tryLabel(KubernetesApi through) throws IOException {
         String _ = through.send("PATCH", pods + name + "?dryRun=All",
                 Json.write(Map.of("metadata", Map.of("labels", Map.of(PodLayout.ROLE_LABEL, PodLayout.HOLDER)))))
@@ -75,8 +83,11 @@ final class OwnPod implements PodLease.Pod {
         return hasOtherPreStopHook;
     }
 
-    /** Whether the pod was deleted, and no kubelet has stopped it in its grace period. */
-    boolean abandoned() throws IOException {
+    /**
+     * Whether the pod was deleted, and no kubelet has stopped it in its grace period. An eviction by a taint counts only once a successor asks for the lease:
+     * it says nothing about whether the program can run elsewhere.
+     */
+    boolean abandoned(boolean successorAsks) throws IOException {
         KubernetesApi.Response response = api.send("GET", pods + name, "");
         if (response.status() == 404) {
             return true;
@@ -92,8 +103,9 @@ final class OwnPod implements PodLease.Pod {
             terminatingSince = OptionalLong.of(time.nanos());
         }
         return !uid.equals(pod.get("/metadata/uid"))
-                || (grace != null && time.since(terminatingSince.getAsLong())
-                        .compareTo(Duration.ofSeconds(Long.parseLong(grace))) > 0);
+                || (grace != null && (successorAsks || !view.isEvictedByTaint())
+                        && time.since(terminatingSince.getAsLong())
+                                .compareTo(Duration.ofSeconds(Long.parseLong(grace))) > 0);
     }
 
     PodView read(KubernetesApi through) throws IOException {
@@ -107,10 +119,19 @@ final class OwnPod implements PodLease.Pod {
 
     /** Another pod of the workload, from the API server's cache. */
     Optional<PodView> peer(String pod) throws IOException {
+        return peer(api, pod);
+    }
+
+    /** Whether another pod is gone, terminating or has ended. For the agent's thread. */
+    boolean isPeerGone(String pod) throws IOException {
+        return peer(timed, pod).filter(peer -> !peer.isDeleted() && !peer.hasEnded()).isEmpty();
+    }
+
+    private Optional<PodView> peer(KubernetesApi through, String pod) throws IOException {
         if (!pod.matches("[a-z0-9.-]+")) {
             return Optional.empty();
         }
-        KubernetesApi.Response response = api.send("GET", pods + pod + "?resourceVersion=0", "");
+        KubernetesApi.Response response = through.send("GET", pods + pod + "?resourceVersion=0", "");
         return response.status() == 404
                 ? Optional.empty()
                 : Optional.of(new PodView(Json.flatten(response.succeeded())));

@@ -14,7 +14,6 @@ import dev.highlander.guard.internal.probe.ProbeServer;
 import dev.highlander.guard.lease.CrossClusterLease;
 import dev.highlander.guard.lease.GuardLease;
 import dev.highlander.guard.lease.Json;
-import dev.highlander.guard.lease.KubernetesApi;
 import dev.highlander.guard.lease.KubernetesGuardLease;
 import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.guard.lease.RemoteLeaseObject;
@@ -28,13 +27,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 
 /**
  * The program {@code highlander-guard} in a pod: {@code install} copies the gate's tools, {@code agent} is the sidecar. With {@code --local} before either, the
@@ -130,7 +129,7 @@ public final class PodAgent implements Agent.Listener {
                 new MemoryFile(PodLayout.GRANT_VOLUME.resolve("claim")), () -> UUID.randomUUID().toString(),
                 () -> shared.isPresent() || isAnotherPod(lease.previousHolder()), time);
         // The shared store gives an epoch only with a new claim.
-        this.restarts = new MainRestarts(gates, this::hasSuccessor,
+        this.restarts = new MainRestarts(gates, new RestartEvidence(),
                 shared.isPresent() ? _ -> {} : lease::requestEpochAbove, time, this::log);
         this.agent = new Agent(gates,
                 new PodLease(all, pod, () -> role.stopByKubelet(lease.successor()), time), duration, Duration.ZERO,
@@ -234,32 +233,13 @@ public final class PodAgent implements Agent.Listener {
     }
 
     private boolean isEligible() throws IOException {
-        return role.isEligible(lease.isFreeByPlan());
+        return role.isEligible(lease.lastRecord().orElseThrow(), lease.isFreeByPlan());
     }
 
     /** A shared store names a holder as {@code CLUSTER/POD}. */
     private boolean isAnotherPod(String holder) {
         return !holder.isEmpty() && !holder.equals(LeaseRecord.ANYBODY) && !holder.equals(podName)
                 && !holder.equals(clusterName + "/" + podName);
-    }
-
-    /** Whether a hand-over is asked for, the pod is being deleted, or another pod may wait and could get the lease and the traffic now. */
-    private boolean hasSuccessor(GateStatus endedMain) throws IOException {
-        if (!lease.successor().isEmpty()) {
-            return true;
-        }
-        boolean othersWait = hasStandbys || role.isCanary();
-        if (!othersWait && !endedMain.flags().contains(GateStatus.Flag.TERMINATING)) {
-            return false;
-        }
-        KubernetesApi quick = api.within(() -> QUICK);
-        if (pod.isDeleted(quick)) {
-            return true;
-        }
-        if (labelsHolder) {
-            pod.tryLabel(quick);
-        }
-        return othersWait;
     }
 
     private void skipProgram(String completedBy) {
@@ -280,32 +260,32 @@ public final class PodAgent implements Agent.Listener {
         }
     }
 
-    private void run() throws InterruptedException {
-        Thread.ofPlatform().daemon().name("gate-events").start(() -> repeat("follow the gate", new Semaphore(0),
-                WATCH_RETRY, () -> GateEvents.follow(PodLayout.FILES, () -> {
-                    changed.release();
-                    gatesChanged.release();
-                })));
-        Thread.ofPlatform().daemon().name("gates")
-                .start(() -> repeat("grant the gates", gatesChanged, GATES_POLL, this::keepGates));
-        Thread.ofPlatform().daemon().name("probes")
-                .start(() -> repeat("serve probes", new Semaphore(0), WATCH_RETRY, probes::serve));
-        Thread.ofPlatform().daemon().name("lease-watch").start(() -> repeat("watch the lease", new Semaphore(0),
-                WATCH_RETRY, () -> api.watch(object.watchPath(), event -> {
-                    witnesses.announce(event);
-                    drill.announce(event);
-                    object.announce(event);
-                    changed.release();
-                })));
-        Thread.ofPlatform().daemon().name("witnesses").start(() -> repeat("choose witnesses, or offer to be one",
-                offersChanged, duration.dividedBy(6), witnesses::maintain));
-        Thread.ofPlatform().daemon().name("own-pod")
-                .start(() -> repeat("read or label the pod", roleChanged, duration.dividedBy(3), this::keepPod));
+    private void startThreads() {
+        repeat("gate-events", "follow the gate", WATCH_RETRY, () -> GateEvents.follow(PodLayout.FILES, () -> {
+            changed.release();
+            gatesChanged.release();
+        }));
+        new RepeatedTask("grant the gates", this::log, this::keepGates).start("gates", gatesChanged, GATES_POLL);
+        repeat("probes", "serve probes", WATCH_RETRY, probes::serve);
+        repeat("lease-watch", "watch the lease", WATCH_RETRY, () -> api.watch(object.watchPath(), event -> {
+            witnesses.announce(event);
+            drill.announce(event);
+            object.announce(event);
+            changed.release();
+        }));
+        new RepeatedTask("choose witnesses, or offer to be one", this::log, witnesses::maintain).start("witnesses",
+                offersChanged, duration.dividedBy(6));
+        // The label comes first, as clients wait for it.
+        new RepeatedTask("read or label the pod", this::log, () -> role.label(lease.previousHolder()), this::keepPod,
+                api::refreshToken).start("own-pod", roleChanged, duration.dividedBy(3));
         Thread.ofPlatform().daemon().name("startup").start(() -> AgentStartup.await(apiHost, apiPort, this::log));
         if (scaler.isDue()) {
-            Thread.ofPlatform().daemon().name("standbys").start(
-                    () -> repeat("scale to the standbys", new Semaphore(0), duration.dividedBy(3), scaler::scale));
+            repeat("standbys", "scale to the standbys", duration.dividedBy(3), scaler::scale);
         }
+    }
+
+    private void run() throws InterruptedException {
+        startThreads();
         // After SIGTERM it goes on until every program has stopped, however long that takes.
         Runtime.getRuntime().addShutdownHook(new Thread(this::awaitEnd, "shutdown"));
         try {
@@ -321,7 +301,9 @@ public final class PodAgent implements Agent.Listener {
                 if (last && (agent.idle() || !holder)) {
                     return;
                 }
-                sleep(changed, pause);
+                // On a saturated node, each idle turn uses CPU that the next renewal needs.
+                Duration quiet = !last && role.isSettled() ? agent.quietTime() : Duration.ZERO;
+                RepeatedTask.sleep(changed, Collections.max(List.of(pause, quiet)));
             }
         } finally {
             finished.countDown();
@@ -329,18 +311,11 @@ public final class PodAgent implements Agent.Listener {
     }
 
     private void keepPod() throws IOException {
-        // First, as clients wait for it. Its failure is reported last, so that a webhook that is down stops nothing else.
-        Optional<IOException> unlabelled = Optional.empty();
-        try {
-            role.label(lease.previousHolder());
-        } catch (IOException e) {
-            unlabelled = Optional.of(e);
-        }
-        if (pod.abandoned()) {
+        if (pod.abandoned(!lease.successor().isEmpty())) {
             agent.retire();
             throw new IOException("the pod was deleted; its program is stopped and not started again");
         }
-        role.update();
+        role.update(gates.current().filter(claim -> claim.state() == GateStatus.State.WAITING).isPresent());
         AgentStartup.reached();
         if (!warmedUp) {
             warmedUp = true;
@@ -350,10 +325,6 @@ public final class PodAgent implements Agent.Listener {
             // For the User-Agent of probes.
             Map<String, String> version = Json.flatten(api.send("GET", "/version", "").succeeded());
             kubernetesVersion = version.get("/major") + "." + version.get("/minor");
-        }
-        api.refreshToken();
-        if (unlabelled.isPresent()) {
-            throw unlabelled.get();
         }
     }
 
@@ -368,35 +339,12 @@ public final class PodAgent implements Agent.Listener {
         }
     }
 
-    /** Runs a task for ever, and logs the first of its failures in a row. */
-    private void repeat(String what, Semaphore wakeUp, Duration period, Task task) {
-        boolean failing = false;
-        while (true) {
-            try {
-                task.run();
-                failing = false;
-            } catch (IOException e) {
-                if (!failing) {
-                    log("cannot " + what + " error=\"" + e.getMessage() + "\"");
-                }
-                failing = true;
-            }
-            try {
-                sleep(wakeUp, period);
-            } catch (InterruptedException _) {
-                log("interrupted while waiting to " + what); // the late end of a watch; nothing else interrupts
-            }
-        }
+    private void repeat(String thread, String what, Duration period, RepeatedTask.Step step) {
+        new RepeatedTask(what, this::log, step).start(thread, new Semaphore(0), period);
     }
 
     private void log(String line) {
         System.err.println(clock.instant() + " " + line);
-    }
-
-    private static void sleep(Semaphore wakeUp, Duration longest) throws InterruptedException {
-        if (wakeUp.tryAcquire(longest.toNanos(), TimeUnit.NANOSECONDS)) {
-            wakeUp.drainPermits();
-        }
     }
 
     private static boolean isSet(Map<String, String> environment, Variable variable) {
@@ -412,7 +360,27 @@ public final class PodAgent implements Agent.Listener {
         return value;
     }
 
-    private interface Task {
-        void run() throws IOException;
+    private final class RestartEvidence implements MainRestarts.Evidence {
+        @Override
+        public Optional<LeaseRecord> lease() {
+            return lease.lastRecord();
+        }
+
+        @Override
+        public boolean othersWait() {
+            return hasStandbys || role.isCanary();
+        }
+
+        @Override
+        public boolean isDeleted() throws IOException {
+            return pod.isDeleted(api.within(() -> QUICK));
+        }
+
+        @Override
+        public void checkTraffic() throws IOException {
+            if (labelsHolder) {
+                pod.tryLabel(api.within(() -> QUICK));
+            }
+        }
     }
 }

@@ -1,7 +1,7 @@
 package dev.highlander.guard.agent;
 
+import dev.highlander.guard.agent.HolderObserver.Waiting;
 import dev.highlander.guard.agent.PodLayout.Variable;
-import dev.highlander.guard.agent.TakeOverPolicy.Request;
 import dev.highlander.guard.gate.Gate;
 import dev.highlander.guard.gate.GateStatus;
 import dev.highlander.guard.gate.GateStatus.Liveness;
@@ -10,7 +10,6 @@ import dev.highlander.guard.internal.pod.StandbyObject;
 import dev.highlander.guard.lease.KubernetesApi;
 import dev.highlander.guard.lease.LeaseObject;
 import dev.highlander.guard.lease.LeaseRecord;
-import dev.highlander.guard.lease.LeaseRecord.Field;
 import dev.highlander.ownership.time.TimeSource;
 import java.io.IOException;
 import java.time.Duration;
@@ -19,9 +18,10 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * What a pod does beside holding or awaiting the lease. As the holder it labels itself once its program is ready. As a standby it follows the holder's
- * pod, and carries out the {@link TakeOverPolicy}, and in a standby object the {@link StandbyPolicy}. Call {@link #label} and {@link #update} from one
- * thread; {@link #reportReadiness} and {@link #isCanary} are thread-safe, and the other methods are the agent's.
+ * What a pod does beside holding or awaiting the lease. As the holder it labels itself once its program is ready. Otherwise its {@link HolderObserver}
+ * follows the holder. It takes a free lease only as the {@link PausePolicy}, the {@link TakeOverPolicy} and the {@link StandbyPolicy} allow.
+ * Call {@link #label} and {@link #update} from one thread; {@link #reportReadiness} and {@link #isCanary} are thread-safe, and the other methods are the
+ * agent's.
  */
 final class PodRole {
     /** How long a program without a readiness probe must run before its revision counts as working. */
@@ -39,6 +39,7 @@ final class PodRole {
     private final StandbyPolicy standby;
     private final Optional<StandbyObject> standbyObject;
     private final InboundCheck inbound;
+    private final HolderObserver observer;
     private final TimeSource time;
     private final Consumer<String> log;
     private final boolean labelsHolder;
@@ -57,10 +58,6 @@ final class PodRole {
     /** What the readiness probe has last been told; guarded by this. */
     private Optional<Optional<String>> reported = Optional.empty();
     private boolean edited;
-    /** The last holder that is known to have this pod's template. */
-    private String equalHolder = "";
-    private long servedEpoch;
-    private String fallback = "";
     private String stoppingGate = "";
     private long stoppingSince;
 
@@ -85,6 +82,7 @@ final class PodRole {
         this.standbyObject = Optional.ofNullable(environment.get(Variable.GUARD_PRIMARY.name())).map(
                 primary -> new StandbyObject(environment.getOrDefault(Variable.POD_NAMESPACE.name(), ""), primary));
         this.inbound = inbound;
+        this.observer = new HolderObserver(pod, lease, policy, standby, inbound, log);
         this.time = time;
         this.log = log;
         this.labelsHolder = Boolean.parseBoolean(environment.get(Variable.GUARD_LABELS_HOLDER.name()));
@@ -111,9 +109,10 @@ final class PodRole {
         seen = Progress.NO_GATE;
     }
 
-    /** Whether the pod may take a free lease. */
-    boolean isEligible(boolean freeByPlan) throws IOException {
-        if (policy.defers() || !pod.isEligible()) {
+    /** Whether the pod may take a lease that is free or has expired. */
+    boolean isEligible(LeaseRecord record, boolean freeByPlan) throws IOException {
+        Optional<String> keptFor = PausePolicy.keptFor(record, pod.name());
+        if ((keptFor.isPresent() && !pod.isPeerGone(keptFor.get())) || policy.defers() || !pod.isEligible()) {
             return false;
         }
         if (standbyObject.isEmpty()) {
@@ -130,6 +129,11 @@ final class PodRole {
     /** Whether an older pod waits to take the lease back if this one's program fails. */
     boolean isCanary() {
         return policy.isCanary();
+    }
+
+    /** Whether the pod holds the lease, and its program was up at the last update. */
+    boolean isSettled() {
+        return seen == Progress.SETTLED;
     }
 
     /** Tells the readiness probe whether to hold the pod back. It makes no request, so it also works while the API server is away. */
@@ -191,8 +195,8 @@ final class PodRole {
         }
     }
 
-    /** Does what else is due, after the pod has been read. */
-    void update() throws IOException {
+    /** Does what else is due, after the pod has been read; {@code claimWaits} is whether any of its gates waits for the lease. */
+    void update(boolean claimWaits) throws IOException {
         Optional<Tenure> held = tenure;
         Progress progress = progress();
         PodView own = pod.view();
@@ -206,8 +210,8 @@ final class PodRole {
         }
         if (held.isPresent()) {
             lead(own, held.get(), progress == Progress.SETTLED && (labelsHolder || own.isReady()));
-        } else if (mayHaveStandbys) {
-            follow(own, progress == Progress.WAITING);
+        } else if (mayHaveStandbys || claimWaits) {
+            observer.follow(own, waiting(progress, claimWaits), edited);
         }
         if (policy.isProven() && !files.isProven()) {
             files.setProven();
@@ -219,91 +223,27 @@ final class PodRole {
     }
 
     private void lead(PodView own, Tenure held, boolean serves) throws IOException {
-        if (serves && servedEpoch != held.epoch) {
-            servedEpoch = held.epoch;
-            policy.served(time.since(held.since));
+        if (serves) {
+            policy.served();
         }
-        boolean dropsConnections = inbound.isConfirmed(own, held.epoch);
-        if (dropsConnections || standby.isExcluded()) {
-            Optional<LeaseRecord> record = lease.read().filter(read -> read.epoch() == held.epoch);
-            if (record.isPresent() && requestSwitchover(record.get(), LeaseRecord.ANYBODY)) {
-                log.accept(dropsConnections
-                        ? "handing over, because connections to this pod are dropped and those to a standby are not"
-                        : "stopping the program, because its workload is deleted or scaled to 0");
+        boolean stopped = standby.isExcluded();
+        if (stopped || inbound.isConfirmed(own, held.epoch)) {
+            // A pause does not keep a program running against its user's deletion.
+            Optional<LeaseRecord> record = lease.read()
+                    .filter(read -> read.epoch() == held.epoch && (stopped || !PausePolicy.isPaused(read)));
+            if (record.isPresent() && new HandOverRequest(record.get(), LeaseRecord.ANYBODY).writeTo(lease)) {
+                log.accept(stopped
+                        ? "stopping the program, because its workload is deleted or scaled to 0"
+                        : "handing over, because connections to this pod are dropped and those to a standby are not");
             }
         }
     }
 
-    private void follow(PodView own, boolean waiting) throws IOException {
-        LeaseRecord record = lease.read().orElse(null);
-        if (record == null) {
-            return;
+    private Waiting waiting(Progress progress, boolean claimWaits) {
+        if (mayHaveStandbys && progress == Progress.WAITING) {
+            return Waiting.AS_STANDBY;
         }
-        String name = record.get(Field.HOLDER);
-        PodView holder = name.isEmpty() || name.equals(own.name()) ? null : pod.peer(name).orElse(null);
-        if (holder == null || holder.isDeleted()) {
-            if (policy.isCanary() && pod.peer(fallback).filter(old -> !old.isDeleted()).isEmpty()) {
-                policy.noFallback();
-            }
-            return;
-        }
-        TakeOverPolicy.Holder facts = facts(own, holder, record);
-        fallback = facts.outdated() ? name : fallback;
-        Request request = policy.observe(facts);
-        standby.observeHolder(!facts.sameRevision() && facts.serves());
-        if (!waiting || own.isDeleted() || standby.isExcluded()) {
-            return;
-        }
-        if (request == Request.NONE) {
-            Optional<String> report = inbound.report(own, holder, record.epoch());
-            if (report.isPresent()) {
-                log.accept("cannot connect to the holder's readiness port holder=" + name);
-                pod.annotate(name, InboundCheck.ANNOTATION, report.get());
-            }
-            return;
-        }
-        if (labelsHolder) {
-            pod.tryLabel(apis.usual); // a pod that could not get the traffic leaves the program where it is
-        }
-        if (requestSwitchover(record, request == Request.CANARY ? own.name() : LeaseRecord.ANYBODY)) {
-            policy.asked(request);
-            log.accept("asked the holder to hand over holder=" + name + " reason=\""
-                    + (request == Request.CANARY ? "this pod has a new revision" : "it stays unready") + "\"");
-        }
-    }
-
-    private TakeOverPolicy.Holder facts(PodView own, PodView holder, LeaseRecord record) {
-        boolean otherObject = own.isInStandbyObject() != holder.isInStandbyObject();
-        // Only the primary gets an edit or a restart by kubectl, and its pod then takes over from a standby that runs the program.
-        boolean changed = otherObject && ((edited && !holder.name().equals(equalHolder))
-                || own.restartRequested().isAfter(record.time(Field.ACQUIRED)));
-        boolean sameRevision = own.hasSameRevision(holder) && !changed;
-        equalHolder = sameRevision ? holder.name() : equalHolder;
-        // An older holder's gate would stop it without its hooks. It is left to the rollout, if that can go on without a hand-over.
-        boolean handsOver = own.has(Variable.GUARD_HAND_OVER_MILLIS)
-                && (holder.has(Variable.GUARD_HAND_OVER_MILLIS) || !own.has(Variable.GUARD_LABELS_HOLDER));
-        // Without a readiness probe of its own, a holder is unready only because of a sidecar or its node.
-        boolean serves = holder.isServing() || (sameRevision && !holder.has(Variable.GUARD_START_MILLIS));
-        // A label does not show that it has served: the kubelet may need several probes more to call the pod ready.
-        boolean hasServed = holder.readinessChanged().isAfter(record.time(Field.ACQUIRED))
-                && (!holder.has(Variable.GUARD_LABELS_HOLDER)
-                        || (holder.isLabelled() && own.created().isAfter(holder.readinessChanged())));
-        boolean newer = !own.isInStandbyObject() && (changed || !own.created().isBefore(holder.created()));
-        return new TakeOverPolicy.Holder(record.epoch(), serves, hasServed, sameRevision,
-                handsOver && !sameRevision && newer, holder.duration(Variable.GUARD_START_MILLIS));
-    }
-
-    /** A write that loses to a renewal is tried once more, as both may have the same period. */
-    private boolean requestSwitchover(LeaseRecord record, String successor) throws IOException {
-        Optional<LeaseRecord> current = Optional.of(record);
-        for (int i = 0; i < 2 && current.filter(read -> read.epoch() == record.epoch() && !read.isFree()
-                && read.get(Field.SWITCHOVER).isEmpty()).isPresent(); i++) {
-            if (lease.write(current.orElseThrow().with(Field.SWITCHOVER, successor)).isPresent()) {
-                return true;
-            }
-            current = lease.read();
-        }
-        return false;
+        return claimWaits ? Waiting.AS_REPLACEMENT : Waiting.NONE;
     }
 
     private Progress progress() throws IOException {

@@ -6,8 +6,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeParseException;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /**
  * A guarded pod as the API server shows it.
@@ -34,19 +36,51 @@ record PodView(Map<String, String> fields) {
         return fields.containsKey("/metadata/deletionTimestamp");
     }
 
+    /** Whether it is terminating because of a taint on its node, and nobody has forced its deletion. */
+    boolean isEvictedByTaint() {
+        return isDeleted() && !field("/metadata/deletionGracePeriodSeconds").equals("0")
+                && condition("DisruptionTarget", "/status").equals("True")
+                && condition("DisruptionTarget", "/reason").equals("DeletionByTaintManager");
+    }
+
+    /** Whether its kubelet will start no container of it again. */
+    boolean hasEnded() {
+        return List.of("Succeeded", "Failed").contains(field("/status/phase"));
+    }
+
+    /** Whether the node controller has overruled its kubelet's last report, so that no Service sends it traffic. */
+    boolean isOnSilentNode() {
+        return isReady() && condition("Ready", "/status").equals("False")
+                && !condition("Ready", "/reason").equals("ReadinessGatesNotReady");
+    }
+
     boolean isLabelled() {
         return !label(PodLayout.ROLE_LABEL).isEmpty();
     }
 
     boolean isReady() {
-        return entry("/status/conditions/", "/type", READY).filter(ready -> field(ready + "/status").equals("True"))
-                .isPresent();
+        return condition(READY, "/status").equals("True");
     }
 
     /** When it last became ready or unready, by its node's clock. */
     Instant readinessChanged() {
         return entry("/status/conditions/", "/type", READY).map(ready -> time(ready + "/lastTransitionTime"))
                 .orElse(Instant.EPOCH);
+    }
+
+    int mainRestarts() {
+        return mainStatus().map(status -> field(status + "/restartCount")).filter(count -> count.matches("[0-9]{1,9}"))
+                .map(Integer::parseInt).orElse(0);
+    }
+
+    /** When its main container last started, by its node's clock. */
+    Instant mainStarted() {
+        return mainStatus().map(status -> time(status + "/state/running/startedAt")).orElse(Instant.EPOCH);
+    }
+
+    /** Whether the program's startup probe runs in the place of a readiness probe, as the kind {@code started} of {@code probe.c}. */
+    boolean hasStartupProbeAsReadiness() {
+        return main().filter(main -> field(main + "/readinessProbe/exec/command/3").equals("started")).isPresent();
     }
 
     /** Whether a Service sends it traffic. */
@@ -98,6 +132,22 @@ record PodView(Map<String, String> fields) {
         return entry("/spec/initContainers/", "/name", "highlander-guard")
                 .flatMap(agent -> entry(agent + "/env/", "/name", variable.name()))
                 .map(entry -> field(entry + "/value")).orElse("");
+    }
+
+    /** In a pod that has standbys or is kept in an update, no other container has a gate. */
+    private Optional<String> main() {
+        return IntStream.iterate(0, i -> i + 1).mapToObj(i -> "/spec/containers/" + i)
+                .takeWhile(container -> fields.containsKey(container + "/name"))
+                .filter(container -> field(container + "/command/0").startsWith(PodLayout.TOOLS.folder() + "/"))
+                .findFirst();
+    }
+
+    private Optional<String> mainStatus() {
+        return main().flatMap(main -> entry("/status/containerStatuses/", "/name", field(main + "/name")));
+    }
+
+    private String condition(String type, String key) {
+        return entry("/status/conditions/", "/type", type).map(condition -> field(condition + key)).orElse("");
     }
 
     private String templateHash() {

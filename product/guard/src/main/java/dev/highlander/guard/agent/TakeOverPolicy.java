@@ -3,26 +3,28 @@ package dev.highlander.guard.agent;
 import dev.highlander.ownership.internal.ExponentialBackoff;
 import dev.highlander.ownership.time.TimeSource;
 import java.time.Duration;
-import java.util.Comparator;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.stream.Stream;
 
 /**
  * Decides when a standby asks a live holder to hand over. Safety does not depend on it: the lease changes hands only by a release. Thread-safe.
  *
  * <ol>
- * <li>A holder that stays unready is asked to hand over. Each request doubles the next wait, in case the cause is common to all pods.
+ * <li>Nothing is asked while the workload is paused, or by a pod that could not take over.
+ * <li>A holder that has been ready and stays unready is asked to hand over. Each request doubles the next wait, in case the cause is common to all pods.
+ * <li>A program that has not been ready since its start is left alone until its startup or liveness probe gives up.
+ * <li>A holder that a taint has evicted is asked at once, as it runs on until then if its kubelet is away.
  * <li>A pod that is newer than the holder, and of another revision, is a <i>canary</i>. It asks for the lease, and is not ready until its revision has
  * served, so the rollout keeps an old pod.
- * <li>If a canary's program fails, or does not become ready, the old pod takes the lease back. The canary tries again after a back-off.
+ * <li>If a canary's program fails, or is not ready after half an hour, the old pod takes the lease back. The canary tries again after a back-off.
  * </ol>
  */
 final class TakeOverPolicy {
     private static final Duration UNREADY_TIMEOUT = Duration.ofSeconds(15);
-    /** For a program that has not been ready yet, and whose probes do not say how long it needs. */
-    private static final Duration START_TIMEOUT = Duration.ofMinutes(3);
-    /** The same for a canary, beyond twice the time that the old revision needed. */
-    private static final Duration CANARY_START_TIMEOUT = Duration.ofSeconds(45);
+    /** Without a probe that gives up, only time tells a broken revision from a slow one. */
+    private static final Duration CANARY_START_TIMEOUT = Duration.ofMinutes(30);
     private static final Duration LONGEST_TIMEOUT = Duration.ofHours(1);
     /** A holder that has served for this long resets the back-off. */
     private static final Duration STABLE = Duration.ofMinutes(10);
@@ -34,36 +36,68 @@ final class TakeOverPolicy {
     private final TimeSource time;
     private boolean proven;
     private boolean canary;
-    private Duration ownStart = Duration.ZERO;
     private int canaryRuns;
     private long lastCanaryRun;
     private boolean invited;
     private OptionalLong deferringSince = OptionalLong.empty();
     private int requests;
 
-    private long epoch = -1;
+    private Start start = new Start(-1, 0);
     private boolean holderServes;
     private boolean holderHasServed;
     private long holderUnchangedSince;
 
     /** What to ask of the holder. */
     enum Request {
-        NONE,
+        NONE(""),
         /** To hand over to this pod, which is to try its revision. */
-        CANARY,
+        CANARY("this pod has a new revision"),
         /** To hand over to any standby. */
-        UNREADY
+        UNREADY("it stays unready"),
+        /** To hand over to any pod that waits. */
+        EVICTED("its pod has been evicted");
+
+        private final String reason;
+
+        Request(String reason) {
+            this.reason = reason;
+        }
+
+        String reason() {
+            return reason;
+        }
     }
 
     /**
      * Another pod that holds the lease.
      *
-     * @param hasServed whether it is known to have been ready with this epoch
+     * @param hasServed whether it is known to have been ready since this start
      * @param outdated whether this pod has to prove its revision before the rollout may remove that one
-     * @param startTimeout how long its probes allow it to start
      */
-    record Holder(long epoch, boolean serves, boolean hasServed, boolean sameRevision, boolean outdated,
-            Duration startTimeout) {}
+    record Holder(Start start, boolean serves, boolean hasServed, boolean sameRevision, boolean outdated,
+            Probes probes) {}
+
+    /** One start of the holder's program. A restart of its container may keep the epoch. */
+    record Start(long epoch, int restarts) {}
+
+    /**
+     * The holder's startup and readiness probes.
+     *
+     * @param limit after how long the more patient one has reached its failure threshold
+     * @param enforcedByStandby whether that is a startup probe which the kubelet runs as a readiness probe, and so does not act on
+     */
+    record Probes(Duration limit, boolean enforcedByStandby) {}
+
+    /**
+     * What else bears on a request.
+     *
+     * @param canTakeOver whether this pod waits at its gate, may run the program, and is on a node that Kubernetes hears from
+     */
+    record Situation(boolean paused, boolean canTakeOver) {
+        boolean allowsRequest() {
+            return !paused && canTakeOver;
+        }
+    }
 
     /** Of a pod whose revision is known to have served, or not. */
     TakeOverPolicy(boolean proven, TimeSource time) {
@@ -71,11 +105,11 @@ final class TakeOverPolicy {
         this.time = time;
     }
 
-    /** Takes note of the holder, and says what a standby that waits at its gate should ask of it. */
-    synchronized Request observe(Holder holder) {
-        if (holder.epoch != epoch || holder.serves != holderServes) {
-            holderHasServed &= holder.epoch == epoch;
-            epoch = holder.epoch;
+    /** Takes note of the holder, and says what to ask of it. */
+    synchronized Request observe(Holder holder, Situation situation) {
+        if (!holder.start.equals(start) || holder.serves != holderServes) {
+            holderHasServed &= holder.start.equals(start);
+            start = holder.start;
             holderServes = holder.serves;
             holderUnchangedSince = time.nanos();
         }
@@ -84,15 +118,25 @@ final class TakeOverPolicy {
         proven |= holder.sameRevision && holder.serves;
         canary = !proven && (canary || holder.outdated);
         Duration unchanged = time.since(holderUnchangedSince);
-        if (canary && !holder.sameRevision) {
+        boolean triesRevision = canary && !holder.sameRevision;
+        if (!triesRevision && holder.serves && unchanged.compareTo(STABLE) >= 0) {
+            requests = 0;
+        }
+        if (!situation.allowsRequest()) {
+            return Request.NONE;
+        }
+        if (triesRevision) {
             boolean due = canaryRuns == 0 || time.since(lastCanaryRun).compareTo(CANARY_RETRY.delay(canaryRuns)) >= 0;
             return due && (holder.serves || unchanged.compareTo(UNREADY_TIMEOUT) >= 0) ? Request.CANARY : Request.NONE;
         }
-        if (holder.serves) {
-            requests = unchanged.compareTo(STABLE) >= 0 ? 0 : requests;
-            return Request.NONE;
-        }
-        return unchanged.compareTo(timeout(holder)) >= 0 ? Request.UNREADY : Request.NONE;
+        return !holder.serves && timeout(holder).filter(timeout -> unchanged.compareTo(timeout) >= 0).isPresent()
+                ? Request.UNREADY
+                : Request.NONE;
+    }
+
+    /** What to ask of a holder whose pod the taint manager is deleting. */
+    Request observeEviction(Situation situation) {
+        return situation.allowsRequest() ? Request.EVICTED : Request.NONE;
     }
 
     /** The request is in the Lease. */
@@ -111,11 +155,10 @@ final class TakeOverPolicy {
         }
     }
 
-    /** This pod's program has become ready, so long after its start. */
-    synchronized void served(Duration start) {
+    /** This pod's program is ready. */
+    synchronized void served() {
         proven = true;
         canary = false;
-        ownStart = start;
     }
 
     /** The old pod is gone, so there is nothing to fall back to. */
@@ -140,12 +183,21 @@ final class TakeOverPolicy {
         return time.since(deferringSince.getAsLong()).compareTo(CANARY_DEFERRAL) < 0;
     }
 
-    private Duration timeout(Holder holder) {
-        Duration start = proven && !holder.sameRevision
-                ? CANARY_START_TIMEOUT.plus(ownStart.multipliedBy(2))
-                : START_TIMEOUT;
-        Duration first = holderHasServed ? UNREADY_TIMEOUT : start;
-        return Stream.of(ExponentialBackoff.doubling(first, LONGEST_TIMEOUT).delay(requests + 1),
-                holderHasServed ? Duration.ZERO : holder.startTimeout).max(Comparator.naturalOrder()).orElseThrow();
+    /** For how long the holder may be unready; empty for ever. */
+    private Optional<Duration> timeout(Holder holder) {
+        if (holderHasServed) {
+            return Optional.of(backedOff(UNREADY_TIMEOUT, Duration.ZERO));
+        }
+        if (holder.probes.enforcedByStandby) {
+            return Optional.of(backedOff(UNREADY_TIMEOUT, holder.probes.limit));
+        }
+        return proven && !holder.sameRevision
+                ? Optional.of(backedOff(CANARY_START_TIMEOUT, holder.probes.limit))
+                : Optional.empty();
+    }
+
+    private Duration backedOff(Duration first, Duration atLeast) {
+        return Collections
+                .max(List.of(ExponentialBackoff.doubling(first, LONGEST_TIMEOUT).delay(requests + 1), atLeast));
     }
 }

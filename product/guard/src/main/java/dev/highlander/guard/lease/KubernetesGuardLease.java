@@ -208,6 +208,11 @@ public final class KubernetesGuardLease implements GuardLease {
                 .isPresent();
     }
 
+    /** The record that was last read or written, which is the one at stake while {@link Eligibility} is asked. Thread-safe. */
+    public Optional<LeaseRecord> lastRecord() {
+        return last;
+    }
+
     /** Who held the lease before its present holder; empty if that is not known. Thread-safe. */
     public String previousHolder() {
         return last.map(record -> record.get(Field.PREVIOUS_HOLDER)).orElse("");

@@ -6,8 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.highlander.guard.agent.SimulatedPods.Pod;
 import dev.highlander.guard.agent.SimulatedPods.Start;
 import dev.highlander.guard.internal.pod.PodGates.Completion;
+import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.guard.lease.LeaseRecord.Field;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -80,6 +84,65 @@ class PodSimulationTest {
         world.pass(Duration.ofMillis(500));
         assertThat(world.pods.getLast().main().alive).isTrue();
         assertThat(world.record.get(Field.CAUSE)).isEqualTo("crashed");
+    }
+
+    @Test
+    void aHolderSleepsLongerOnlyUntilItsNextRenewalAndWhileRenewalsSucceed() {
+        SimulatedPods world = settled("");
+        Pod holder = world.pods.getFirst();
+        List<Long> millis = new ArrayList<>();
+        for (String renewed = world.record.get(Field.RENEWED); millis.size() < 100;) {
+            long quiet = holder.quietTime().toMillis();
+            millis.add(quiet);
+            world.pass(Duration.ofMillis(100));
+            assertThat(world.record.get(Field.RENEWED).equals(renewed)).isEqualTo(quiet > 100);
+            renewed = world.record.get(Field.RENEWED);
+        }
+        assertThat(millis).contains(500L).allMatch(quiet -> quiet <= 500);
+        assertThat(world.pods.getLast().quietTime()).isZero();
+
+        holder.cutOff = true;
+        world.pass(SOON);
+        assertThat(holder.quietTime()).isZero();
+    }
+
+    @Test
+    void inAPauseItRestartsInPlaceAndThePauseLasts() {
+        SimulatedPods world = settled("");
+        world.hasStandbys = true;
+        world.record = new LeaseRecord("paused", world.record.with(Field.PAUSED, "workload").fields());
+        world.pass(SOON);
+        world.pods.getFirst().main().exit(false, 10_000);
+        world.pass(LEASE);
+        assertThat(world.starts).extracting(Start::pod).containsExactly("pod-1", "pod-1");
+
+        world.pods.getFirst().deleted = true;
+        world.pass(SOON);
+        assertThat(world.pods.getLast().main().alive).isTrue();
+        assertThat(world.record.get(Field.PAUSED)).isEqualTo("workload");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aPodResumesAfterItsAgentsBackOffWithoutItsInitContainers(boolean leaderFreesTheLease) {
+        SimulatedPods world = new SimulatedPods(WHOLE_POD, 1);
+        Pod pod = world.addPod();
+        world.pass(LEASE);
+        pod.killAgent(Duration.ofSeconds(10));
+        world.pass(LEASE);
+        assertThat(world.startsOf("")).as("the first back-off is shorter than the grant").hasSize(1);
+
+        pod.killAgent(Duration.ofSeconds(20));
+        world.pass(LEASE.plus(SOON));
+        assertThat(pod.runs()).isFalse();
+        if (leaderFreesTheLease) {
+            world.record = new LeaseRecord("freed", world.record.expired(Instant.EPOCH).fields());
+        }
+        world.pass(SOON.multipliedBy(2));
+        assertThat(pod.outdated).isFalse();
+        assertThat(pod.main().alive && pod.container("proxy").alive && pod.container("cron").alive).isTrue();
+        assertThat(world.startsOf("restore")).hasSize(1);
+        assertThat(world.violations).isEmpty();
     }
 
     @Test

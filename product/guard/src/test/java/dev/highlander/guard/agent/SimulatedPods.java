@@ -137,6 +137,7 @@ final class SimulatedPods implements TimeSource {
         private boolean slow;
         private String memory = "";
         private @Nullable AgentProcess agent;
+        private long agentDueAt;
         private boolean inRequest;
         /** How many programs had started anywhere when this pod's first init container did. */
         private int preparedAt;
@@ -162,10 +163,20 @@ final class SimulatedPods implements TimeSource {
             return containers.stream().anyMatch(container -> container.alive);
         }
 
+        Duration quietTime() {
+            return agent == null ? Duration.ZERO : agent.agent.quietTime();
+        }
+
         void restartAgent() {
             if (!inRequest) {
                 agent = null;
             }
+        }
+
+        /** Kills the agent's container, which the kubelet starts again after a back-off. */
+        void killAgent(Duration backOff) {
+            agent = null;
+            agentDueAt = millis + backOff.toMillis();
         }
 
         /** Kills every container and runs all again. The memory volumes stay. */
@@ -238,7 +249,7 @@ final class SimulatedPods implements TimeSource {
         private void tick() {
             tickKubelet();
             containers.forEach(Container::tick);
-            if (frozen) {
+            if (frozen || millis < agentDueAt) {
                 return;
             }
             try {
@@ -274,8 +285,32 @@ final class SimulatedPods implements TimeSource {
                     spec -> container(spec.name()), this, () -> "claim-" + ++ids,
                     () -> !List.of("", name).contains(lease.previousHolder()), time);
             return new AgentProcess(gates, new Agent(gates, lease, LEASE, Duration.ZERO, time, this),
-                    new MainRestarts(gates,
-                            _ -> !cutOff && (deleted || hasStandbys), lease::requestEpochAbove, time, _ -> {}));
+                    new MainRestarts(gates, evidence(lease), lease::requestEpochAbove, time, _ -> {}));
+        }
+
+        private MainRestarts.Evidence evidence(KubernetesGuardLease lease) {
+            return new MainRestarts.Evidence() {
+                @Override
+                public Optional<LeaseRecord> lease() {
+                    return lease.lastRecord();
+                }
+
+                @Override
+                public boolean othersWait() {
+                    return hasStandbys;
+                }
+
+                @Override
+                public boolean isDeleted() throws IOException {
+                    if (cutOff) {
+                        throw new IOException("cut off");
+                    }
+                    return deleted;
+                }
+
+                @Override
+                public void checkTraffic() {}
+            };
         }
 
         private void tickKubelet() {

@@ -3,16 +3,23 @@ package dev.highlander.guard.agent;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.guard.agent.TakeOverPolicy.Holder;
+import dev.highlander.guard.agent.TakeOverPolicy.Probes;
 import dev.highlander.guard.agent.TakeOverPolicy.Request;
+import dev.highlander.guard.agent.TakeOverPolicy.Situation;
+import dev.highlander.guard.agent.TakeOverPolicy.Start;
 import dev.highlander.ownership.time.TimeSource;
 import java.time.Duration;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class TakeOverPolicyTest implements TimeSource {
     private static final int NEVER = -1;
+    private static final Probes READINESS = new Probes(Duration.ofSeconds(30), false);
 
     private long seconds;
+    private Situation situation = new Situation(false, true);
     private final TakeOverPolicy policy = new TakeOverPolicy(false, this);
 
     @Test
@@ -31,13 +38,23 @@ class TakeOverPolicyTest implements TimeSource {
 
     @Test
     void aProgramThatStartsGetsTheTimeThatItsProbesAllow() {
-        assertThat(secondsUntilRequest(new Holder(1, false, false, true, false, Duration.ofMinutes(20))))
-                .isEqualTo(1200);
+        assertThat(secondsUntilRequest(starting(1, true, READINESS))).isEqualTo(NEVER);
+        assertThat(secondsUntilRequest(starting(2, true, new Probes(Duration.ofMinutes(20), true)))).isEqualTo(1200);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, true", "false, false"})
+    void nothingIsAskedInAPauseOrByAPodThatCannotTakeOver(boolean paused, boolean canTakeOver) {
+        situation = new Situation(paused, canTakeOver);
+        assertThat(secondsUntilRequest(peer(1, false, true))).isEqualTo(NEVER);
+        assertThat(secondsUntilRequest(old(2))).isEqualTo(NEVER);
+        assertThat(policy.isCanary()).as("so the rollout keeps the old pod").isTrue();
+        assertThat(policy.observeEviction(situation)).isEqualTo(Request.NONE);
     }
 
     @Test
     void aCanaryAsksAtOnceAndAfterAFailureLeavesTheLeaseToTheOldPod() {
-        assertThat(policy.observe(old(1))).isEqualTo(Request.CANARY);
+        assertThat(policy.observe(old(1), situation)).isEqualTo(Request.CANARY);
         policy.asked(Request.CANARY);
         assertThat(policy.defers()).isFalse();
         policy.acquired();
@@ -50,14 +67,14 @@ class TakeOverPolicyTest implements TimeSource {
         assertThat(policy.isCanary()).isTrue();
 
         policy.acquired();
-        policy.served(Duration.ZERO);
+        policy.served();
         assertThat(policy.isCanary()).isFalse();
         assertThat(policy.defers()).isFalse();
     }
 
     @Test
     void aCanaryThatHasFailedRunsAgainIfNobodyElseTakesTheLease() {
-        assertThat(policy.observe(old(1))).isEqualTo(Request.CANARY);
+        assertThat(policy.observe(old(1), situation)).isEqualTo(Request.CANARY);
         policy.acquired();
         assertThat(policy.defers()).isTrue();
         seconds += 30;
@@ -65,23 +82,29 @@ class TakeOverPolicyTest implements TimeSource {
     }
 
     @Test
-    void theOldPodTakesTheLeaseBackFromACanaryThatNeedsMuchLongerThanItDid() {
-        policy.served(Duration.ofSeconds(20));
-        assertThat(secondsUntilRequest(new Holder(2, false, false, false, false, Duration.ZERO))).isEqualTo(85);
-        assertThat(secondsUntilRequest(new Holder(3, true, true, false, false, Duration.ZERO))).isEqualTo(NEVER);
+    void theOldPodTakesTheLeaseBackFromACanaryThatIsNotReadyAfterHalfAnHourOrWhenItsStartupProbeGivesUp() {
+        policy.served();
+        assertThat(secondsUntilRequest(starting(2, false, READINESS))).isEqualTo(1800);
+        assertThat(secondsUntilRequest(starting(3, false, new Probes(Duration.ofMinutes(1), true)))).isEqualTo(60);
+        assertThat(secondsUntilRequest(new Holder(new Start(4, 0), true, true, false, false, READINESS)))
+                .isEqualTo(NEVER);
+    }
+
+    private static Holder starting(long epoch, boolean sameRevision, Probes probes) {
+        return new Holder(new Start(epoch, 0), false, false, sameRevision, false, probes);
     }
 
     private static Holder peer(long epoch, boolean serves, boolean hasServed) {
-        return new Holder(epoch, serves, hasServed, true, false, Duration.ZERO);
+        return new Holder(new Start(epoch, 0), serves, hasServed, true, false, READINESS);
     }
 
     private static Holder old(long epoch) {
-        return new Holder(epoch, true, true, false, true, Duration.ZERO);
+        return new Holder(new Start(epoch, 0), true, true, false, true, READINESS);
     }
 
     private long secondsUntilRequest(Holder holder) {
         for (long start = seconds; seconds - start < 2000; seconds++) {
-            Request request = policy.observe(holder);
+            Request request = policy.observe(holder, situation);
             if (request != Request.NONE) {
                 policy.asked(request);
                 return seconds - start;

@@ -1,0 +1,258 @@
+package dev.highlander.guard.agent;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.highlander.guard.gate.Gate;
+import dev.highlander.guard.gate.GateStatus;
+import dev.highlander.guard.gate.GateStatus.Liveness;
+import dev.highlander.guard.gate.GateStatus.State;
+import dev.highlander.guard.gate.Grant;
+import dev.highlander.guard.lease.KubernetesApi;
+import dev.highlander.guard.lease.LeaseObject;
+import dev.highlander.guard.lease.LeaseRecord;
+import dev.highlander.guard.lease.LeaseRecord.Field;
+import dev.highlander.ownership.time.TimeSource;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What the agent of the pod {@code own} makes of the pods and the Lease that the API server shows. */
+class PodRoleTest implements KubernetesApi, LeaseObject, Gate, TimeSource {
+    private static final String TAINT = "DeletionByTaintManager";
+
+    private final Pod own = new Pod("own");
+    private final Pod holder = new Pod("holder");
+    private final Map<String, Pod> pods = new HashMap<>(Map.of("own", own, "holder", holder));
+    private final OwnPod ownPod = new OwnPod(this, this, "default", "own", "own", this);
+    private LeaseRecord stored = new LeaseRecord("1",
+            Map.of(Field.HOLDER, "holder", Field.EPOCH, "7", Field.ACQUIRED, "2027-01-01T00:01:00Z"));
+    private boolean mainWaits = true;
+    private boolean rejectsLabels;
+    private Runnable beforeWrite = () -> {};
+    private Duration now = Duration.ZERO;
+    private PodRole role;
+
+    @BeforeEach
+    void start(@TempDir Path folder) throws IOException {
+        role = new PodRole(Map.of("GUARD_LABELS_HOLDER", "true"), ownPod, new PodRole.Apis(this, this), this, this,
+                new ProbeFiles(folder, folder), new InboundCheck((_, _) -> true), this, _ -> {});
+    }
+
+    @ParameterizedTest
+    @CsvSource({"readiness, false", "started, true"})
+    void onlyAStartupProbeGivesUpOnAProgramThatStarts(String probe, boolean asks) throws IOException {
+        holder.probe = probe;
+        holder.labelled = false;
+        assertThat(asksWithin(Duration.ofSeconds(25))).isFalse();
+        assertThat(asksWithin(Duration.ofMinutes(25))).isEqualTo(asks);
+    }
+
+    @Test
+    void aProgramThatRestartsUnderItsEpochIsLeftToStartAgain() throws IOException {
+        holderTurnsUnready();
+        holder.restarts++;
+        assertThat(asksWithin(Duration.ofMinutes(25))).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"True, '', true", "False, '', false", "False, ReadinessGatesNotReady, true"})
+    void aStandbyOnASilentNodeAsksForNothing(String ready, String reason, boolean asks) throws IOException {
+        holderTurnsUnready();
+        own.ready = ready;
+        own.readyReason = reason;
+        assertThat(asksWithin(Duration.ofMinutes(1))).isEqualTo(asks);
+    }
+
+    @Test
+    void aStandbyThatCannotBeLabelledAsksForNothing() throws IOException {
+        holderTurnsUnready();
+        rejectsLabels = true;
+        assertThat(asksWithin(Duration.ofMinutes(1))).isFalse();
+        rejectsLabels = false;
+        assertThat(asksWithin(Duration.ofSeconds(5))).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({TAINT + ", 30, false, false", TAINT + ", 30, true, true", TAINT + ", 0, false, true",
+        "EvictionByEvictionAPI, 30, false, true", "'', 30, false, true"})
+    void anEvictionByATaintStopsTheProgramOnlyForASuccessor(String reason, int grace, boolean asked, boolean stops)
+            throws IOException {
+        own.delete(reason, grace);
+        assertThat(ownPod.abandoned(asked)).isFalse();
+        now = Duration.ofMinutes(1);
+        assertThat(ownPod.abandoned(asked)).isEqualTo(stops);
+        pods.remove("own");
+        assertThat(ownPod.abandoned(false)).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aPodThatWaitsAtAnyGateAsksAnEvictedHolder(boolean atMainGate) throws IOException {
+        mainWaits = atMainGate;
+        holder.delete("", 30);
+        assertThat(asksWithin(Duration.ofMinutes(1))).as("after a user's deletion").isFalse();
+        holder.delete(TAINT, 30);
+        assertThat(asksWithin(Duration.ofSeconds(5))).isTrue();
+    }
+
+    @Test
+    void aPodThatIsEvictedTooAsksForNothing() throws IOException {
+        holder.delete(TAINT, 30);
+        own.delete(TAINT, 30);
+        assertThat(asksWithin(Duration.ofMinutes(1))).isFalse();
+    }
+
+    @Test
+    void aPauseStopsARequestThatIsInFlightUntilItEnds() throws IOException {
+        holderTurnsUnready();
+        beforeWrite = () -> stored = new LeaseRecord("2", stored.with(Field.PAUSED, "workload").fields());
+        assertThat(asksWithin(Duration.ofMinutes(1))).isFalse();
+        beforeWrite = () -> {};
+        stored = stored.with(Field.PAUSED, "");
+        assertThat(asksWithin(Duration.ofSeconds(5))).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aPausedLeaseIsKeptForItsLastHolderUntilThatIsGoneOrAnOperatorActs(boolean freed) throws IOException {
+        LeaseRecord held = stored.with(Field.PAUSED, "tenant");
+        LeaseRecord paused = freed ? held.expired(Instant.EPOCH) : held;
+        assertThat(role.isEligible(paused, false)).isFalse();
+        assertThat(PausePolicy.keptFor(paused, "holder")).isEmpty();
+        assertThat(role.isEligible(paused.with(Field.PAUSED, ""), false)).isTrue();
+        assertThat(role.isEligible(paused.with(Field.SWITCHOVER, LeaseRecord.ANYBODY), false)).isTrue();
+        assertThat(role.isEligible(paused.with(Field.FORCE_FAILOVER, "7"), false)).isTrue();
+
+        holder.phase = "Succeeded";
+        assertThat(role.isEligible(paused, false)).isTrue();
+        holder.phase = "Running";
+        holder.delete("", 30);
+        assertThat(role.isEligible(paused, false)).isTrue();
+        pods.remove("holder");
+        assertThat(role.isEligible(paused, false)).isTrue();
+    }
+
+    @Test
+    void aPausedHolderThatDropsConnectionsDoesNotHandOver() throws IOException {
+        stored = stored.with(Field.HOLDER, "own").with(Field.PAUSED, "workload");
+        own.unreachableFrom = "7 192.0.2.1";
+        role.acquired(7);
+        assertThat(asksWithin(Duration.ofMinutes(1))).isFalse();
+        stored = stored.with(Field.PAUSED, "");
+        assertThat(asksWithin(Duration.ofSeconds(5))).isTrue();
+    }
+
+    private void holderTurnsUnready() throws IOException {
+        assertThat(asksWithin(Duration.ofMinutes(1))).isFalse();
+        holder.containersReady = "False";
+    }
+
+    private boolean asksWithin(Duration span) throws IOException {
+        for (Duration end = now.plus(span); now.compareTo(end) < 0; now = now.plusSeconds(5)) {
+            boolean _ = ownPod.abandoned(false);
+            try {
+                role.update(true);
+            } catch (RejectedException e) {
+                assertThat(rejectsLabels).as("%s", e).isTrue();
+            }
+        }
+        return !stored.get(Field.SWITCHOVER).isEmpty();
+    }
+
+    @Override
+    public Response send(String method, String path, String body) {
+        Pod pod = pods.get(path.replaceAll(".*/|\\?.*", ""));
+        if (pod == null) {
+            return new Response(404, "");
+        }
+        return rejectsLabels && method.equals("PATCH") ? new Response(500, "") : new Response(200, pod.json());
+    }
+
+    @Override
+    public Optional<LeaseRecord> read() {
+        return Optional.of(stored);
+    }
+
+    @Override
+    public Optional<LeaseRecord> write(LeaseRecord next) {
+        beforeWrite.run();
+        if (!next.version().equals(stored.version())) {
+            return Optional.empty();
+        }
+        stored = next;
+        return read();
+    }
+
+    @Override
+    public Optional<GateStatus> status() {
+        return Optional.of(new GateStatus("gate", State.WAITING, 0, 0, Set.of(), Liveness.ALIVE))
+                .filter(_ -> mainWaits);
+    }
+
+    @Override
+    public void grant(Grant grant) {
+        throw new AssertionError("a role grants nothing");
+    }
+
+    @Override
+    public long nanos() {
+        return now.toNanos();
+    }
+
+    @Override
+    public Cancellable after(Duration delay, Runnable action) {
+        throw new AssertionError("a role sets no timer");
+    }
+
+    /** A pod of a service with standbys. */
+    private static final class Pod {
+        private final String name;
+        private String probe = "readiness";
+        private boolean labelled = true;
+        private String containersReady = "True";
+        private String ready = "True";
+        private String readyReason = "";
+        private String phase = "Running";
+        private String unreachableFrom = "";
+        private int restarts;
+        private String deletion = "";
+        private String disruption = "";
+
+        Pod(String name) {
+            this.name = name;
+        }
+
+        void delete(String reason, int grace) {
+            deletion = "\"deletionTimestamp\": \"2027-01-01T01:00:00Z\", \"deletionGracePeriodSeconds\": " + grace
+                    + ",";
+            disruption = reason;
+        }
+
+        String json() {
+            return """
+                    {"metadata": {%s "name": "%s", "uid": "%s", "labels": {"%s": "%s"}, "annotations": {"%s": "%s"}},
+                     "spec": {
+                      "initContainers": [{"name": "highlander-guard", "env": [
+                        {"name": "GUARD_LABELS_HOLDER", "value": "true"}, {"name": "GUARD_START_MILLIS", "value": "30000"}]}],
+                      "containers": [{"name": "logs"}, {"name": "main", "command": ["%s"],
+                        "readinessProbe": {"exec": {"command": ["gate", "probe", "status", "%s"]}}}]},
+                     "status": {"phase": "%s", "containerStatuses": [{"name": "main", "restartCount": %d}], "conditions": [
+                      {"type": "ContainersReady", "status": "%s"}, {"type": "Ready", "status": "%s", "reason": "%s"},
+                      {"type": "DisruptionTarget", "status": "%s", "reason": "%s"}]}}"""
+                    .formatted(deletion, name, name, PodLayout.ROLE_LABEL, labelled ? PodLayout.HOLDER : "",
+                            InboundCheck.ANNOTATION, unreachableFrom, PodLayout.TOOLS.program(), probe, phase, restarts,
+                            containersReady, ready, readyReason, disruption.isEmpty() ? "False" : "True", disruption);
+        }
+    }
+}
