@@ -41,10 +41,10 @@ rules:
   - apiGroups: ["shard.io"]
     resources: ["shardconfigs", "shardinstances"]
     verbs: ["list", "watch"]
-  # Whether the node of a pod that does not end is lost.
+  # Whether a node is lost, whether most are, and which could take its pod.
   - apiGroups: [""]
     resources: ["nodes"]
-    verbs: ["get"]
+    verbs: ["get", "list"]
   # Whether a policy confines the pods that may request an agent's tokens.
   - apiGroups: ["admissionregistration.k8s.io"]
     resources: ["validatingadmissionpolicybindings"]

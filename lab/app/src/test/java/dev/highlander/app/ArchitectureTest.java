@@ -12,8 +12,12 @@ import dev.highlander.app.bench.LabCommands;
 import dev.highlander.app.internal.heap.OldGenerationLimit;
 import dev.highlander.app.up.ClusterCommands;
 import dev.highlander.controlplane.apiserver.http.pki.SigningRequest;
+import dev.highlander.guard.lease.LeaseObject;
+import dev.highlander.guard.lease.LeaseRecord;
+import dev.highlander.ownership.time.TimeSource;
 import java.lang.management.MemoryMXBean;
 import java.security.spec.PKCS8EncodedKeySpec;
+import java.time.InstantSource;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -158,6 +162,28 @@ class ArchitectureTest {
         for (String part : new String[]{"apiserver", "scheduler", "controllers", "node", "store"}) {
             slices().matching("dev.highlander.controlplane." + part + ".(**)").should().beFreeOfCycles().check(classes);
         }
+    }
+
+    @Test
+    void theControllersPackagesHaveNoCyclesAndOnlyTheirRootWiresThem() {
+        String internal = ROOT + "workloads.internal";
+        slices().matching(internal + ".(**)").should().beFreeOfCycles().check(classes);
+        noClasses().that().resideInAPackage(internal + ".*..").should().dependOnClassesThat().resideInAPackage(internal)
+                .check(classes);
+    }
+
+    @Test
+    void theGuardDecidesWithoutIoAndWritesInOnePlace() {
+        String guard = ROOT + "workloads.internal.guard";
+        noClasses().that().resideInAnyPackage(guard + ".plan", guard + ".model").should().dependOnClassesThat()
+                .resideInAnyPackage("io.fabric8.kubernetes.client..", "java.net..", guard + ".observe",
+                        ROOT + "workloads.internal.apply")
+                .check(classes);
+        noClasses().that().resideInAPackage(guard + ".plan").should().dependOnClassesThat()
+                .belongToAnyOf(TimeSource.class, InstantSource.class).check(classes);
+        noClasses().that().resideInAnyPackage(guard + ".observe", guard + ".status").should().dependOnClassesThat()
+                .haveSimpleName("ApiWriter").orShould().callMethod(LeaseObject.class, "write", LeaseRecord.class)
+                .check(classes);
     }
 
     @Test

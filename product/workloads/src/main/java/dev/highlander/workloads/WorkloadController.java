@@ -53,6 +53,10 @@ public final class WorkloadController implements AutoCloseable {
             WorkloadListener listener) {
         this.listener = listener;
         this.context = new ControllerContext(client, settings, clock, time, listener, this::changed);
+        context.overrides.onTenantPause(() -> {
+            recheck(_ -> true);
+            listener.changed();
+        });
     }
 
     /**
@@ -74,7 +78,15 @@ public final class WorkloadController implements AutoCloseable {
 
     /** Offers this controller as a witness to guarded workloads, as leader and as standby, until the result is closed. Its argument is no API. */
     public AutoCloseable serveAsWitness(Promises promises) {
-        return ControllerWitness.start(context, promises);
+        boolean alone = context.settings.everyNamespace();
+        ControllerWitness witness = new ControllerWitness(context.client, context.leases,
+                lease -> alone || context.holders.follows(lease), promises, context.time);
+        context.watchedLeases.witness(promises);
+        witness.start();
+        if (alone) {
+            context.leases.start();
+        }
+        return witness;
     }
 
     /** Lets guarded workloads go without a command. Call it before {@link #lead}; its parameter's type is no API. */
@@ -160,7 +172,7 @@ public final class WorkloadController implements AutoCloseable {
 
     /** Reconciles some workloads again, because they have just come to this leader. No effect on a standby. */
     public void recheck(Predicate<WorkloadKey> some) {
-        term.ifPresent(leader -> context.allKeys().filter(some).distinct().forEach(leader.queue()::enqueue));
+        term.ifPresent(leader -> Stream.concat(context.allKeys(), context.injected.keys()).filter(some).distinct().forEach(leader.queue()::enqueue));
     }
 
     /** Every desired workload, whichever controller reconciles it. */
@@ -198,28 +210,28 @@ public final class WorkloadController implements AutoCloseable {
 
     /** The status of every workload, in the order of their keys; complete only once {@link #synced}. */
     public List<WorkloadReport> reports() {
-        return workloads().stream().map(context::report).toList();
+        return workloads().stream().map(context.reports::of).toList();
     }
 
     /** The status of the workloads that {@code inject} has guarded, in the order of their keys. The controller only follows their Leases. */
     public List<WorkloadReport> injectedReports() {
-        return context.injected.keys().sorted().flatMap(key -> context.injected.report(key).stream()).toList();
+        return context.injected.keys().sorted().flatMap(key -> context.injectedReports.of(key).stream()).toList();
     }
 
     /** The {@link #reports} of the workloads with one name, in any namespace. */
     public List<WorkloadReport> reports(String name) {
         return context.desired.unsortedKeys().filter(key -> key.name().equals(name)).distinct().sorted()
-                .map(context::report).toList();
+                .map(context.reports::of).toList();
     }
 
     /** Everything that is known of one workload, from memory. */
     public WorkloadInspection inspect(WorkloadKey key) {
-        return context.injected.inspect(key).orElseGet(() -> inspectOwn(key));
+        return context.injectedReports.inspect(key).orElseGet(() -> inspectOwn(key));
     }
 
     private WorkloadInspection inspectOwn(WorkloadKey key) {
         Snapshot snapshot = context.snapshots.readOrBare(key, OptionalLong.empty());
-        return new WorkloadInspection(context.report(key), snapshot.rendering().map(Rendering::spec),
+        return new WorkloadInspection(context.reports.of(key), snapshot.rendering().map(Rendering::spec),
                 snapshot.observed().pods(),
                 CronStrategy.state(snapshot), snapshot.history().lastExit(), context.holders.of(key));
     }
@@ -252,7 +264,7 @@ public final class WorkloadController implements AutoCloseable {
 
     /** The logs of workloads. */
     public WorkloadLogs logs() {
-        return new WorkloadLogs(context.client, context.injected::podsOf, context.records, context.holders);
+        return new WorkloadLogs(context.client, context::podsOf, context.records, context.holders);
     }
 
     /** How many workloads failed their last reconciliation; zero on a standby. */
@@ -283,14 +295,14 @@ public final class WorkloadController implements AutoCloseable {
             }
             context.holders.synced(key -> context.desired.isDeclared(key) || context.injected.isKnown(key)
                     || context.timelines.get(key).isPresent(), context.timelines.all());
-            context.timelinesRestored.countDown();
+            context.timelines.restored();
             context.renderings.detectVersion(context.client);
             Set<WorkloadKind> loaded = EnumSet.noneOf(WorkloadKind.class);
             for (WorkloadKey key : workloads()) {
                 if (term.isPresent() || Thread.interrupted()) {
                     return;
                 }
-                context.report(key);
+                context.reports.of(key);
                 if (loaded.add(key.kind())) {
                     // The first serialization of a type takes a tenth of a second.
                     Stream.concat(context.cache.mainObjectsOf(key), context.cache.resource(key).stream())

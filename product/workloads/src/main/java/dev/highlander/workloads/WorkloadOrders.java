@@ -170,7 +170,7 @@ public final class WorkloadOrders {
     */
     public String switchover(WorkloadKey key, Optional<String> successor) {
         try {
-            return key + ": " + Switchover.request(client, context.injected.podsOf(key), successor);
+            return key + ": " + Switchover.request(client, context.podsOf(key), successor);
         } catch (Switchover.ImpossibleException | IOException e) {
             throw new OrderRefusedException(key + " cannot switch over: " + e.getMessage());
         }
@@ -200,7 +200,7 @@ public final class WorkloadOrders {
             case DesiredState.Present(Workload workload) -> workload;
             case DesiredState.Invalid invalid ->
                 throw new OrderRefusedException(key + " can't be run as it is written: " + invalid.message());
-            case DesiredState.Absent _ -> throw new OrderRefusedException(context.injected.report(key)
+            case DesiredState.Absent _ -> throw new OrderRefusedException(context.injectedReports.of(key)
                     .map(report -> key + " is an " + report.origin() + "; change it with kubectl or Helm")
                     .orElse("nobody wants " + key));
         };

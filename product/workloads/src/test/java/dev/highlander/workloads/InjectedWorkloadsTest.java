@@ -272,6 +272,10 @@ class InjectedWorkloadsTest {
     }
 
     private static Deployment injected(String name, Map<String, String> labels) {
+        return injected(name, labels, Duration.ofSeconds(15));
+    }
+
+    static Deployment injected(String name, Map<String, String> labels, Duration lease) {
         Deployment deployment = new DeploymentBuilder().withNewMetadata().withName(name).withNamespace("default")
                 .addToLabels(labels)
                 .addToLabels(InjectedMarks.INJECTED, "true").endMetadata().withNewSpec().withNewSelector()
@@ -284,7 +288,7 @@ class InjectedWorkloadsTest {
         PodSpec pod = deployment.getSpec().getTemplate().getSpec();
         GuardedPod.applyTo(pod, pod.getContainers().getFirst(),
                 new GuardSettings(GuardSettings.name("deployment", name),
-                        Duration.ofSeconds(15), false, false, "", "guard", Optional.empty()),
+                        lease, false, false, "", "guard", Optional.empty()),
                 Map.of());
         return deployment;
     }

@@ -112,6 +112,8 @@ class WitnessesTest {
     void aNodeThatIsNotHeardOfJustAfterAnOutageLosesNoPod() throws Exception {
         Pod pod = start();
         cluster.leader().standDown();
+        cluster.client.resource(new NodeBuilder().withNewMetadata().withName("other").endMetadata().withNewStatus()
+                .addNewCondition().withType("Ready").withStatus("True").endCondition().endStatus().build()).create();
         cluster.client.nodes().withName("node").editStatus(node -> new NodeBuilder(node).editStatus()
                 .editFirstCondition().withStatus("Unknown").endCondition().endStatus().build());
         cluster.client.pods().resource(pod).editStatus(unready -> {

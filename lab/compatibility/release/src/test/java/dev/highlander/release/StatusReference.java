@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +22,8 @@ import java.util.stream.Stream;
 /** The page of phases, reasons and events. The product's enums and sources decide which there are, and a catalogue explains each. */
 final class StatusReference {
     private static final String CATALOGUE = "lab/compatibility/release/src/test/resources/statuses.yaml";
-    private static final String PROTECTION = "dev.highlander.workloads.internal.guard.Protection$State";
+    private static final String PROTECTION = "dev.highlander.workloads.internal.guard.status.Protection$State";
+    private static final String REASON = "dev.highlander.workloads.internal.reason.Reason";
 
     private StatusReference() {}
 
@@ -35,11 +37,14 @@ final class StatusReference {
         Map<String, List<String>> enums = Map.of("phases", names(Phase.class), "shardPhases", names(ShardPhase.class),
                 "protection", names(Class.forName(PROTECTION)));
         ReasonInventory inventory = new ReasonInventory(sources(home));
-        Set<String> literals = inventory.literals();
+        List<String> controller = names(Class.forName(REASON));
+        Set<String> literals = new HashSet<>(inventory.literals());
+        literals.addAll(controller);
 
         enums.forEach((id, names) -> assertThat(rows(sections, id)).as("%s in %s", id, CATALOGUE)
                 .containsExactlyInAnyOrderElementsOf(names));
-        assertThat(inventory.reasons().stream().filter(reason -> !isExplained(reason, sections)))
+        assertThat(Stream.concat(controller.stream().map(name -> new Reason(name, false, REASON)),
+                inventory.reasons().stream()).filter(reason -> !isExplained(reason, sections)))
                 .as("reasons that %s does not explain", CATALOGUE).isEmpty();
         assertThat(sections.keySet().stream().filter(id -> !enums.containsKey(id))
                 .flatMap(id -> rows(sections, id).stream()).filter(name -> !literals.contains(name)))

@@ -39,6 +39,10 @@ public record Condition(
     public static final String STALLED = "Stalled";
     /** A standby waits on another node than the holder. Only a workload with a holder and a standby has this condition. */
     public static final String NODE_REDUNDANT = "NodeRedundant";
+    /** Present while an operator has asked that nothing be moved or replaced. */
+    public static final String PAUSED = "Paused";
+    /** Present while a guarded pod on a silent node is left there on purpose. */
+    public static final String FAILOVER_BLOCKED = "FailoverBlocked";
 
     // What an API server hands back may lack what its schema did not demand.
     public Condition {

@@ -61,7 +61,8 @@ public record PermissionCheck(KubernetesClient client, HighlanderConfig config) 
                 new Rule("apps", "deployments statefulsets", "list watch", ""),
                 new Rule("batch", "cronjobs jobs", "list watch", ""),
                 new Rule(CustomResources.GROUP, WORKLOADS + " workloadrecords", "list watch", ""),
-                new Rule("", "nodes", "get", "").onlyFor("noticing a lost node"));
+                new Rule("", "nodes", "get", "").onlyFor("noticing a lost node"),
+                new Rule("", "nodes", "list", "").onlyFor("telling a lost node from an outage of most nodes"));
     }
 
     private List<Rule> election() {

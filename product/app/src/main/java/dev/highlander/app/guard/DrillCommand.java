@@ -12,7 +12,7 @@ import dev.highlander.resources.schema.Spans;
 import dev.highlander.workloads.guard.GuardedPod;
 import dev.highlander.workloads.guard.Switchover;
 import dev.highlander.workloads.guard.internal.StandbyPlacement;
-import dev.highlander.workloads.internal.injected.InjectedWorkload;
+import dev.highlander.workloads.internal.guard.model.LeaseView;
 import dev.highlander.workloads.report.PodFacts;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -122,13 +122,13 @@ public final class DrillCommand implements Callable<Integer> {
         }
         out.println("Cluster:   " + client.getMasterUrl());
         out.println("Holder:    " + where + "/" + holder + " on " + lease.get(Field.NODE) + ", lease "
-                + Spans.format(InjectedWorkload.durationOf(lease)));
+                + Spans.format(LeaseView.durationOf(lease)));
         out.println("Standbys:  " + (standbys.isEmpty() ? "none" : String.join(", ", standbys)));
         sameNode.ifPresent(warning -> out.println("Warning:   " + warning));
         out.flush();
         confirm();
         DrillResult result = drill.run(lease,
-                Objects.requireNonNullElse(timeout, InjectedWorkload.durationOf(lease).plus(START_ALLOWANCE)));
+                Objects.requireNonNullElse(timeout, LeaseView.durationOf(lease).plus(START_ALLOWANCE)));
         result.lines().forEach(out::println);
         return result.failure().isEmpty() ? ExitCode.OK : ExitCode.SOFTWARE;
     }

@@ -127,7 +127,7 @@ final class ConsoleTarget {
         try (KubernetesClient client = Clusters.open(Optional.ofNullable(kubeconfig), Optional.ofNullable(context))) {
             InjectedInCluster cluster = new InjectedInCluster(client, InstantSource.system());
             return action.apply(cluster, cluster.find(WorkloadChoice.checked(name), choice).orElseThrow(() -> failure));
-        } catch (IOException | KubernetesClientException e) {
+        } catch (KubernetesClientException e) {
             throw new UserError(
                     failure.getMessage() + "\nnor can " + name + " be read from the cluster: " + e.getMessage());
         }

@@ -9,12 +9,11 @@ import dev.highlander.console.model.EventView;
 import dev.highlander.console.model.WorkloadStatusView;
 import dev.highlander.guard.internal.pod.StandbyObject;
 import dev.highlander.guard.lease.LeaseRecord;
-import dev.highlander.guard.lease.RemoteLeaseObject;
 import dev.highlander.resources.WorkloadKey;
-import dev.highlander.resources.custom.WorkloadStatus;
 import dev.highlander.workloads.WorkloadReport;
-import dev.highlander.workloads.guard.ClientApi;
 import dev.highlander.workloads.history.HolderHistory;
+import dev.highlander.workloads.internal.apply.ApiReader;
+import dev.highlander.workloads.internal.guard.model.LeaseView;
 import dev.highlander.workloads.internal.injected.InjectedWorkload;
 import dev.highlander.workloads.render.MarkedObject;
 import dev.highlander.workloads.report.Timestamps;
@@ -27,8 +26,6 @@ import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
-import java.io.IOException;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Comparator;
@@ -41,11 +38,10 @@ import java.util.stream.Stream;
 
 /** Reads an injected workload from the API server with the user's own rights, where no controller shows it. */
 record InjectedInCluster(KubernetesClient client, InstantSource clock) {
-    private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final int FORBIDDEN = 403;
 
     /** The workload of that name. Without a namespace it is looked for in all, or in the context's if that is forbidden. */
-    Optional<InjectedWorkload> find(String name, WorkloadChoice choice) throws IOException {
+    Optional<InjectedWorkload> find(String name, WorkloadChoice choice) {
         Optional<String> namespace = choice.namespaceOf(name);
         String bare = name.substring(name.indexOf('/') + 1);
         List<HasMetadata> found = Stream.of(Deployment.class, StatefulSet.class, CronJob.class)
@@ -65,8 +61,9 @@ record InjectedInCluster(KubernetesClient client, InstantSource clock) {
 
     /** What a console would send as the workload's detail. Its timeline has what the Lease still shows. */
     JsonNode detail(InjectedWorkload workload) {
+        Optional<LeaseRecord> lease = new ApiReader(client).lease(workload.key().namespace(), InjectedWorkload.leaseName(workload.key()));
         Instant now = clock.instant();
-        WorkloadReport report = workload.report(WorkloadStatus.UNKNOWN, now);
+        WorkloadReport report = workload.report(lease.map(record -> LeaseView.at(record, now)), now);
         WorkloadStatusView view = WorkloadDetails.view(report);
         ObjectNode document = (ObjectNode) Json.tree(view);
         document.remove("kind");
@@ -75,20 +72,15 @@ record InjectedInCluster(KubernetesClient client, InstantSource clock) {
             document.remove("lastError");
         }
         return document.setAll((ObjectNode) Json.tree(WorkloadDetails.of(view,
-                workload.inspection(report, HolderHistory.ofLease(workload.lease(), now)), "",
+                workload.inspection(report, HolderHistory.ofLease(lease, now)), "",
                 about -> events(workload.key().namespace(), about), Optional.empty())));
     }
 
-    private InjectedWorkload read(HasMetadata object) throws IOException {
+    private InjectedWorkload read(HasMetadata object) {
         WorkloadKey key = InjectedWorkload.keyOf(object).orElseThrow();
-        Optional<LeaseRecord> lease = new RemoteLeaseObject(new ClientApi(client, TIMEOUT), key.namespace(),
-                InjectedWorkload.leaseName(key)).read();
         return new InjectedWorkload(key, Optional.of(object),
                 client.pods().inNamespace(key.namespace()).list().getItems().stream()
                         .filter(pod -> InjectedWorkload.keyOf(pod).equals(Optional.of(key))).toList(),
-                lease, lease.filter(record -> clock.instant()
-                        .isBefore(record.time(LeaseRecord.Field.RENEWED).plus(InjectedWorkload.durationOf(record))))
-                        .isPresent(),
                 named(Deployment.class, Optional.of(key.namespace()), key.name() + StandbyObject.SUFFIX).stream()
                         .map(HasMetadata.class::cast).filter(InjectedWorkload::isStandby).findFirst());
     }

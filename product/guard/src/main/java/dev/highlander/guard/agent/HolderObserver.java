@@ -9,6 +9,7 @@ import dev.highlander.guard.lease.LeaseObject;
 import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.guard.lease.LeaseRecord.Field;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -117,6 +118,7 @@ final class HolderObserver {
         boolean newer = !own.isInStandbyObject() && (changed || !own.created().isBefore(holder.created()));
         return new TakeOverPolicy.Holder(new Start(record.epoch(), holder.mainRestarts()), serves, hasServed,
                 sameRevision, handsOver && !sameRevision && newer,
-                new Probes(holder.duration(Variable.GUARD_START_MILLIS), holder.hasStartupProbeAsReadiness()));
+                new Probes(holder.duration(Variable.GUARD_START_MILLIS), holder.hasStartupProbeAsReadiness()),
+                Duration.between(record.time(Field.ACQUIRED), record.time(Field.RENEWED)));
     }
 }

@@ -58,6 +58,7 @@ final class PodRole {
     /** What the readiness probe has last been told; guarded by this. */
     private Optional<Optional<String>> reported = Optional.empty();
     private boolean edited;
+    private long servedEpoch;
     private String stoppingGate = "";
     private long stoppingSince;
 
@@ -223,8 +224,9 @@ final class PodRole {
     }
 
     private void lead(PodView own, Tenure held, boolean serves) throws IOException {
-        if (serves) {
-            policy.served();
+        if (serves && servedEpoch != held.epoch) {
+            servedEpoch = held.epoch;
+            policy.served(time.since(held.since));
         }
         boolean stopped = standby.isExcluded();
         if (stopped || inbound.isConfirmed(own, held.epoch)) {

@@ -18,13 +18,15 @@ import java.util.OptionalLong;
  * <li>A holder that a taint has evicted is asked at once, as it runs on until then if its kubelet is away.
  * <li>A pod that is newer than the holder, and of another revision, is a <i>canary</i>. It asks for the lease, and is not ready until its revision has
  * served, so the rollout keeps an old pod.
- * <li>If a canary's program fails, or is not ready after half an hour, the old pod takes the lease back. The canary tries again after a back-off.
+ * <li>If a canary's program fails, or needs much longer to start than the old revision did and its own probes allow, the old pod takes the lease back. The canary tries again after a back-off.
  * </ol>
  */
 final class TakeOverPolicy {
     private static final Duration UNREADY_TIMEOUT = Duration.ofSeconds(15);
-    /** Without a probe that gives up, only time tells a broken revision from a slow one. */
-    private static final Duration CANARY_START_TIMEOUT = Duration.ofMinutes(30);
+    /** Beyond twice the old revision's start. Without a probe that gives up, only time tells a broken revision from a slow one. */
+    private static final Duration CANARY_START_TIMEOUT = Duration.ofSeconds(45);
+    /** Assumed where that start was not observed. */
+    private static final Duration LONGEST_START = Duration.ofMinutes(15);
     private static final Duration LONGEST_TIMEOUT = Duration.ofHours(1);
     /** A holder that has served for this long resets the back-off. */
     private static final Duration STABLE = Duration.ofMinutes(10);
@@ -36,6 +38,8 @@ final class TakeOverPolicy {
     private final TimeSource time;
     private boolean proven;
     private boolean canary;
+    /** How long this pod's revision has needed to become ready, at most. */
+    private Optional<Duration> revisionStart = Optional.empty();
     private int canaryRuns;
     private long lastCanaryRun;
     private boolean invited;
@@ -75,7 +79,7 @@ final class TakeOverPolicy {
      * @param outdated whether this pod has to prove its revision before the rollout may remove that one
      */
     record Holder(Start start, boolean serves, boolean hasServed, boolean sameRevision, boolean outdated,
-            Probes probes) {}
+            Probes probes, Duration heldFor) {}
 
     /** One start of the holder's program. A restart of its container may keep the epoch. */
     record Start(long epoch, int restarts) {}
@@ -115,7 +119,10 @@ final class TakeOverPolicy {
         }
         holderHasServed |= holder.serves || holder.hasServed;
         deferringSince = OptionalLong.empty();
-        proven |= holder.sameRevision && holder.serves;
+        if (holder.sameRevision && holder.serves) {
+            proven = true;
+            revisionStart = revisionStart.or(() -> Optional.of(Collections.min(List.of(holder.heldFor, LONGEST_START))));
+        }
         canary = !proven && (canary || holder.outdated);
         Duration unchanged = time.since(holderUnchangedSince);
         boolean triesRevision = canary && !holder.sameRevision;
@@ -155,8 +162,9 @@ final class TakeOverPolicy {
         }
     }
 
-    /** This pod's program is ready. */
-    synchronized void served() {
+    /** This pod's program has become ready, so long after it got the lease. */
+    synchronized void served(Duration start) {
+        revisionStart = Optional.of(start);
         proven = true;
         canary = false;
     }
@@ -192,7 +200,7 @@ final class TakeOverPolicy {
             return Optional.of(backedOff(UNREADY_TIMEOUT, holder.probes.limit));
         }
         return proven && !holder.sameRevision
-                ? Optional.of(backedOff(CANARY_START_TIMEOUT, holder.probes.limit))
+                ? Optional.of(backedOff(CANARY_START_TIMEOUT.plus(revisionStart.orElse(LONGEST_START).multipliedBy(2)), holder.probes.limit))
                 : Optional.empty();
     }
 

@@ -67,7 +67,7 @@ class TakeOverPolicyTest implements TimeSource {
         assertThat(policy.isCanary()).isTrue();
 
         policy.acquired();
-        policy.served();
+        policy.served(Duration.ZERO);
         assertThat(policy.isCanary()).isFalse();
         assertThat(policy.defers()).isFalse();
     }
@@ -82,24 +82,33 @@ class TakeOverPolicyTest implements TimeSource {
     }
 
     @Test
-    void theOldPodTakesTheLeaseBackFromACanaryThatIsNotReadyAfterHalfAnHourOrWhenItsStartupProbeGivesUp() {
-        policy.served();
-        assertThat(secondsUntilRequest(starting(2, false, READINESS))).isEqualTo(1800);
+    void theOldPodTakesTheLeaseBackFromACanaryThatNeedsMuchLongerThanItDidOrWhenItsStartupProbeGivesUp() {
+        policy.served(Duration.ofSeconds(20));
+        assertThat(secondsUntilRequest(starting(2, false, READINESS))).isEqualTo(85);
         assertThat(secondsUntilRequest(starting(3, false, new Probes(Duration.ofMinutes(1), true)))).isEqualTo(60);
-        assertThat(secondsUntilRequest(new Holder(new Start(4, 0), true, true, false, false, READINESS)))
+        assertThat(secondsUntilRequest(new Holder(new Start(4, 0), true, true, false, false, READINESS, Duration.ZERO)))
                 .isEqualTo(NEVER);
     }
 
+    @ParameterizedTest
+    @CsvSource({"5, 55", "200, 445", "86400, 1845"})
+    void aStandbyThatHasNeverRunAllowsACanaryTwiceTheStartThatItHasSeen(int readyAfter, int allowed) {
+        assertThat(policy.observe(
+                new Holder(new Start(1, 0), true, true, true, false, READINESS, Duration.ofSeconds(readyAfter)), situation))
+                .isEqualTo(Request.NONE);
+        assertThat(secondsUntilRequest(starting(2, false, READINESS))).isEqualTo(allowed);
+    }
+
     private static Holder starting(long epoch, boolean sameRevision, Probes probes) {
-        return new Holder(new Start(epoch, 0), false, false, sameRevision, false, probes);
+        return new Holder(new Start(epoch, 0), false, false, sameRevision, false, probes, Duration.ZERO);
     }
 
     private static Holder peer(long epoch, boolean serves, boolean hasServed) {
-        return new Holder(new Start(epoch, 0), serves, hasServed, true, false, READINESS);
+        return new Holder(new Start(epoch, 0), serves, hasServed, true, false, READINESS, Duration.ZERO);
     }
 
     private static Holder old(long epoch) {
-        return new Holder(new Start(epoch, 0), true, true, false, true, READINESS);
+        return new Holder(new Start(epoch, 0), true, true, false, true, READINESS, Duration.ZERO);
     }
 
     private long secondsUntilRequest(Holder holder) {

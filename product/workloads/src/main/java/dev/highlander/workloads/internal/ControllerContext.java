@@ -1,13 +1,9 @@
 package dev.highlander.workloads.internal;
 
-import static java.util.Objects.requireNonNull;
-
 import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.reconcile.informer.Informers;
 import dev.highlander.resources.WorkloadKey;
-import dev.highlander.resources.WorkloadKind;
 import dev.highlander.workloads.WorkloadListener;
-import dev.highlander.workloads.WorkloadReport;
 import dev.highlander.workloads.WorkloadSettings;
 import dev.highlander.workloads.guard.LeaseWatch;
 import dev.highlander.workloads.guard.internal.ImageConfig;
@@ -17,43 +13,30 @@ import dev.highlander.workloads.internal.apply.RecordStore;
 import dev.highlander.workloads.internal.cache.InformerCache;
 import dev.highlander.workloads.internal.cache.PendingWrites;
 import dev.highlander.workloads.internal.cache.WorkloadMemory;
-import dev.highlander.workloads.internal.cron.CronStrategy;
 import dev.highlander.workloads.internal.desired.DesiredStates;
 import dev.highlander.workloads.internal.desired.Overrides;
 import dev.highlander.workloads.internal.desired.Predecessors;
 import dev.highlander.workloads.internal.desired.RenderCache;
-import dev.highlander.workloads.internal.guard.GuardStates;
-import dev.highlander.workloads.internal.guard.WatchedGuard;
+import dev.highlander.workloads.internal.guard.model.GuardCache;
+import dev.highlander.workloads.internal.guard.observe.WatchedLeases;
+import dev.highlander.workloads.internal.injected.InjectedReports;
+import dev.highlander.workloads.internal.injected.InjectedWorkload;
 import dev.highlander.workloads.internal.injected.InjectedWorkloads;
-import dev.highlander.workloads.internal.persistent.PersistentStrategy;
-import dev.highlander.workloads.internal.plan.KindStrategy;
-import dev.highlander.workloads.internal.plan.Plan;
-import dev.highlander.workloads.internal.plan.Planner;
-import dev.highlander.workloads.internal.process.ProcessStrategy;
-import dev.highlander.workloads.internal.service.ServiceStrategy;
-import dev.highlander.workloads.internal.snapshot.Snapshot;
-import dev.highlander.workloads.internal.snapshot.SnapshotReader;
+import dev.highlander.workloads.internal.observe.SnapshotReader;
 import dev.highlander.workloads.internal.snapshot.Tracker;
 import dev.highlander.workloads.internal.status.StatusCache;
 import dev.highlander.workloads.internal.timeline.TimelineRecords;
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.IOException;
 import java.time.InstantSource;
-import java.util.Map;
-import java.util.Optional;
-import java.util.OptionalLong;
-import java.util.concurrent.CountDownLatch;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** The components of one controller, which live as long as it does, whether it leads or not. */
+/** Wires the components of one controller, which live as long as it does, whether it leads or not. No component knows this class. */
 public final class ControllerContext implements AutoCloseable {
-    private static final Map<WorkloadKind, KindStrategy> STRATEGIES = Map.of(WorkloadKind.PROCESS,
-            new ProcessStrategy(), WorkloadKind.CRON_JOB,
-            new CronStrategy(), WorkloadKind.SERVICE, new ServiceStrategy(), WorkloadKind.PERSISTENT,
-            new PersistentStrategy());
-
     public final KubernetesClient client;
     public final WorkloadSettings settings;
     public final InstantSource clock;
@@ -73,14 +56,15 @@ public final class ControllerContext implements AutoCloseable {
     public final Predecessors predecessors;
     public final RecordStore records;
     public final TimelineRecords timelines;
-    /** Opens once {@link #holders} continues the stored timelines, which must not be overwritten before. */
-    public final CountDownLatch timelinesRestored = new CountDownLatch(1);
     public final Tracker tracker;
-    public final GuardStates guards;
+    public final GuardCache guards;
+    public final WatchedLeases watchedLeases;
     public final StatusCache statuses;
     public final MetricsRecorder metrics;
     public final SnapshotReader snapshots;
+    public final WorkloadReports reports;
     public final InjectedWorkloads injected;
+    public final InjectedReports injectedReports;
     /** Set before the controller leads, if it may ask any. */
     public volatile ImageConfig.Source registries = (_, _) -> {
         throw new IOException("this controller asks no registry");
@@ -106,25 +90,25 @@ public final class ControllerContext implements AutoCloseable {
         records = new RecordStore(cache, settings.identity().tenant(), listener::recorded);
         timelines = new TimelineRecords(cache, settings.identity().tenant());
         tracker = new Tracker(time, memory);
-        guards = new GuardStates(clock, memory);
+        guards = new GuardCache(clock, time, memory);
+        watchedLeases = new WatchedLeases(leases::latest, time);
         statuses = new StatusCache(memory);
         metrics = new MetricsRecorder(time, listener);
-        snapshots = new SnapshotReader(this);
-        injected = new InjectedWorkloads(this);
+        snapshots = new SnapshotReader(settings.identity(), cache, pending, desired, overrides, renderings, predecessors, records, tracker, guards, statuses, clock);
+        reports = new WorkloadReports(snapshots, statuses, watchedLeases);
+        injected = new InjectedWorkloads(client, settings, desired, overrides, holders, listener);
+        injectedReports = new InjectedReports(injected, guards, watchedLeases, holders, clock);
     }
 
-    public static KindStrategy strategy(WorkloadKey key) {
-        return requireNonNull(STRATEGIES.get(key.kind()));
+    /** The pods of an injected workload, or else those of the controller's own with that key. */
+    public List<Pod> podsOf(WorkloadKey key) {
+        return injected.get(key).map(InjectedWorkload::pods).orElseGet(() -> cache.podsOf(key));
     }
 
-    /** Runs the pipeline without its apply stage. */
-    public WorkloadReport report(WorkloadKey key) {
-        Snapshot snapshot = snapshots.readOrBare(key, OptionalLong.empty());
-        KindStrategy strategy = strategy(key);
-        Plan plan = Planner.plan(snapshot, strategy);
-        return guards.withVouching(statuses.report(snapshot, () -> strategy.status(snapshot, plan, Optional.empty()),
-                strategy.details(snapshot, plan), () -> WatchedGuard.status(this, snapshot)),
-                snapshot.observed().pods());
+    /** Whether a workload is declared, or has left an object, a pod, a record or a custom resource behind. */
+    boolean isOwn(WorkloadKey key) {
+        return desired.isDeclared(key) || desired.resource(key).isPresent() || cache.objectsOf(key).findAny().isPresent()
+                || !cache.podsOf(key).isEmpty() || records.record(key).isPresent();
     }
 
     /** Every workload that is desired or has an object or a record; lazily, and with duplicates. */

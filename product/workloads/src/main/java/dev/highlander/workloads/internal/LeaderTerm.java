@@ -9,8 +9,8 @@ import dev.highlander.resources.WorkloadKey;
 import dev.highlander.workloads.Authority;
 import dev.highlander.workloads.internal.apply.ApiErrors;
 import dev.highlander.workloads.internal.apply.StaleEpochException;
-import dev.highlander.workloads.internal.guard.GuardSupervisor;
-import dev.highlander.workloads.internal.injected.InjectedSupervisor;
+import dev.highlander.workloads.internal.guard.GuardReconciler;
+import dev.highlander.workloads.internal.injected.InjectedReconciler;
 import dev.highlander.workloads.internal.plan.Plan;
 import dev.highlander.workloads.internal.plan.Planner;
 import dev.highlander.workloads.internal.snapshot.UnchangedTimer;
@@ -19,6 +19,7 @@ import dev.highlander.workloads.render.Marks;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -29,10 +30,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One term as the leader: the work queue with its workers, and what becomes of a failed reconciliation. */
+/** One term as the leader: the work queue of declared and injected workloads, its workers, and what becomes of a failed reconciliation. */
 public final class LeaderTerm implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(LeaderTerm.class);
     private static final Duration SYNC_TIMEOUT = Duration.ofSeconds(10);
@@ -44,8 +46,9 @@ public final class LeaderTerm implements AutoCloseable {
     private final ControllerContext context;
     private final long epoch;
     private final Events events;
-    private final GuardSupervisor guards;
-    private final InjectedSupervisor injected;
+    private final GuardReconciler guards;
+    private final InjectedReconciler injected;
+    private final Consumer<WorkloadKey> enqueue;
     private final TimelineWriter timelines;
     private final WorkloadReconciler reconciler;
     private final Controller<WorkloadKey> queue;
@@ -59,23 +62,24 @@ public final class LeaderTerm implements AutoCloseable {
         this.context = context;
         this.epoch = authority.epoch();
         this.events = new Events(context.client, Marks.MANAGER, null, context.clock, context.time);
-        LeaderContext leader = LeaderContext.of(context, authority, events);
-        this.guards = new GuardSupervisor(leader, changed);
-        this.injected = new InjectedSupervisor(leader, authority);
-        this.timelines = new TimelineWriter(leader, authority);
-        this.reconciler = new WorkloadReconciler(leader, guards);
+        LeaderComponents components = LeaderComponents.of(context, authority, events, changed);
+        this.guards = components.guards();
+        this.injected = components.injected();
+        this.timelines = components.timelines();
+        this.reconciler = components.declared();
         this.queue = Controller.named("workloads").<WorkloadKey>reconciler(key -> {
             Outcome outcome = authority.turn(key, () -> reconcile(key));
             failures.remove(key);
             return outcome;
         }).workers(context.settings.workers()).time(context.time).build();
+        this.enqueue = queue::enqueue;
         this.starter = Thread.ofVirtual().name("workloads-start").unstarted(this::startWorkers);
     }
 
     public void start() {
         context.leases.subscribe(guards);
+        context.injected.subscribe(enqueue);
         starter.start();
-        injected.start();
         timelines.start();
     }
 
@@ -92,8 +96,8 @@ public final class LeaderTerm implements AutoCloseable {
     public void close() {
         starter.interrupt();
         context.leases.unsubscribe(guards);
+        context.injected.unsubscribe(enqueue);
         queue.close();
-        injected.close();
         timelines.close();
         events.close();
     }
@@ -109,6 +113,7 @@ public final class LeaderTerm implements AutoCloseable {
             context.predecessors.beginTerm().forEach(queue::enqueue);
             log.info("epoch={} leads tenant={}", epoch, context.settings.identity().tenant());
             queue.start();
+            context.injected.keys().forEach(enqueue);
             enqueueAll();
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt(); // the term ended before it began
@@ -144,7 +149,7 @@ public final class LeaderTerm implements AutoCloseable {
     private boolean needsWork(WorkloadKey key) {
         try {
             Plan plan = Planner.plan(context.snapshots.read(key, OptionalLong.of(epoch)),
-                    ControllerContext.strategy(key));
+                    KindStrategies.of(key));
             return plan.changesObjects() || plan.gone();
         } catch (RuntimeException e) {
             log.debug("cannot plan; the reconciliation will report it workload=\"{}\" error=\"{}\"", key, e.toString());
@@ -154,7 +159,7 @@ public final class LeaderTerm implements AutoCloseable {
 
     private Outcome reconcile(WorkloadKey key) {
         try {
-            Optional<Duration> again = superseded.get() ? Optional.empty() : reconciler.reconcile(key);
+            Optional<Duration> again = superseded.get() ? Optional.empty() : reconcileBoth(key);
             conflicts.remove(key);
             context.metrics.succeeded(key);
             return again.map(Outcome::again).orElse(Outcome.done());
@@ -172,6 +177,21 @@ public final class LeaderTerm implements AutoCloseable {
         }
     }
 
+    /** A key is both only while a workload changes from declared to injected, or back. */
+    private Optional<Duration> reconcileBoth(WorkloadKey key) {
+        if (!injected.concerns(key)) {
+            return reconciler.reconcile(key);
+        }
+        Optional<Duration> own = context.isOwn(key) ? reconciler.reconcile(key) : Optional.empty();
+        return Stream.concat(own.stream(), injected.reconcile(key).stream()).min(Comparator.naturalOrder());
+    }
+
+    private void reportError(WorkloadKey key, RuntimeException error) {
+        if (context.isOwn(key) || !injected.concerns(key)) {
+            reconciler.reportError(key, error);
+        }
+    }
+
     private Outcome failed(WorkloadKey key, RuntimeException e) {
         RuntimeException cause = WorkloadReconciler.StepException.causeOf(e);
         if (cause instanceof KubernetesClientException rejection && ApiErrors.isConflict(rejection)
@@ -181,13 +201,13 @@ public final class LeaderTerm implements AutoCloseable {
             return Outcome.again(CONFLICT_DELAY);
         }
         if (Rejections.isNamespaceTerminating(cause)) {
-            reconciler.reportError(key, e);
+            reportError(key, e);
             log.debug("namespace is being deleted workload=\"{}\"", key, e);
             return Outcome.again(Plan.RESYNC);
         }
         context.metrics.failed(key, cause);
         failures.put(key, ApiErrors.message(cause));
-        reconciler.reportError(key, e);
+        reportError(key, e);
         throw e;
     }
 
@@ -195,7 +215,7 @@ public final class LeaderTerm implements AutoCloseable {
     private Outcome stale(WorkloadKey key, StaleEpochException e) {
         if (!e.tenantWide()) {
             log.info("left to a newer leader workload=\"{}\" epoch={} error=\"{}\"", key, epoch, e.getMessage());
-            reconciler.reportError(key, e);
+            reportError(key, e);
             return Outcome.again(Plan.RESYNC);
         }
         if (superseded.compareAndSet(false, true)) {

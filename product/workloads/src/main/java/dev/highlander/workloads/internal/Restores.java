@@ -2,14 +2,18 @@ package dev.highlander.workloads.internal;
 
 import dev.highlander.ownership.Epoch;
 import dev.highlander.ownership.HolderId;
+import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.custom.Condition;
 import dev.highlander.resources.custom.Phase;
 import dev.highlander.resources.custom.WorkloadResource;
 import dev.highlander.workloads.KubernetesFence;
+import dev.highlander.workloads.internal.apply.LeaderApi;
 import dev.highlander.workloads.internal.apply.StaleEpochException;
+import dev.highlander.workloads.internal.cache.InformerCache;
 import dev.highlander.workloads.internal.plan.Plan;
+import dev.highlander.workloads.internal.reason.Reason;
 import dev.highlander.workloads.internal.snapshot.Scope;
 import dev.highlander.workloads.internal.snapshot.Snapshot;
 import dev.highlander.workloads.internal.snapshot.UnchangedTimer;
@@ -41,21 +45,20 @@ final class Restores {
     /** No election gets this far, and a fence near the limit of its 18 digits could not be raised again. */
     private static final long HIGHEST_PLAUSIBLE_EPOCH = 1_000_000_000_000_000L;
 
-    private final LeaderContext leader;
-    private final ControllerContext context;
+    private final LeaderApi leader;
+    private final InformerCache cache;
     private final KubernetesFence fence;
     /** Whether each restored workload had its record when it was last seen. */
     private final Map<WorkloadKey, Boolean> hadRecord;
     private final AtomicLong progress = new AtomicLong();
     private final UnchangedTimer quiet;
 
-    Restores(LeaderContext leader) {
+    Restores(LeaderApi leader, InformerCache cache, KubernetesFence fence, TimeSource time) {
+        this.cache = cache;
+        this.fence = fence;
         this.leader = leader;
-        this.context = leader.controller();
-        this.fence = new KubernetesFence(context.client, context.settings.namespace(),
-                context.settings.identity().tenant());
         this.hadRecord = leader.memory().newMap();
-        this.quiet = new UnchangedTimer(context.time);
+        this.quiet = new UnchangedTimer(time);
     }
 
     /** Whether the custom resource is a copy of one that a leader had claimed. Version 0.2.0 wrote no uid; its copies are told by the missing status. */
@@ -64,7 +67,7 @@ final class Restores {
                 .map(resource -> resource.annotation(Marks.CLAIMED_UID))
                 .filter(uid -> uid.isEmpty()
                         ? snapshot.previous().condition(Condition.HEALTHY)
-                                .map(healthy -> healthy.reason().equals(Plan.RESTORING)).orElse(true)
+                                .map(healthy -> healthy.reason().equals(Reason.Restoring.name())).orElse(true)
                         : !uid.equals(snapshot.ownerUid()))
                 .isPresent();
     }
@@ -83,14 +86,14 @@ final class Restores {
         if ((!objects && resource.isEmpty()) || !isNewestLeader()) {
             return snapshot;
         }
-        long highest = objects ? context.cache.highestEpoch() : 0;
+        long highest = objects ? cache.highestEpoch() : 0;
         if (highest > leader.api().epoch() && highest <= HIGHEST_PLAUSIBLE_EPOCH) {
             fence.raiseNow(HolderId.of(scope.controllerId(), "restore"), new Epoch(highest));
             throw new StaleEpochException("restored objects carry a higher epoch, so tenant '" + scope.tenant()
                     + "' is fenced at epoch " + highest, true);
         }
         Optional<WorkloadResource> reset = resource.map(leader.api()::resetEpoch);
-        reset.ifPresent(context.cache::written);
+        reset.ifPresent(cache::written);
         return reset.map(snapshot::with).orElse(snapshot);
     }
 
@@ -114,7 +117,7 @@ final class Restores {
         boolean needsRecord = key.kind() == WorkloadKind.CRON_JOB
                 || (key.kind() == WorkloadKind.PROCESS && snapshot.main().isEmpty());
         return Optional
-                .of(Plan.of(Phase.Pending, Plan.RESTORING, "waits for its WorkloadRecord, in case the backup has one")
+                .of(Plan.of(Phase.Pending, Reason.Restoring, "waits for its WorkloadRecord, in case the backup has one")
                         .requeue(POLL))
                 .filter(_ -> needsRecord && !recorded && inProgress);
     }

@@ -4,6 +4,8 @@ import dev.highlander.resources.custom.Phase;
 import dev.highlander.resources.custom.WorkloadStatus;
 import dev.highlander.workloads.internal.cron.CronStrategy;
 import dev.highlander.workloads.internal.plan.Plan;
+import dev.highlander.workloads.internal.reason.Cause;
+import dev.highlander.workloads.internal.reason.Reason;
 import dev.highlander.workloads.internal.status.ObjectStatus;
 import dev.highlander.workloads.internal.status.ReplicaStatus;
 import dev.highlander.workloads.report.Fault;
@@ -34,11 +36,11 @@ public final class ObjectReport {
             WorkloadStatus previous, Instant now) {
         Plan plan = switch (decision) {
             case Decision.Settled _,Decision.Act _ -> Plan.IN_SYNC;
-            case Decision.Refuse refuse -> Plan.of(Phase.Refused, refuse.reason(), refuse.message());
-            case Decision.Blocked blocked -> Plan.of(Phase.Pending, blocked.reason(), blocked.message());
-            case Decision.Leave leave -> Plan.of(Phase.Pending, Plan.SUPERSEDED, leave.message());
+            case Decision.Refuse refuse -> Plan.of(Phase.Refused, Cause.named(refuse.reason()), refuse.message());
+            case Decision.Blocked blocked -> Plan.of(Phase.Pending, Cause.named(blocked.reason()), blocked.message());
+            case Decision.Leave leave -> Plan.of(Phase.Pending, Reason.Superseded, leave.message());
             case Decision.Await await ->
-                Plan.of(await.stopping() ? Phase.Stopping : Phase.Replacing, await.reason(), await.message());
+                Plan.of(await.stopping() ? Phase.Stopping : Phase.Replacing, Cause.named(await.reason()), await.message());
             case Decision.Gone _ -> Plan.GONE;
         };
         return seen.main().map(main -> main instanceof CronJob cron

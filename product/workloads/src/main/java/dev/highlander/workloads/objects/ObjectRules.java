@@ -6,6 +6,8 @@ import dev.highlander.workloads.internal.plan.Action;
 import dev.highlander.workloads.internal.plan.ObjectPlanner;
 import dev.highlander.workloads.internal.plan.Plan;
 import dev.highlander.workloads.internal.plan.Planner;
+import dev.highlander.workloads.internal.reason.Cause;
+import dev.highlander.workloads.internal.reason.Reason;
 import dev.highlander.workloads.internal.snapshot.Scope;
 import dev.highlander.workloads.render.MarkedObject;
 import java.util.List;
@@ -38,7 +40,7 @@ public final class ObjectRules {
 
     /** The decision for an invalid spec: the objects keep running, and only get the new epoch. */
     public static Decision flawed(ObjectSituation situation, String reason, String message) {
-        return decision(Planner.refuse(scope(situation), situation.present(), reason, message));
+        return decision(Planner.refuse(scope(situation), situation.present(), Cause.named(reason), message));
     }
 
     /** The message for an object that has a desired name and belongs to somebody else. */
@@ -54,17 +56,17 @@ public final class ObjectRules {
     private static Decision decision(Plan plan) {
         List<Change> changes = plan.actions().stream().map(ObjectRules::change).toList();
         if (plan.is(Phase.Refused)) {
-            return new Decision.Refuse(plan.reason(), plan.message(), changes);
+            return new Decision.Refuse(plan.reason().name(), plan.message(), changes);
         }
         if (!changes.isEmpty() || plan.phase().isEmpty()) {
             return changes.isEmpty() ? new Decision.Settled() : new Decision.Act(changes);
         }
-        if (plan.reason().equals(Plan.SUPERSEDED)) {
+        if (plan.is(Reason.Superseded)) {
             return new Decision.Leave(plan.message());
         }
         return plan.gone()
                 ? new Decision.Gone()
-                : new Decision.Await(plan.reason(), plan.message(), plan.is(Phase.Stopping));
+                : new Decision.Await(plan.reason().name(), plan.message(), plan.is(Phase.Stopping));
     }
 
     private static Change change(Action action) {

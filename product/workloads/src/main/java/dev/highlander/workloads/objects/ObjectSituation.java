@@ -1,7 +1,7 @@
 package dev.highlander.workloads.objects;
 
 import dev.highlander.resources.WorkloadKey;
-import dev.highlander.workloads.internal.plan.ObjectPlanner;
+import dev.highlander.workloads.internal.snapshot.Tracker;
 import dev.highlander.workloads.render.Rendered;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.util.List;
@@ -37,7 +37,7 @@ public record ObjectSituation(WorkloadKey key, List<Rendered> wanted, List<HasMe
      * grows with its annotations as well; then it is compared once more.
      */
     public static String version(HasMetadata object) {
-        return ObjectPlanner.version(object);
+        return Tracker.version(object);
     }
 
 }

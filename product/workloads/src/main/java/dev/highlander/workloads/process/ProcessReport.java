@@ -3,6 +3,7 @@ package dev.highlander.workloads.process;
 import dev.highlander.resources.custom.WorkloadStatus;
 import dev.highlander.workloads.internal.plan.Plan;
 import dev.highlander.workloads.internal.process.ProcessStatus;
+import dev.highlander.workloads.internal.reason.Cause;
 import dev.highlander.workloads.report.PodFacts;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Instant;
@@ -20,7 +21,7 @@ public final class ProcessReport {
     /** The status for a verdict and a pod; {@code generation} is that of the custom resource, or 0. */
     public static WorkloadStatus status(Verdict verdict, Optional<Pod> observed, long generation,
             WorkloadStatus previous, Instant now) {
-        return ProcessStatus.of(Plan.of(verdict.phase(), verdict.reason(), verdict.message()), observed,
+        return ProcessStatus.of(Plan.of(verdict.phase(), Cause.named(verdict.reason()), verdict.message()), observed,
                 pod -> new PodFacts(pod).lastError(), Optional.empty(), generation, previous, now);
     }
 }

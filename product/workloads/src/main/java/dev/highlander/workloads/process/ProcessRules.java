@@ -7,6 +7,7 @@ import dev.highlander.workloads.internal.plan.Action;
 import dev.highlander.workloads.internal.plan.Plan;
 import dev.highlander.workloads.internal.plan.Planner;
 import dev.highlander.workloads.internal.process.PodPlanner;
+import dev.highlander.workloads.internal.reason.Reason;
 import dev.highlander.workloads.internal.snapshot.Scope;
 import dev.highlander.workloads.internal.snapshot.Snapshot;
 import dev.highlander.workloads.render.Rendered;
@@ -38,7 +39,7 @@ public final class ProcessRules {
 
     /** The counters of the pod after one that vanishes. */
     public static Counters ifVanished(Pod pod) {
-        return PodPlanner.afterInterruption(pod);
+        return Snapshot.PodTimers.afterInterruption(pod);
     }
 
     private static Plan plan(String workload, Situation situation, boolean completed) {
@@ -58,7 +59,7 @@ public final class ProcessRules {
     }
 
     private static Verdict verdict(Plan plan, Situation situation) {
-        boolean resyncOnly = plan.is(Phase.Refused) || plan.reason().equals(Plan.SUPERSEDED)
+        boolean resyncOnly = plan.is(Phase.Refused) || plan.is(Reason.Superseded)
                 || situation.wanted().isEmpty();
         Step step = switch (plan.actions().stream().findFirst().orElse(null)) {
             case Action.Create _ -> new Step.Create(situation.next());
@@ -71,7 +72,7 @@ public final class ProcessRules {
                     ? new Step.Gone()
                     : plan.requeueAfter().filter(_ -> !resyncOnly).<Step>map(Step.Wait::new).orElseGet(Step.Rest::new);
         };
-        return new Verdict(step, plan.phase().orElseThrow(), step instanceof Step.Create ? "Creating" : plan.reason(),
+        return new Verdict(step, plan.phase().orElseThrow(), step instanceof Step.Create ? "Creating" : plan.reason().name(),
                 plan.message());
     }
 }

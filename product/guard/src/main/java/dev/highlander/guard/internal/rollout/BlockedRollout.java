@@ -39,6 +39,11 @@ public final class BlockedRollout {
         UNBLOCKED
     }
 
+    /** A ReplicaSet to scale to 0, and the resource version on which that was decided. */
+    public record Blocker(String name, String version) {}
+
+    private record Finding(Result result, List<Blocker> blockers) {}
+
     private BlockedRollout(KubernetesApi api, String namespace, Map<String, String> deployment) {
         this.api = api;
         this.namespace = namespace;
@@ -72,10 +77,24 @@ public final class BlockedRollout {
      * @throws IOException also after a conflict; read the Deployment again then
      */
     public Result unblock() throws IOException {
+        Finding finding = find();
+        for (Blocker set : finding.blockers) {
+            String _ = api.send("PATCH", path(namespace) + "replicasets/" + set.name + "/scale", Json.write(
+                    Map.of("spec", Map.of("replicas", 0), "metadata", Map.of("resourceVersion", set.version)))).succeeded();
+        }
+        return finding.result;
+    }
+
+    /** The ReplicaSets that {@link #unblock} would stop now. */
+    public List<Blocker> blockers() throws IOException {
+        return find().blockers;
+    }
+
+    private Finding find() throws IOException {
         Map<String, String> list = Json
                 .flatten(api.send("GET", path(namespace) + "replicasets?labelSelector="
                         + URLEncoder.encode(selector(), StandardCharsets.UTF_8), "").succeeded());
-        List<String> blockers = new ArrayList<>();
+        List<Blocker> blockers = new ArrayList<>();
         long created = 0;
         long wanted = 0;
         for (int i = 0; list.containsKey("/items/" + i + "/metadata/name"); i++) {
@@ -86,26 +105,20 @@ public final class BlockedRollout {
                 continue;
             }
             if (list.containsKey(set + TEMPLATE_LABEL) != isGuarded()) {
-                blockers.add(set);
+                blockers.add(new Blocker(list.getOrDefault(set + "/metadata/name", ""), list.getOrDefault(set + "/metadata/resourceVersion", "")));
             } else {
                 wanted += replicas;
                 created += number(list, set + "/status/replicas");
             }
         }
         if (blockers.isEmpty()) {
-            return Result.NOT_BLOCKED;
+            return new Finding(Result.NOT_BLOCKED, List.of());
         }
         boolean runsOnce = isGuarded() || (wanted == 1 && number(deployment, "/spec/replicas") == 1);
         if (created == 0 || !runsOnce || Boolean.parseBoolean(deployment.get("/spec/paused"))) {
-            return Result.WAITING;
+            return new Finding(Result.WAITING, List.of());
         }
-        for (String set : blockers) {
-            String _ = api.send("PATCH", path(namespace) + "replicasets/" + list.get(set + "/metadata/name") + "/scale",
-                    Json.write(Map.of("spec", Map.of("replicas", 0), "metadata",
-                            Map.of("resourceVersion", list.getOrDefault(set + "/metadata/resourceVersion", "")))))
-                    .succeeded();
-        }
-        return Result.UNBLOCKED;
+        return new Finding(Result.UNBLOCKED, blockers);
     }
 
     private static long number(Map<String, String> fields, String pointer) {

@@ -1,17 +1,24 @@
 package dev.highlander.workloads.internal.apply;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.highlander.guard.lease.LeaseRecord;
+import dev.highlander.guard.lease.RemoteLeaseObject;
+import dev.highlander.workloads.guard.ClientApi;
 import dev.highlander.workloads.internal.cache.ObjectName;
 import dev.highlander.workloads.internal.snapshot.Scope;
 import dev.highlander.workloads.render.Marks;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
 /** Reads from the API server, for decisions that must not rest on the informer cache. */
 public record ApiReader(KubernetesClient client) {
+    public static final Duration LEASE_TIMEOUT = Duration.ofSeconds(5);
+
     public <T extends HasMetadata> List<T> list(Class<T> type, Scope scope) {
         return client.resources(type).inNamespace(scope.key().namespace()).withLabel(Marks.APP, scope.key().name())
                 .list().getItems().stream()
@@ -30,6 +37,15 @@ public record ApiReader(KubernetesClient client) {
     public Optional<JsonNode> json(String path) {
         return Optional.ofNullable(client.raw(path))
                 .map(text -> client.getKubernetesSerialization().unmarshal(text, JsonNode.class));
+    }
+
+    /** A guard's Lease; empty if it does not exist. */
+    public Optional<LeaseRecord> lease(String namespace, String name) {
+        try {
+            return new RemoteLeaseObject(new ClientApi(client, LEASE_TIMEOUT), namespace, name).read();
+        } catch (IOException e) {
+            throw ClientApi.unchecked(namespace + "/" + name, e);
+        }
     }
 
     /** Whether a node is gone, or its Ready condition is unknown. */

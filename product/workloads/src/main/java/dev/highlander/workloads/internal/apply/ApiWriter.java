@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.highlander.guard.lease.LeaseObject;
+import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.guard.lease.RemoteLeaseObject;
 import dev.highlander.ownership.Ownership;
 import dev.highlander.reconcile.ApiRequests;
@@ -27,12 +27,13 @@ import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.OwnerReferenceBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.apps.ReplicaSet;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
-import java.time.Duration;
+import java.io.IOException;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -56,7 +57,6 @@ public final class ApiWriter {
     private static final PatchContext APPLY = new PatchContext.Builder().withPatchType(PatchType.SERVER_SIDE_APPLY)
             .withFieldManager(Marks.MANAGER)
             .withForce(true).build();
-    private static final Duration LEASE_TIMEOUT = Duration.ofSeconds(5);
 
     private final KubernetesClient client;
     /** The client's typed operations cost several times as much. */
@@ -201,6 +201,18 @@ public final class ApiWriter {
         return patch(object, patch);
     }
 
+    /** Removes the scheduling gate {@link Marks#GATE}, and writes the pod's affinity with it. */
+    public void openGate(Pod pod) {
+        ObjectNode patch = JSON.objectNode();
+        ArrayNode gates = patch.putObject("spec").putArray("schedulingGates");
+        pod.getSpec().getSchedulingGates().stream().filter(gate -> !Marks.GATE.equals(gate.getName()))
+                .forEach(gate -> gates.addObject().put("name", gate.getName()));
+        if (pod.getSpec().getAffinity() != null) {
+            patch.withObject("/spec").set("affinity", tree(pod.getSpec().getAffinity()));
+        }
+        patchWithoutEpoch(pod, patch);
+    }
+
     public Pod removeLegacyFinalizer(Pod pod) {
         return patch(pod, finalizerPatch(pod, Marks.LEGACY_POD_FINALIZER, false));
     }
@@ -260,9 +272,45 @@ public final class ApiWriter {
                 Map.of("apiVersion", "v1", "kind", "DeleteOptions", "preconditions", Map.of("uid", uid))));
     }
 
-    /** A guard's Lease. Its writes are compare-and-swaps that anybody may make, so they need no ownership. */
-    public LeaseObject lease(String namespace, String name) {
-        return new RemoteLeaseObject(new ClientApi(client, LEASE_TIMEOUT), namespace, name);
+    /** Writes a guard's Lease by a compare-and-swap; false if it has changed. A Lease carries its holder's epoch, not the leader's. */
+    public boolean writeLease(String namespace, String name, LeaseRecord record) {
+        return write(() -> {
+            try {
+                return new RemoteLeaseObject(new ClientApi(client, ApiReader.LEASE_TIMEOUT), namespace, name)
+                        .write(record).isPresent();
+            } catch (IOException e) {
+                throw ClientApi.unchecked(namespace + "/" + name, e);
+            }
+        });
+    }
+
+    /** Scales a user's object unless its spec has changed. The status of an object that rolls out changes too often for a resource version. */
+    public void scale(HasMetadata object, int replicas, String fieldManager) {
+        checkEpoch(object);
+        String epoch = Long.toString(epoch());
+        ArrayNode patch = JSON.arrayNode();
+        patch.addObject().put("op", "test").put("path", "/metadata/uid").put("value", object.getMetadata().getUid());
+        patch.addObject().put("op", "test").put("path", "/metadata/generation").put("value",
+                object.getMetadata().getGeneration());
+        patch.addObject().put("op", "add").put("path", "/spec/replicas").put("value", replicas);
+        if (object.getMetadata().getAnnotations().isEmpty()) {
+            patch.addObject().put("op", "add").put("path", "/metadata/annotations").putObject("value").put(Marks.EPOCH,
+                    epoch);
+        } else {
+            patch.addObject().put("op", "add").put("path", "/metadata/annotations/" + Marks.EPOCH.replace("/", "~1"))
+                    .put("value", epoch);
+        }
+        write(() -> client.resource(object).patch(
+                new PatchContext.Builder().withPatchType(PatchType.JSON).withFieldManager(fieldManager).build(),
+                patch.toString()));
+    }
+
+    /** Scales a ReplicaSet to 0 at that resource version. The subresource cannot carry an epoch. */
+    public void stopReplicaSet(String namespace, String name, String version) {
+        ObjectNode patch = JSON.objectNode();
+        patch.putObject("metadata").put("resourceVersion", version);
+        patch.putObject("spec").put("replicas", 0);
+        write(() -> requests.patch(new ObjectName(ReplicaSet.class, namespace, name).path() + "/scale", patch.toString()));
     }
 
     /** Throws a {@link StaleEpochException} if an object carries a newer epoch than ours. */

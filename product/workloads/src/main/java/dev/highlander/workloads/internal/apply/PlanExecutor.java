@@ -4,14 +4,15 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
-import dev.highlander.workloads.guard.GuardedPod;
-import dev.highlander.workloads.internal.ControllerContext;
-import dev.highlander.workloads.internal.LeaderContext;
+import dev.highlander.workloads.WorkloadListener;
 import dev.highlander.workloads.internal.cache.ObjectName;
+import dev.highlander.workloads.internal.cache.PendingWrites;
 import dev.highlander.workloads.internal.plan.Action;
 import dev.highlander.workloads.internal.plan.Plan;
 import dev.highlander.workloads.internal.plan.Planner;
+import dev.highlander.workloads.internal.reason.Reason;
 import dev.highlander.workloads.internal.snapshot.Snapshot;
+import dev.highlander.workloads.internal.snapshot.Tracker;
 import dev.highlander.workloads.render.MarkedObject;
 import dev.highlander.workloads.render.Marks;
 import dev.highlander.workloads.render.PodTemplates;
@@ -31,15 +32,25 @@ import org.slf4j.LoggerFactory;
 public final class PlanExecutor {
     private static final Logger log = LoggerFactory.getLogger(PlanExecutor.class);
 
-    private final LeaderContext leader;
-    private final ControllerContext context;
+    private final LeaderApi leader;
+    private final PendingWrites pending;
+    private final Tracker tracker;
+    private final RecordStore records;
+    private final PodPlacement placement;
+    private final MetricsRecorder metrics;
+    private final WorkloadListener listener;
     private final ApiWriter api;
     /** Objects that were deleted to be recreated, kept for the labels and annotations that others had put on them. */
     private final Map<WorkloadKey, Map<ObjectName, HasMetadata>> recreating;
 
-    public PlanExecutor(LeaderContext leader) {
+    public PlanExecutor(LeaderApi leader, PendingWrites pending, Tracker tracker, RecordStore records, PodPlacement placement, MetricsRecorder metrics, WorkloadListener listener) {
+        this.pending = pending;
+        this.tracker = tracker;
+        this.records = records;
+        this.placement = placement;
+        this.metrics = metrics;
+        this.listener = listener;
         this.leader = leader;
-        this.context = leader.controller();
         this.api = leader.api();
         this.recreating = leader.memory().newMap();
     }
@@ -68,26 +79,26 @@ public final class PlanExecutor {
             case Action.Update update -> {
                 confirmOwner(snapshot, update.object());
                 written(key, api.apply(update, snapshot.owner()));
-                context.listener.wrote(key, "update");
-                event(snapshot, update.object(), update.drifted() ? "Restored" : "Updated", "updated",
+                listener.wrote(key, "update");
+                event(snapshot, update.object(), update.drifted() ? Reason.Restored : Reason.Updated, "updated",
                         update.drifted() ? ": somebody else had changed it" : "");
             }
             case Action.Adopt(HasMetadata object, String fingerprint) -> {
                 confirmOwner(snapshot, object);
                 written(key, api.adopt(object, fingerprint, owner(snapshot)));
-                context.listener.wrote(key, "adopt");
+                listener.wrote(key, "adopt");
                 log.info("object adopted workload=\"{}\" object=\"{}\" epoch={}", key, ObjectName.of(object),
                         api.epoch());
             }
-            case Action.Fence(HasMetadata object) -> context.pending.written(key, api.fence(object));
+            case Action.Fence(HasMetadata object) -> pending.written(key, api.fence(object));
             case Action.Recreate(HasMetadata object) -> {
                 recreating.computeIfAbsent(key, _ -> new HashMap<>()).put(ObjectName.of(object), object);
                 deleted(key, object, object instanceof StatefulSet ? api.deleteOrphaning(object) : api.delete(object));
-                event(snapshot, object, "Renewing", "recreating", ": an immutable field has changed");
+                event(snapshot, object, Reason.Renewing, "recreating", ": an immutable field has changed");
             }
             case Action.Stop stop -> stop(snapshot, stop);
             case Action.Orphan(HasMetadata object) ->
-                context.pending.written(key, api.annotate(object, Marks.ORPHANED, "true"));
+                pending.written(key, api.annotate(object, Marks.ORPHANED, "true"));
             case Action.RecordConfig config -> recordConfig(snapshot, config);
             case Action.RemoveLegacyFinalizer(Pod pod) -> api.removeLegacyFinalizer(pod);
             case Action.ForceDelete(Pod pod) -> forceDelete(snapshot, pod);
@@ -97,8 +108,7 @@ public final class PlanExecutor {
     private void create(Snapshot snapshot, Rendered desired) {
         HasMetadata object = desired.object();
         if (object instanceof Pod pod) {
-            context.guards.avoidLostNodes(snapshot.key(), pod.getSpec());
-            GuardedPod.requireArchitecture(pod.getSpec(), context.settings.guard().architectures());
+            placement.steer(snapshot.key(), pod.getSpec());
         } else {
             PodTemplates.annotate(object.getMetadata(), Marks.OWN_NAMES,
                     String.join(",", new MarkedObject(object).ownNames()));
@@ -109,20 +119,20 @@ public final class PlanExecutor {
                 .map(PlanExecutor::foreignMetadata)
                 .filter(patch -> !patch.isEmpty())
                 .ifPresent(patch -> written(snapshot.key(), api.patchPreserved(created, patch)));
-        context.metrics.created(snapshot.key());
-        event(snapshot, created, "Created", "created", "");
+        metrics.created(snapshot.key());
+        event(snapshot, created, Reason.Created, "created", "");
     }
 
     private void stop(Snapshot snapshot, Action.Stop stop) {
         if (stop.object() instanceof Pod pod) {
-            context.tracker.stopping(snapshot.key(), pod, stop.next());
+            tracker.stopping(snapshot.key(), pod, stop.next());
         }
         deleted(snapshot.key(), stop.object(), api.deleteWithPods(api.markStopping(stop.object())));
-        context.metrics.stopping(snapshot.key());
+        metrics.stopping(snapshot.key());
         if (stop.reason() == Action.StopReason.FAILED) {
-            context.listener.broke(snapshot.key(), "process-failed");
+            listener.broke(snapshot.key(), "process-failed");
         }
-        event(snapshot, stop.object(), "Stopping", "stopping", ": " + stop.reason().message());
+        event(snapshot, stop.object(), Reason.Stopping, "stopping", ": " + stop.reason().message());
     }
 
     /** Under another field manager, so that our next apply keeps the annotations. The write before it has the fence check our epoch. */
@@ -137,7 +147,7 @@ public final class PlanExecutor {
         }
         written(snapshot.key(), api.patchPreserved(fenced, patch));
         if (config.restart()) {
-            event(snapshot, fenced, "Restarting", "restarting", ": " + Action.StopReason.CONFIG_CHANGED.message());
+            event(snapshot, fenced, Reason.Restarting, "restarting", ": " + Action.StopReason.CONFIG_CHANGED.message());
         }
     }
 
@@ -154,7 +164,7 @@ public final class PlanExecutor {
         String node = pod.getSpec().getNodeName();
         if (node == null || leader.reader().isNodeLost(node)) {
             api.forceDelete(pod);
-            leader.events().warning(snapshot, "NodeLost",
+            leader.events().warning(snapshot, Reason.NodeLost,
                     "pod " + pod.getMetadata().getName() + " is force-deleted, as node " + node
                             + " does not answer; if its process still runs there, there will be two");
         }
@@ -163,7 +173,7 @@ public final class PlanExecutor {
     private Optional<HasMetadata> owner(Snapshot snapshot) {
         return snapshot.owner().map(HasMetadata.class::cast)
                 .or(() -> Optional.of(snapshot.key()).filter(key -> key.kind() == WorkloadKind.PROCESS)
-                        .map(key -> context.records.fileOwner(api, leader.reader(), key.namespace())));
+                        .map(key -> records.fileOwner(api, leader.reader(), key.namespace())));
     }
 
     /** A merge patch with the labels and annotations that are neither the controller's nor the workload's. */
@@ -179,16 +189,16 @@ public final class PlanExecutor {
     }
 
     private void written(WorkloadKey key, HasMetadata response) {
-        context.tracker.written(key, response);
-        context.pending.written(key, response);
+        tracker.written(key, response);
+        pending.written(key, response);
     }
 
     private void deleted(WorkloadKey key, HasMetadata object, Optional<HasMetadata> terminating) {
-        terminating.ifPresentOrElse(response -> context.pending.written(key, response),
-                () -> context.pending.deleted(key, object));
+        terminating.ifPresentOrElse(response -> pending.written(key, response),
+                () -> pending.deleted(key, object));
     }
 
-    private void event(Snapshot snapshot, HasMetadata object, String reason, String verb, String cause) {
+    private void event(Snapshot snapshot, HasMetadata object, Reason reason, String verb, String cause) {
         leader.events().normal(snapshot, object, reason, verb + " " + ObjectName.of(object) + cause);
     }
 }

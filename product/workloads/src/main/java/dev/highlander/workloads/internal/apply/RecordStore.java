@@ -17,7 +17,7 @@ import dev.highlander.workloads.internal.cache.ObjectName;
 import dev.highlander.workloads.internal.cache.PendingWrites;
 import dev.highlander.workloads.internal.cache.WorkloadMemory;
 import dev.highlander.workloads.internal.desired.Rendering;
-import dev.highlander.workloads.internal.guard.GuardState;
+import dev.highlander.workloads.internal.guard.model.GuardReport;
 import dev.highlander.workloads.internal.snapshot.Scope;
 import dev.highlander.workloads.render.MarkedObject;
 import dev.highlander.workloads.render.Marks;
@@ -95,7 +95,7 @@ public final class RecordStore {
 
     /** A record's history, updated by what the workload's objects, its guard's Lease and other clusters show. */
     public RunHistory observe(Scope scope, Optional<WorkloadRecord> record, Optional<Rendering> rendering,
-            List<HasMetadata> objects, GuardState guard,
+            List<HasMetadata> objects, GuardReport guard,
             Optional<Instant> declaredAt, Instant now) {
         WorkloadKey key = scope.key();
         RunHistory stored = historyOf(record);
@@ -119,7 +119,7 @@ public final class RecordStore {
     }
 
     private Completion completion(Scope scope, Completion stored, Optional<String> desired, List<HasMetadata> pods,
-            GuardState guard, Instant now) {
+            GuardReport guard, Instant now) {
         // Specs differ between clusters, so a completion elsewhere counts for the spec that is desired here on arrival.
         Optional<String> elsewhere = newerImport(scope.key(), stored.time())
                 .filter(_ -> pods.isEmpty() && desired.isPresent());
@@ -131,7 +131,7 @@ public final class RecordStore {
         Optional<String> seen = pods.stream().filter(scope::owns).map(pod -> new PodFacts((Pod) pod))
                 .filter(PodFacts::completed).findFirst()
                 .map(pod -> pod.annotation(Marks.FINGERPRINT)).or(() -> cache.completedFingerprint(scope.key()))
-                .or(() -> guard.completion().map(GuardState.Completion::fingerprint));
+                .or(() -> guard.completion().map(GuardReport.Completion::fingerprint));
         // The event of an eviction may arrive after the pod's exit has been recorded as a completion.
         boolean evicted = pods.stream().filter(scope::owns).map(pod -> new PodFacts((Pod) pod))
                 .anyMatch(pod -> pod.exitedWithZero()

@@ -4,18 +4,20 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.resources.custom.RunHistory;
 import dev.highlander.resources.custom.WorkloadRecord;
+import dev.highlander.workloads.WorkloadListener;
 import dev.highlander.workloads.cron.CronAction;
 import dev.highlander.workloads.cron.CronRules;
 import dev.highlander.workloads.cron.CronState;
 import dev.highlander.workloads.cron.Run;
-import dev.highlander.workloads.internal.ControllerContext;
-import dev.highlander.workloads.internal.LeaderContext;
 import dev.highlander.workloads.internal.apply.ApiWriter;
-import dev.highlander.workloads.internal.plan.KindStrategy;
+import dev.highlander.workloads.internal.apply.LeaderApi;
+import dev.highlander.workloads.internal.apply.RecordStore;
+import dev.highlander.workloads.internal.apply.Supervision;
+import dev.highlander.workloads.internal.cache.InformerCache;
 import dev.highlander.workloads.internal.plan.Plan;
+import dev.highlander.workloads.internal.reason.Reason;
 import dev.highlander.workloads.internal.snapshot.Snapshot;
 import dev.highlander.workloads.render.Marks;
-import dev.highlander.workloads.report.Fault;
 import dev.highlander.workloads.report.Timestamps;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -24,6 +26,7 @@ import io.fabric8.kubernetes.api.model.batch.v1.CronJobStatus;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -31,7 +34,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Applies what {@link CronRules} decide. The cache only tells that there is work; every write rests on Jobs and pods read from the API server. */
-record CronScheduler(Snapshot snapshot, LeaderContext leader) {
+record CronScheduler(Snapshot snapshot, LeaderApi leader, InformerCache cache, RecordStore records, WorkloadListener listener, InstantSource clock) {
     /** Timers follow the monotonic clock, so a step of the wall clock delays a run by at most this. */
     private static final Duration LONGEST_SLEEP = Duration.ofMinutes(1);
     /** No event tells that a run has become overdue or stuck. */
@@ -40,24 +43,23 @@ record CronScheduler(Snapshot snapshot, LeaderContext leader) {
     private static final JsonMapper JSON = new JsonMapper();
 
     /** Does what is due. */
-    KindStrategy.Supervision run(CronState cached) {
+    Supervision run(CronState cached) {
         Instant cursor = Timestamps.orEpoch(cached.history().schedule().cursor());
         return cursor.isAfter(cached.now().plus(CronRules.MAX_CLOCK_SKEW))
                 ? rewind(cached, cursor)
-                : new KindStrategy.Supervision(Optional.empty(), Optional.of(applyDueActions(cached)));
+                : new Supervision(Optional.empty(), Optional.of(applyDueActions(cached)));
     }
 
     /**
      * The cursor is in the future: either an earlier leader's clock was ahead, or ours is behind, and then moving it back would repeat runs. The API
      * server's clock decides, which a dry run shows.
      */
-    private KindStrategy.Supervision rewind(CronState state, Instant cursor) {
+    private Supervision rewind(CronState state, Instant cursor) {
         Instant serverTime = Timestamps
                 .parse(leader.api().dryRun(Run.manual(state.cron())).getMetadata().getCreationTimestamp())
                 .orElse(cursor);
         if (!cursor.isAfter(serverTime.plus(CronRules.MAX_CLOCK_SKEW))) {
-            return new KindStrategy.Supervision(Optional.of(new Fault("ClockSkew",
-                    "the clock of controller " + snapshot.scope().controllerId()
+            return new Supervision(Optional.of(Reason.ClockSkew.fault("the clock of controller " + snapshot.scope().controllerId()
                             + " is behind the API server's, so no run starts before it shows " + cursor
                             + "; set it, or run `highlander step-down`")),
                     Optional.empty());
@@ -66,10 +68,10 @@ record CronScheduler(Snapshot snapshot, LeaderContext leader) {
         RunHistory.Schedule schedule = state.history().schedule();
         save(state, snapshot.record(), state.history()
                 .with(new RunHistory.Schedule(schedule.expression(), schedule.timeZone(), now.toString(), "")));
-        leader.controller().records.discardImport(snapshot.key());
-        leader.events().warning(snapshot, "ClockSkew",
+        records.discardImport(snapshot.key());
+        leader.events().warning(snapshot, Reason.ClockSkew,
                 "a clock that was ahead had moved the schedule to " + cursor + "; it continues from " + now);
-        return new KindStrategy.Supervision(Optional.empty(), Optional.of(Plan.SOON));
+        return new Supervision(Optional.empty(), Optional.of(Plan.SOON));
     }
 
     /** Returns when to reconcile again. */
@@ -77,16 +79,15 @@ record CronScheduler(Snapshot snapshot, LeaderContext leader) {
         if (CronRules.decide(cached).isEmpty()) {
             return sleep(cached);
         }
-        ControllerContext context = leader.controller();
         // Jobs first: a pod of a Job that is listed as finished or gone is then listed too.
         List<Job> jobs = new ArrayList<>(leader.reader().list(Job.class, snapshot.scope()));
         List<Pod> pods = leader.reader().list(Pod.class, snapshot.scope());
         CronJob cron = cached.cron();
         for (int i = 0; i < MAX_ACTIONS; i++) {
-            Optional<WorkloadRecord> record = context.records.record(snapshot.key());
+            Optional<WorkloadRecord> record = records.record(snapshot.key());
             CronState state = new CronState(cron, jobs.stream().map(Run::new).toList(), pods,
-                    context.records.cronHistory(snapshot.key(), record, cron),
-                    context.cache.interrupted(jobs, pods), context.clock.instant(), cached.defaultZone());
+                    records.cronHistory(snapshot.key(), record, cron),
+                    cache.interrupted(jobs, pods), clock.instant(), cached.defaultZone());
             CronAction action = CronRules.decide(state).orElse(null);
             if (action == null) {
                 return sleep(state);
@@ -111,16 +112,16 @@ record CronScheduler(Snapshot snapshot, LeaderContext leader) {
             case CronAction.Save(RunHistory history) -> save(state, record, history);
             case CronAction.Miss(RunHistory history, String message) -> {
                 save(state, record, history);
-                leader.controller().listener.broke(snapshot.key(), "missed-schedule");
-                leader.events().warning(snapshot, "MissedSchedule", message);
+                listener.broke(snapshot.key(), "missed-schedule");
+                leader.events().warning(snapshot, Reason.MissedSchedule, message);
                 yield state.cron();
             }
-            case CronAction.Create(Job job, String cause) -> event(state, api.create(job), "Created", cause);
+            case CronAction.Create(Job job, String cause) -> event(state, api.create(job), Reason.Created, cause);
             case CronAction.Admit(Job job) -> suspend(job, false, Marks.ADMITTED, state.now());
             case CronAction.Complete(Job job) -> event(state, suspend(job, true, Run.COMPLETED, state.now()),
-                    "Completed", "suspended to stop its sidecars");
+                    Reason.Completed, "suspended to stop its sidecars");
             case CronAction.Delete(HasMetadata object, String cause) ->
-                event(state, api.deleteWithPods(object).orElse(object), "Deleted", cause);
+                event(state, api.deleteWithPods(object).orElse(object), Reason.Deleted, cause);
             case CronAction.Publish(CronJobStatus status) ->
                 api.patchStatus(state.cron(),
                         JSON.createObjectNode().putNull("active").setAll(JSON.<ObjectNode>valueToTree(status)));
@@ -128,9 +129,9 @@ record CronScheduler(Snapshot snapshot, LeaderContext leader) {
     }
 
     private CronJob save(CronState state, Optional<WorkloadRecord> record, RunHistory history) {
-        leader.controller().records.save(leader.api(), snapshot.key(), record, history);
+        records.save(leader.api(), snapshot.key(), record, history);
         if (!history.lastRun().error().isEmpty() && !history.lastRun().equals(state.history().lastRun())) {
-            leader.controller().listener.broke(snapshot.key(), "run-failed");
+            listener.broke(snapshot.key(), "run-failed");
         }
         return state.cron();
     }
@@ -142,7 +143,7 @@ record CronScheduler(Snapshot snapshot, LeaderContext leader) {
         return leader.api().patch(job, patch);
     }
 
-    private HasMetadata event(CronState state, HasMetadata object, String reason, String cause) {
+    private HasMetadata event(CronState state, HasMetadata object, Reason reason, String cause) {
         leader.events().normal(snapshot, state.cron(), reason,
                 object.getKind() + " " + object.getMetadata().getName() + ": " + cause);
         return object;
@@ -150,7 +151,7 @@ record CronScheduler(Snapshot snapshot, LeaderContext leader) {
 
     private Duration sleep(CronState state) {
         Duration longest = state.unfinished().isEmpty() ? LONGEST_SLEEP : WHILE_ACTIVE;
-        return state.nextTime().map(next -> Duration.between(leader.controller().clock.instant(), next))
+        return state.nextTime().map(next -> Duration.between(clock.instant(), next))
                 .filter(left -> left.compareTo(longest) < 0)
                 .orElse(longest);
     }

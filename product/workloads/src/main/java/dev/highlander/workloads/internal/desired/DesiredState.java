@@ -1,6 +1,7 @@
 package dev.highlander.workloads.internal.desired;
 
 import dev.highlander.resources.Workload;
+import dev.highlander.workloads.internal.reason.Reason;
 import java.util.Optional;
 
 /** What should exist for a workload key. */
@@ -12,7 +13,7 @@ public sealed interface DesiredState {
     record Present(Workload workload) implements DesiredState {}
 
     /** A workload that cannot be run as written. Its objects stay as they are, so that a typo stops nothing. */
-    record Invalid(String origin, String reason, String message) implements DesiredState {}
+    record Invalid(String origin, Reason reason, String message) implements DesiredState {}
 
     /** The workload, if it is {@link Present}. */
     default Optional<Workload> valid() {

@@ -11,8 +11,9 @@ import dev.highlander.resources.document.Problem;
 import dev.highlander.resources.document.Problems;
 import dev.highlander.workloads.internal.cache.InformerCache;
 import dev.highlander.workloads.internal.cache.WorkloadMemory;
-import dev.highlander.workloads.internal.plan.Removal;
+import dev.highlander.workloads.internal.reason.Reason;
 import dev.highlander.workloads.render.MarkedObject;
+import dev.highlander.workloads.render.Marks;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectReference;
 import java.time.Instant;
@@ -106,7 +107,7 @@ public final class DesiredStates {
         return !prune && !configured.containsKey(key) && cache.resource(key).isEmpty()
                 && Stream.concat(cache.mainObjectsOf(key), cache.objectsOf(key))
                         .anyMatch(object -> cache.hasOwnTenantLabel(object) && new MarkedObject(object).fromFile()
-                                && !Removal.isOrphaned(object));
+                                && !new MarkedObject(object).annotation(Marks.ORPHANED).equals("true"));
     }
 
     /** Whether a workload was deleted, as opposed to evacuated, so that its record goes too. */
@@ -176,7 +177,7 @@ public final class DesiredStates {
     /** The desired state without the {@link Overrides}. */
     public DesiredState declared(WorkloadKey key) {
         if (retained(key)) {
-            return new DesiredState.Invalid("a config file that this controller does not have", "NotConfigured",
+            return new DesiredState.Invalid("a config file that this controller does not have", Reason.NotConfigured,
                     "it is left as it is, because this controller has no config file that lists workloads; give it the file, or `workloads: {}` to remove them all");
         }
         Workload entry = configured.get(key);
@@ -227,7 +228,7 @@ public final class DesiredStates {
         if (entry.spec().isPresent()) {
             return new DesiredState.Present(entry);
         }
-        return new DesiredState.Invalid(entry.origin().describe(), "ReferenceMissing",
+        return new DesiredState.Invalid(entry.origin().describe(), Reason.ReferenceMissing,
                 "takes its spec from " + target.kind().resourceKind() + " "
                         + target.namespace() + "/" + target.name() + ", which does not exist or is another tenant's");
     }
@@ -251,7 +252,7 @@ public final class DesiredStates {
             return new DesiredState.Present(workload.get());
         }
         String message = problems.list().stream().map(DesiredStates::withoutLocation).collect(Collectors.joining("; "));
-        return new DesiredState.Invalid(new Origin.CustomResource(resource.key(), "", 0).describe(), "InvalidSpec",
+        return new DesiredState.Invalid(new Origin.CustomResource(resource.key(), "", 0).describe(), Reason.InvalidSpec,
                 message);
     }
 

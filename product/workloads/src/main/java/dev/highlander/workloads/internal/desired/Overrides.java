@@ -12,6 +12,7 @@ import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.WorkloadSpec;
 import dev.highlander.workloads.KubernetesFence;
 import dev.highlander.workloads.WorkloadSettings;
+import dev.highlander.workloads.internal.reason.Reason;
 import dev.highlander.workloads.render.Marks;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
@@ -153,7 +154,7 @@ public final class Overrides {
             return before.desired;
         }
         DesiredState desired = read(text).<DesiredState>map(entry -> new DesiredState.Present(apply(entry, workload)))
-                .orElseGet(() -> new DesiredState.Invalid(workload.origin().describe(), "InterventionUnreadable",
+                .orElseGet(() -> new DesiredState.Invalid(workload.origin().describe(), Reason.InterventionUnreadable,
                         "ConfigMap " + namespace + "/" + name + " has `" + text + "` under " + dataKey(key)
                                 + "; expected {\"suspended\":true}, or no such entry"));
         applied.put(key, new Applied(workload, text, desired));

@@ -4,9 +4,10 @@ import dev.highlander.guard.internal.witness.Promises;
 import dev.highlander.guard.internal.witness.WitnessedLease;
 import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.guard.lease.RemoteLeaseObject;
+import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.workloads.guard.ClientApi;
 import dev.highlander.workloads.guard.LeaseWatch;
-import dev.highlander.workloads.internal.ControllerContext;
+import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
@@ -16,6 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,27 +31,29 @@ public final class ControllerWitness implements LeaseWatch.Listener, AutoCloseab
     private static final Duration AFTER_FAILURE = Duration.ofSeconds(30);
     private static final int WRITERS = 4;
 
-    private final ControllerContext context;
+    private final KubernetesClient client;
+    private final LeaseWatch leases;
+    private final Predicate<String> serves;
+    private final TimeSource time;
     private final Promises promises;
     private final ExecutorService writers = Executors.newFixedThreadPool(WRITERS,
             Thread.ofVirtual().name("witness-offers-", 0).factory());
     private final Set<String> queued = ConcurrentHashMap.newKeySet();
     private final Map<String, Long> failedAt = new ConcurrentHashMap<>();
 
-    private ControllerWitness(ControllerContext context, Promises promises) {
-        this.context = context;
+    /** Offers itself in the Leases that {@code serves} accepts, by {@code namespace/name}. Does nothing before {@link #start}. */
+    public ControllerWitness(KubernetesClient client, LeaseWatch leases, Predicate<String> serves, Promises promises,
+            TimeSource time) {
+        this.client = client;
+        this.leases = leases;
+        this.serves = serves;
         this.promises = promises;
+        this.time = time;
     }
 
-    /** Keeps {@code promises} up to date until it is closed. */
-    public static ControllerWitness start(ControllerContext context, Promises promises) {
-        ControllerWitness witness = new ControllerWitness(context, promises);
-        context.guards.witness(promises);
-        context.leases.subscribeAndReplay(witness);
-        if (context.settings.everyNamespace()) {
-            context.leases.start();
-        }
-        return witness;
+    /** Keeps the promises up to date until it is closed. */
+    public void start() {
+        leases.subscribeAndReplay(this);
     }
 
     /** An offer that fails or is overtaken is made again at the Lease's next renewal. */
@@ -57,7 +61,7 @@ public final class ControllerWitness implements LeaseWatch.Listener, AutoCloseab
     public void changed(String lease, Optional<LeaseRecord> record, boolean renewal) {
         promises.observe(lease, record);
         failedAt.computeIfPresent(lease,
-                (_, at) -> record.isPresent() && context.time.since(at).compareTo(AFTER_FAILURE) < 0 ? at : null);
+                (_, at) -> record.isPresent() && time.since(at).compareTo(AFTER_FAILURE) < 0 ? at : null);
         if (record.flatMap(this::offering).isPresent() && !failedAt.containsKey(lease) && queued.add(lease)) {
             try {
                 writers.execute(() -> offer(lease));
@@ -69,26 +73,26 @@ public final class ControllerWitness implements LeaseWatch.Listener, AutoCloseab
 
     @Override
     public void close() {
-        context.leases.unsubscribe(this);
+        leases.unsubscribe(this);
         writers.shutdownNow();
     }
 
     private void offer(String lease) {
         queued.remove(lease);
-        Optional<LeaseRecord> next = context.leases.latest(lease).flatMap(seen -> offering(seen.record()));
-        if (next.isEmpty() || !(context.settings.everyNamespace() || context.holders.follows(lease))) {
+        Optional<LeaseRecord> next = leases.latest(lease).flatMap(seen -> offering(seen.record()));
+        if (next.isEmpty() || !serves.test(lease)) {
             return;
         }
         int slash = lease.indexOf('/');
         try {
-            Optional<LeaseRecord> _ = new RemoteLeaseObject(new ClientApi(context.client, TIMEOUT),
+            Optional<LeaseRecord> _ = new RemoteLeaseObject(new ClientApi(client, TIMEOUT),
                     lease.substring(0, slash), lease.substring(slash + 1)).write(next.get());
         } catch (IOException e) {
             if (writers.isShutdown()) {
                 log.debug("the controller stopped during an offer as a witness lease={}", lease);
                 return;
             }
-            failedAt.put(lease, context.time.nanos());
+            failedAt.put(lease, time.nanos());
             log.warn("cannot offer this controller as a witness lease={} error=\"{}\"", lease, e.getMessage());
         }
     }

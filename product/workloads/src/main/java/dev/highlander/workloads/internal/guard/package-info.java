@@ -1,5 +1,5 @@
 /**
- * Provisions and supervises the Leases of guarded workloads, whatever their kind.
+ * Reconciles the guard of any workload: read by {@code observe}, decide by {@code plan}, write, and report by {@code status}. No API.
  */
 @NullMarked
 package dev.highlander.workloads.internal.guard;

@@ -3,12 +3,9 @@ package dev.highlander.workloads.internal.injected;
 import static java.util.Objects.requireNonNullElse;
 
 import dev.highlander.guard.internal.pod.StandbyObject;
-import dev.highlander.guard.internal.witness.WitnessedLease;
-import dev.highlander.guard.lease.LeaseRecord;
-import dev.highlander.guard.lease.LeaseRecord.Field;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
-import dev.highlander.resources.custom.GuardStatus;
+import dev.highlander.resources.custom.Condition;
 import dev.highlander.resources.custom.Phase;
 import dev.highlander.resources.custom.RunHistory;
 import dev.highlander.resources.custom.WorkloadStatus;
@@ -18,14 +15,19 @@ import dev.highlander.workloads.WorkloadReport;
 import dev.highlander.workloads.guard.GuardSettings;
 import dev.highlander.workloads.guard.GuardedPod;
 import dev.highlander.workloads.guard.Switchover;
-import dev.highlander.workloads.guard.internal.UnguardedWriters;
 import dev.highlander.workloads.history.HolderHistory;
-import dev.highlander.workloads.internal.guard.GuardCoverage;
-import dev.highlander.workloads.internal.guard.GuardState;
-import dev.highlander.workloads.internal.guard.GuardSupervisor;
+import dev.highlander.workloads.internal.desired.Pause;
+import dev.highlander.workloads.internal.guard.model.GuardReport;
+import dev.highlander.workloads.internal.guard.model.GuardSnapshot;
+import dev.highlander.workloads.internal.guard.model.GuardTarget;
+import dev.highlander.workloads.internal.guard.model.LeaseView;
+import dev.highlander.workloads.internal.guard.model.ObservedLease;
+import dev.highlander.workloads.internal.guard.status.GuardCoverage;
+import dev.highlander.workloads.internal.guard.status.GuardReports;
+import dev.highlander.workloads.internal.guard.status.GuardedStatus;
+import dev.highlander.workloads.internal.reason.Reason;
 import dev.highlander.workloads.render.MarkedObject;
 import dev.highlander.workloads.render.PodTemplates;
-import dev.highlander.workloads.report.Fault;
 import dev.highlander.workloads.report.Figures;
 import dev.highlander.workloads.report.Finding;
 import dev.highlander.workloads.report.PodFacts;
@@ -35,9 +37,9 @@ import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -50,11 +52,10 @@ import java.util.stream.Stream;
  *
  * @param object empty if it is gone, or no longer labelled
  * @param pods the guarded ones
- * @param renewed whether the Lease has changed within its duration
  * @param standby the Deployment {@code NAME-standby}, whose pods use the same Lease
  */
 public record InjectedWorkload(WorkloadKey key, Optional<HasMetadata> object, List<Pod> pods,
-        Optional<LeaseRecord> lease, boolean renewed, Optional<HasMetadata> standby) {
+        Optional<HasMetadata> standby) {
     /** The entry of a report's details that only injected workloads have. */
     public static final String DETAIL = "injected";
     private static final Map<WorkloadKind, String> KINDS = Map.of(WorkloadKind.SERVICE, "Deployment",
@@ -83,11 +84,6 @@ public record InjectedWorkload(WorkloadKey key, Optional<HasMetadata> object, Li
         return GuardSettings.name(kindOf(key).toLowerCase(Locale.ROOT), key.name());
     }
 
-    /** A Lease's duration without the tolerance that its witnesses add. */
-    public static Duration durationOf(LeaseRecord lease) {
-        return new WitnessedLease(lease).shortened().duration();
-    }
-
     static String kindOf(WorkloadKey key) {
         return KINDS.getOrDefault(key.kind(), "");
     }
@@ -97,32 +93,42 @@ public record InjectedWorkload(WorkloadKey key, Optional<HasMetadata> object, Li
         return isGuarded() || live().findAny().isPresent();
     }
 
+    /** The workload as the guard sees it. */
+    public GuardTarget target(List<Pod> markers, String tenant, Optional<Pause> pause) {
+        return new GuardTarget(key, pods, Optional.of(new GuardTarget.Injected(object, isGuarded(), markers, tenant)), pause,
+                () -> object.filter(GuardTarget::namesNode).isPresent());
+    }
+
+    /** Its status for somebody who has read its Lease once, and remembers nothing. */
+    public WorkloadReport report(Optional<LeaseView> lease, Instant now) {
+        GuardTarget target = target(List.of(), "", Optional.empty());
+        List<ObservedLease> leases = new ArrayList<>();
+        target.podsByLease().forEach((name, its) -> lease.ifPresent(view -> leases.add(new ObservedLease(name, its, view))));
+        GuardSnapshot snapshot = new GuardSnapshot(target, leases, now);
+        return report(GuardReports.of(snapshot), snapshot, WorkloadStatus.UNKNOWN);
+    }
+
     /** Its status, with the times of transition that follow from the one before. */
-    public WorkloadReport report(WorkloadStatus previous, Instant now) {
-        Finding finding = finding();
+    WorkloadReport report(GuardReport guard, GuardSnapshot seen, WorkloadStatus previous) {
+        String name = guard.status().holder();
+        Optional<PodFacts> holder = live().filter(pod -> pod.pod().getMetadata().getName().equals(name)).findFirst();
+        Finding shown = finding(holder, seen.leases().stream().flatMap(lease -> lease.view().liveHolder().stream()).findFirst()
+                .map(found -> found.acquired().truncatedTo(ChronoUnit.SECONDS).toString()));
+        Finding finding = guard.fault().filter(_ -> shown.phase() == Phase.Running || shown.phase() == Phase.Pending)
+                .map(shown::with).orElse(shown);
         int restarts = pods.stream().mapToInt(pod -> new PodFacts(pod).restartsInPlace()).sum();
-        WorkloadStatus status = finding.status(
-                Figures.ofReplicas(restarts, replicas(), (int) live().filter(PodFacts::ready).count(), ""), 0, previous,
-                now);
+        WorkloadStatus status = new GuardedStatus(key.kind(), pods, guard, previous, seen.now()).addTo(
+                finding.status(Figures.ofReplicas(restarts, replicas(), (int) live().filter(PodFacts::ready).count(), ""), 0,
+                        previous, seen.now()),
+                GuardCoverage.ofInjected(pods, object, name));
         Map<String, Object> details = new LinkedHashMap<>();
         details.put(DETAIL, settings());
-        if (!finding.healthy()) {
-            details.put("reason", finding.reason());
-        }
-        String holder = holder().map(pod -> pod.pod().getMetadata().getName()).orElse("");
+        status.condition(Condition.READY).filter(_ -> !status.healthy())
+                .ifPresent(condition -> details.put("reason", condition.reason()));
         details.put("guarded", true);
-        details.put("holder", holder);
-        details.put("epoch", lease.map(LeaseRecord::epoch).orElse(0L));
-        details.put("standbys", GuardState.standbys(pods, lease.stream().toList()));
-        Optional<LeaseRecord> handedOver = lease.filter(record -> !record.get(Field.PREVIOUS_HOLDER).isEmpty()
-                && !record.get(Field.HOLDER).isEmpty() && key.kind() != WorkloadKind.CRON_JOB);
-        details.put("lastFailoverTime", handedOver.filter(record -> GuardSupervisor.isFailover(key, record))
-                .map(record -> record.get(Field.ACQUIRED)).orElse(""));
-        details.put("lastFailoverCause", handedOver.map(record -> record.get(Field.CAUSE)).orElse(""));
-        details.put("lastFailoverGapMillis", handedOver.map(record -> record.number(Field.GAP_MILLIS)).orElse(0L));
-        details.putAll(GuardCoverage.details(GuardCoverage.ofInjected(pods, object, holder).addTo(GuardStatus.NONE)));
-        return new WorkloadReport(key, "injected " + kindOf(key) + " " + key.namespace() + "/" + key.name(), status,
-                details);
+        details.putAll(GuardedStatus.leaseDetails(status.guard()));
+        details.putAll(GuardedStatus.details(status));
+        return new WorkloadReport(key, "injected " + kindOf(key) + " " + key.namespace() + "/" + key.name(), status, details);
     }
 
     public WorkloadInspection inspection(WorkloadReport report, HolderHistory.Known holders) {
@@ -130,17 +136,17 @@ public record InjectedWorkload(WorkloadKey key, Optional<HasMetadata> object, Li
                 holders);
     }
 
-    private Finding finding() {
-        Optional<PodFacts> holder = holder();
+    /** What its object and its pods suggest; {@code since} is when the holder got the lease. */
+    private Finding finding(Optional<PodFacts> holder, Optional<String> since) {
         if (object.isEmpty() && standby.isPresent() && !live().allMatch(PodFacts::ending)) {
-            return unhealthy(Phase.Stalled, "GuardedPodsRemain", "it is gone or has no guard, and its standbys remain;"
+            return unhealthy(Phase.Stalled, Reason.GuardedPodsRemain, "it is gone or has no guard, and its standbys remain;"
                     + " inject it again, or delete Deployment " + standby.get().getMetadata().getName(),
                     holder.isPresent());
         }
         if (!isGuarded()) {
             return live().allMatch(PodFacts::ending)
                     ? healthy(Phase.Stopping, holder.isPresent())
-                    : unhealthy(Phase.Stalled, "GuardedPodsRemain",
+                    : unhealthy(Phase.Stalled, Reason.GuardedPodsRemain,
                             "its template has no guard, and unguarded pods wait until the guarded ones are gone;"
                                     + " if this lasts, inject it again, or scale it to 0 and then apply the output of `highlander uninject`",
                             holder.isPresent());
@@ -153,48 +159,40 @@ public record InjectedWorkload(WorkloadKey key, Optional<HasMetadata> object, Li
             return healthy(Phase.Suspended, holder.isPresent());
         }
         if (holder.isPresent()) {
-            return findingOf(holder.get());
-        }
-        Optional<Fault> blocked = lease.flatMap(record -> UnguardedWriters.fault(pods, record));
-        if (blocked.isPresent()) {
-            return unhealthy(Phase.Pending, blocked.get().reason(), blocked.get().message(), false);
+            return findingOf(holder.get(), since);
         }
         if (live().findAny().isEmpty()) {
-            return unhealthy(Phase.Pending, "NoPod", "it has no guarded pod; the events may say why", false);
+            return unhealthy(Phase.Pending, Reason.NoPod, "it has no guarded pod; the events may say why", false);
         }
         if (live().anyMatch(pod -> pod.waitingFor().equals("CrashLoopBackOff"))) {
-            return unhealthy(Phase.BackingOff, "CrashLoopBackOff", "its program fails", false);
+            return unhealthy(Phase.BackingOff, Reason.CrashLoopBackOff, "its program fails", false);
         }
+        // A pod at its gate looks like one that runs, until the guard's part is added.
         return pods.stream().anyMatch(Switchover::isAtGate)
-                ? unhealthy(Phase.Pending, "WaitingForLease",
-                        "no pod holds the lease, or its holder has stopped renewing it; the log of the container "
-                                + GuardedPod.AGENT + " says why",
-                        false)
-                : unhealthy(Phase.Pending, "Starting", "no pod has started yet", false);
+                ? unhealthy(Phase.Running, Reason.NotReady, "", true)
+                : unhealthy(Phase.Pending, Reason.Starting, "no pod has started yet", false);
     }
 
     /** A holder keeps the lease while it initialises and during a back-off. */
-    private Finding findingOf(PodFacts holder) {
+    private Finding findingOf(PodFacts holder, Optional<String> since) {
         if (holder.waitingFor().equals("CrashLoopBackOff") || holder.exit().isPresent()) {
-            return unhealthy(Phase.BackingOff, "CrashLoopBackOff", "its program fails", false);
+            return unhealthy(Phase.BackingOff, Reason.CrashLoopBackOff, "its program fails", false);
         }
         if (holder.phase().equals("Pending") || !holder.waitingFor().isEmpty()) {
-            return unhealthy(Phase.Pending, "Starting", "the holder's program has not started yet", false);
+            return unhealthy(Phase.Pending, Reason.Starting, "the holder's program has not started yet", false);
         }
         return holder.ready()
-                ? healthy(Phase.Running, true)
-                : unhealthy(Phase.Running, "NotReady", "the holder's pod is not ready", true);
+                ? new Finding(Phase.Running, Phase.Running.name(), "", true, true, true, "", since)
+                : unhealthy(Phase.Running, Reason.NotReady, "the holder's pod is not ready", true);
     }
 
-    private Finding healthy(Phase phase, boolean active) {
-        Optional<String> since = lease.filter(_ -> phase == Phase.Running)
-                .map(record -> record.time(Field.ACQUIRED).truncatedTo(ChronoUnit.SECONDS).toString());
-        return new Finding(phase, phase.name(), "", active, active, true, "", since);
+    private static Finding healthy(Phase phase, boolean active) {
+        return new Finding(phase, phase.name(), "", active, active, true, "", Optional.empty());
     }
 
-    private Finding unhealthy(Phase phase, String reason, String message, boolean active) {
+    private Finding unhealthy(Phase phase, Reason reason, String message, boolean active) {
         String error = live().map(PodFacts::lastError).filter(text -> !text.isEmpty()).findFirst().orElse("");
-        return new Finding(phase, reason, message, active, false, false, error, Optional.empty());
+        return new Finding(phase, reason.name(), message, active, false, false, error, Optional.empty());
     }
 
     private Map<String, Object> settings() {
@@ -216,16 +214,11 @@ public record InjectedWorkload(WorkloadKey key, Optional<HasMetadata> object, Li
         return settings;
     }
 
-    private Optional<PodFacts> holder() {
-        return lease.filter(_ -> renewed).flatMap(record -> live()
-                .filter(pod -> record.get(Field.POD_UID).equals(pod.pod().getMetadata().getUid())).findFirst());
-    }
-
     private Stream<PodFacts> live() {
         return pods.stream().map(PodFacts::new).filter(pod -> !pod.ended());
     }
 
-    boolean isGuarded() {
+    private boolean isGuarded() {
         return object.flatMap(InjectedWorkload::keyOf).isPresent();
     }
 

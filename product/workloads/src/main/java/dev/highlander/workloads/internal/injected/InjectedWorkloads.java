@@ -1,17 +1,18 @@
 package dev.highlander.workloads.internal.injected;
 
-import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.reconcile.informer.Informer;
 import dev.highlander.reconcile.informer.Informers;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
-import dev.highlander.resources.custom.GuardStatus;
 import dev.highlander.resources.custom.WorkloadStatus;
-import dev.highlander.workloads.WorkloadInspection;
-import dev.highlander.workloads.WorkloadReport;
-import dev.highlander.workloads.guard.LeaseWatch;
+import dev.highlander.workloads.WorkloadListener;
+import dev.highlander.workloads.WorkloadSettings;
 import dev.highlander.workloads.guard.internal.InjectedMarks;
-import dev.highlander.workloads.internal.ControllerContext;
+import dev.highlander.workloads.history.HolderHistory;
+import dev.highlander.workloads.internal.desired.DesiredStates;
+import dev.highlander.workloads.internal.desired.Overrides;
+import dev.highlander.workloads.internal.guard.model.GuardTarget;
+import dev.highlander.workloads.internal.guard.model.LostNodeMarkers;
 import dev.highlander.workloads.render.MarkedObject;
 import dev.highlander.workloads.render.Marks;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -20,8 +21,8 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
+import io.fabric8.kubernetes.client.KubernetesClient;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,7 +38,12 @@ import java.util.stream.Stream;
 public final class InjectedWorkloads implements AutoCloseable {
     private static final String BY_KEY = "workload";
 
-    private final ControllerContext context;
+    private final KubernetesClient client;
+    private final WorkloadSettings settings;
+    private final DesiredStates desired;
+    private final Overrides overrides;
+    private final HolderHistory holders;
+    private final WorkloadListener listener;
     /** Apart from the controller's own, whose workloads do not wait for these. */
     private final Informers informers = new Informers();
     private final List<Consumer<WorkloadKey>> listeners = new CopyOnWriteArrayList<>();
@@ -47,9 +53,15 @@ public final class InjectedWorkloads implements AutoCloseable {
     /** The informers deliver events while the constructor still starts them. */
     private volatile boolean started;
 
-    /** Starts the informers. The context has its client, settings, Lease watch and history. */
-    public InjectedWorkloads(ControllerContext context) {
-        this.context = context;
+    /** Starts the informers. */
+    public InjectedWorkloads(KubernetesClient client, WorkloadSettings settings, DesiredStates desired, Overrides overrides,
+            HolderHistory holders, WorkloadListener listener) {
+        this.client = client;
+        this.settings = settings;
+        this.desired = desired;
+        this.overrides = overrides;
+        this.holders = holders;
+        this.listener = listener;
         this.pods = watch(Pod.class);
         this.objects = List.of(watch(Deployment.class), watch(StatefulSet.class), watch(CronJob.class));
         this.started = true;
@@ -62,19 +74,13 @@ public final class InjectedWorkloads implements AutoCloseable {
     }
 
     public Optional<InjectedWorkload> get(WorkloadKey key) {
-        Optional<LeaseWatch.Seen> seen = context.leases.latest(lease(key));
-        Optional<LeaseRecord> lease = seen.map(LeaseWatch.Seen::record);
-        List<HasMetadata> owners = objects.stream()
-                .<HasMetadata>flatMap(informer -> informer.byIndex(BY_KEY, key.toString()).stream()).toList();
-        InjectedWorkload workload = new InjectedWorkload(key,
-                owners.stream().filter(object -> !InjectedWorkload.isStandby(object)).findFirst(),
-                pods.byIndex(BY_KEY, key.toString()).stream().filter(pod -> !LostNodeMarkers.isMarker(pod)).toList(),
-                lease,
-                seen.filter(
-                        last -> context.time.since(last.at()).compareTo(InjectedWorkload.durationOf(last.record())) < 0)
-                        .isPresent(),
-                owners.stream().filter(InjectedWorkload::isStandby).findFirst());
-        return Optional.of(workload).filter(found -> found.exists() && !context.desired.isDeclared(key));
+        return Optional.of(cached(key)).filter(found -> found.exists() && !desired.isDeclared(key));
+    }
+
+    /** The workload as the guard sees it. Of one that has vanished, only the markers are left. */
+    public GuardTarget target(WorkloadKey key) {
+        return get(key).orElseGet(() -> new InjectedWorkload(key, Optional.empty(), List.of(), Optional.empty()))
+                .target(markers(key), settings.identity().tenant(), overrides.pause(key));
     }
 
     /** Whether an injected workload with this key has been seen, and not its end. Takes no lock. */
@@ -82,17 +88,13 @@ public final class InjectedWorkloads implements AutoCloseable {
         return statuses.containsKey(key);
     }
 
-    /** The pods of an injected workload, or else those of the controller's own with that key. */
-    public List<Pod> podsOf(WorkloadKey key) {
-        return get(key).map(InjectedWorkload::pods).orElseGet(() -> context.cache.podsOf(key));
+    /** Replaces the last status of a workload that is known. */
+    void remember(WorkloadKey key, WorkloadStatus status) {
+        statuses.replace(key, status);
     }
 
-    public Optional<WorkloadReport> report(WorkloadKey key) {
-        return get(key).map(this::report);
-    }
-
-    public Optional<WorkloadInspection> inspect(WorkloadKey key) {
-        return get(key).map(workload -> workload.inspection(report(workload), context.holders.of(key)));
+    WorkloadStatus lastStatus(WorkloadKey key) {
+        return statuses.getOrDefault(key, WorkloadStatus.UNKNOWN);
     }
 
     /** Whether an event is about an injected object or one of its pods. */
@@ -108,16 +110,20 @@ public final class InjectedWorkloads implements AutoCloseable {
         return pods.byIndex(BY_KEY, key.toString()).stream().filter(LostNodeMarkers::isMarker).toList();
     }
 
+    public boolean synced() {
+        return informers.synced();
+    }
+
     public boolean awaitSync(Duration timeout) throws InterruptedException {
         return informers.awaitSync(timeout);
     }
 
-    public void subscribe(Consumer<WorkloadKey> listener) {
-        listeners.add(listener);
+    public void subscribe(Consumer<WorkloadKey> subscriber) {
+        listeners.add(subscriber);
     }
 
-    public void unsubscribe(Consumer<WorkloadKey> listener) {
-        listeners.remove(listener);
+    public void unsubscribe(Consumer<WorkloadKey> subscriber) {
+        listeners.remove(subscriber);
     }
 
     @Override
@@ -125,35 +131,28 @@ public final class InjectedWorkloads implements AutoCloseable {
         informers.close();
     }
 
-    private WorkloadReport report(InjectedWorkload workload) {
-        WorkloadReport report = workload.report(statuses.getOrDefault(workload.key(), WorkloadStatus.UNKNOWN),
-                context.clock.instant());
-        statuses.put(workload.key(), report.status());
-        // Only the leader knows how well witnesses protect it.
-        GuardStatus guard = context.guards.of(workload.key()).status();
-        Map<String, Object> details = new LinkedHashMap<>(report.details());
-        if (!guard.protection().isEmpty()) {
-            details.put("protection", guard.protection());
-            details.put("protectionMessage", guard.protectionMessage());
-            details.put("witnesses", guard.witnesses());
-        }
-        return new WorkloadReport(report.key(), report.origin(), report.status(), details);
+    private InjectedWorkload cached(WorkloadKey key) {
+        List<HasMetadata> owners = objects.stream()
+                .<HasMetadata>flatMap(informer -> informer.byIndex(BY_KEY, key.toString()).stream()).toList();
+        return new InjectedWorkload(key, owners.stream().filter(object -> !InjectedWorkload.isStandby(object)).findFirst(),
+                pods.byIndex(BY_KEY, key.toString()).stream().filter(pod -> !LostNodeMarkers.isMarker(pod)).toList(),
+                owners.stream().filter(InjectedWorkload::isStandby).findFirst());
     }
 
     private <T extends HasMetadata> Informer<T> watch(Class<T> type) {
-        return informers.watch(context.client, type).withLabel(InjectedMarks.INJECTED, "true")
+        return informers.watch(client, type).withLabel(InjectedMarks.INJECTED, "true")
                 .index(BY_KEY, object -> keysOf(object).stream().map(WorkloadKey::toString).toList())
                 .feedAll(this::keysOf, this::changed).start();
     }
 
     private void changed(WorkloadKey key) {
-        context.holders.followLease(key, lease(key));
+        holders.followLease(key, lease(key));
         statuses.putIfAbsent(key, WorkloadStatus.UNKNOWN);
         if (started && get(key).isEmpty()) {
             statuses.remove(key);
         }
-        listeners.forEach(listener -> listener.accept(key));
-        context.listener.changed();
+        listeners.forEach(subscriber -> subscriber.accept(key));
+        listener.changed();
     }
 
     /** An object whose template was rolled back to an unguarded one keeps its label, and is told by its name. */
@@ -161,8 +160,8 @@ public final class InjectedWorkloads implements AutoCloseable {
         String namespace = object.getMetadata().getNamespace();
         String tenant = new MarkedObject(object).label(Marks.TENANT);
         boolean ours = tenant.isEmpty()
-                ? context.settings.everyNamespace() || context.settings.namespace().equals(namespace)
-                : tenant.equals(context.settings.identity().tenant());
+                ? settings.everyNamespace() || settings.namespace().equals(namespace)
+                : tenant.equals(settings.identity().tenant());
         return InjectedWorkload.keyOf(object).or(() -> switch (object) {
             case Deployment _ ->
                 Optional.of(new WorkloadKey(WorkloadKind.SERVICE, namespace, object.getMetadata().getName()));

@@ -4,8 +4,10 @@ import dev.highlander.resources.custom.Phase;
 import dev.highlander.workloads.cron.CronState;
 import dev.highlander.workloads.guard.internal.KeptGuard;
 import dev.highlander.workloads.internal.desired.Rendering;
+import dev.highlander.workloads.internal.reason.Reason;
 import dev.highlander.workloads.internal.snapshot.Scope;
 import dev.highlander.workloads.internal.snapshot.Snapshot;
+import dev.highlander.workloads.internal.snapshot.Tracker;
 import dev.highlander.workloads.objects.Progress;
 import dev.highlander.workloads.objects.TemplateUpgrade;
 import dev.highlander.workloads.process.Counters;
@@ -75,16 +77,16 @@ public final class ObjectPlanner {
             Optional<Plan> obstacle = Planner.obstacle(scope, object);
             if (obstacle.isPresent()) {
                 return obstacle.get().is(Phase.Refused)
-                        ? Planner.refuse(scope, existing, Plan.NAME_CLASH, obstacle.get().message())
+                        ? Planner.refuse(scope, existing, Reason.NameClash, obstacle.get().message())
                         : obstacle.get();
             }
             if (object.isMarkedForDeletion()) {
-                return Plan.of(Phase.Replacing, "Ending", "waits until the old " + Planner.name(object) + " is gone")
+                return Plan.of(Phase.Replacing, Reason.Ending, "waits until the old " + Planner.name(object) + " is gone")
                         .requeue(Plan.RESYNC);
             }
             if (scope.isLeader()) {
                 update(object, wanted,
-                        version(object).equals(writtenVersions.get(String.valueOf(object.getMetadata().getUid()))))
+                        Tracker.version(object).equals(writtenVersions.get(String.valueOf(object.getMetadata().getUid()))))
                         .or(() -> Optional.of(new Action.Adopt(object, wanted.fingerprint()))
                                 .filter(_ -> scope.needsAdoption(object, ownerUid)))
                         .ifPresent(actions::add);
@@ -95,12 +97,6 @@ public final class ObjectPlanner {
                 .forEach(object -> actions.add(new Action.Stop(object, Action.StopReason.UNWANTED, Counters.ZERO)));
         // An apply that changes nothing causes no event.
         return actions.isEmpty() || !scope.isLeader() ? Plan.IN_SYNC : Plan.IN_SYNC.with(actions).requeue(Plan.SOON);
-    }
-
-    /** Changes whenever an object's spec does: its generation, or its resource version if it has none. */
-    public static String version(HasMetadata object) {
-        Long generation = object.getMetadata().getGeneration();
-        return generation == null ? "v" + object.getMetadata().getResourceVersion() : "g" + generation;
     }
 
     /** What our own write produced is never drift, whatever admission has made of it. */

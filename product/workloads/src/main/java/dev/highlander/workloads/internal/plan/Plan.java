@@ -1,6 +1,8 @@
 package dev.highlander.workloads.internal.plan;
 
 import dev.highlander.resources.custom.Phase;
+import dev.highlander.workloads.internal.reason.Cause;
+import dev.highlander.workloads.internal.reason.Reason;
 import dev.highlander.workloads.internal.snapshot.Snapshot;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.time.Duration;
@@ -16,29 +18,26 @@ import java.util.stream.Stream;
  * @param requeueAfter when to reconcile again without an event
  * @param subject the object that the status describes, if that is not {@link Snapshot#main}
  */
-public record Plan(List<Action> actions, Optional<Phase> phase, String reason, String message,
+public record Plan(List<Action> actions, Optional<Phase> phase, Cause reason, String message,
         Optional<Duration> requeueAfter,
         Optional<HasMetadata> subject) {
     /** For changes that cause no event for this workload. */
     public static final Duration RESYNC = Duration.ofSeconds(10);
     /** For the informer cache to catch up. */
     public static final Duration SOON = Duration.ofMillis(100);
-    public static final String SUPERSEDED = "Superseded";
-    public static final String RESTORING = "Restoring";
-    public static final String NAME_CLASH = "NameClash";
 
     /** The objects match the spec. */
-    public static final Plan IN_SYNC = new Plan(List.of(), Optional.empty(), "", "", Optional.empty(),
+    public static final Plan IN_SYNC = new Plan(List.of(), Optional.empty(), Cause.NONE, "", Optional.empty(),
             Optional.empty());
     /** Nothing is desired, and nothing is left. */
-    public static final Plan GONE = of(Phase.Stopping, "Gone", "");
+    public static final Plan GONE = of(Phase.Stopping, Reason.Gone, "");
 
     /** A plan without actions. */
-    public static Plan of(Phase phase, String reason, String message) {
+    public static Plan of(Phase phase, Cause reason, String message) {
         return IN_SYNC.reporting(phase, reason, message);
     }
 
-    public Plan reporting(Phase other, String otherReason, String otherMessage) {
+    public Plan reporting(Phase other, Cause otherReason, String otherMessage) {
         return new Plan(actions, Optional.of(other), otherReason, otherMessage, requeueAfter, subject);
     }
 
@@ -69,8 +68,12 @@ public record Plan(List<Action> actions, Optional<Phase> phase, String reason, S
         return phase.equals(Optional.of(other));
     }
 
+    public boolean is(Reason other) {
+        return reason.equals(other);
+    }
+
     public boolean gone() {
-        return reason.equals(GONE.reason) && actions.isEmpty();
+        return is(Reason.Gone) && actions.isEmpty();
     }
 
     /** Whether it writes more than a new leader's epoch. */

@@ -3,6 +3,8 @@ package dev.highlander.workloads.internal.plan;
 import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.custom.Phase;
 import dev.highlander.workloads.internal.desired.DesiredState;
+import dev.highlander.workloads.internal.reason.Cause;
+import dev.highlander.workloads.internal.reason.Reason;
 import dev.highlander.workloads.internal.snapshot.Scope;
 import dev.highlander.workloads.internal.snapshot.Snapshot;
 import dev.highlander.workloads.process.Counters;
@@ -24,6 +26,7 @@ import java.util.stream.Stream;
  * <li>An object of another workload, tenant or program is never written, nor one with a newer epoch.
  * <li>The objects of an invalid workload keep running.
  * <li>A workload is gone when its objects and their pods are.
+ * <li>A pause holds back whatever would stop a pod that runs.
  * </ol>
  */
 public final class Planner {
@@ -35,18 +38,22 @@ public final class Planner {
     public static Plan plan(Snapshot snapshot, KindStrategy strategy) {
         List<HasMetadata> objects = snapshot.observed().objects();
         return switch (snapshot.desired()) {
-            case DesiredState.Present _ -> strategy.plan(snapshot);
+            case DesiredState.Present _ -> PausedPlan.of(snapshot, strategy.plan(snapshot));
             case DesiredState.Invalid invalid -> refuse(snapshot.scope(), objects, invalid.reason(), invalid.message());
             case DesiredState.Absent(boolean evacuated) -> Removal.plan(snapshot, evacuated);
         };
     }
 
     /** Leaves the objects as they are, but for the epoch, which fences off the previous leader. */
-    public static Plan refuse(Scope scope, List<HasMetadata> objects, String reason, String message) {
-        return Plan.of(Phase.Refused, reason, message).requeue(Plan.RESYNC).with(objects.stream()
+    public static Plan refuse(Scope scope, List<HasMetadata> objects, Cause reason, String message) {
+        return Plan.of(Phase.Refused, reason, message).requeue(Plan.RESYNC).with(fence(scope, objects));
+    }
+
+    static List<Action.Fence> fence(Scope scope, List<HasMetadata> objects) {
+        return objects.stream()
                 .filter(object -> scope.ownsByLabel(object) && !object.isMarkedForDeletion()
                         && scope.hasOlderEpoch(object))
-                .map(Action.Fence::new).toList());
+                .map(Action.Fence::new).toList();
     }
 
     /** Deletes the objects, and waits for them and for the pods that still have an owner or are terminating. */
@@ -56,7 +63,7 @@ public final class Planner {
                         && (object.isMarkedForDeletion() || scope.hasNewerEpoch(object))))
                 .toList();
         if (left.stream().anyMatch(scope::hasNewerEpoch)) {
-            return Plan.of(Phase.Stopping, Plan.SUPERSEDED, "a newer leader manages it").requeue(Plan.RESYNC);
+            return Plan.of(Phase.Stopping, Reason.Superseded, "a newer leader manages it").requeue(Plan.RESYNC);
         }
         if (left.isEmpty() && (scope.key().kind() == WorkloadKind.PROCESS || pods.stream()
                 .noneMatch(pod -> scope.ownsByLabel(pod)
@@ -64,7 +71,7 @@ public final class Planner {
                         && (pod.isMarkedForDeletion() || !pod.getMetadata().getOwnerReferences().isEmpty())))) {
             return Plan.GONE;
         }
-        return Plan.of(Phase.Stopping, "Ending", "waits until its pods are gone").requeue(Plan.RESYNC)
+        return Plan.of(Phase.Stopping, Reason.Ending, "waits until its pods are gone").requeue(Plan.RESYNC)
                 .with(left.stream()
                         .flatMap(object -> object.isMarkedForDeletion()
                                 ? releaseLegacyFinalizer(object).stream()
@@ -75,11 +82,11 @@ public final class Planner {
     /** The plan if an object with a desired name must not be written. */
     public static Optional<Plan> obstacle(Scope scope, HasMetadata object) {
         if (!scope.owns(object)) {
-            return Optional.of(Plan.of(Phase.Refused, Plan.NAME_CLASH, clashMessage(new MarkedObject(object)))
+            return Optional.of(Plan.of(Phase.Refused, Reason.NameClash, clashMessage(new MarkedObject(object)))
                     .requeue(Plan.RESYNC));
         }
         return Optional.of(object).filter(scope::hasNewerEpoch)
-                .map(_ -> Plan.of(Phase.Pending, Plan.SUPERSEDED, name(object) + " carries epoch "
+                .map(_ -> Plan.of(Phase.Pending, Reason.Superseded, name(object) + " carries epoch "
                         + new MarkedObject(object).epoch() + ", this controller's is " + scope.epoch().orElseThrow()
                         + ": a newer leader manages it")
                         .requeue(Plan.RESYNC));
@@ -97,7 +104,7 @@ public final class Planner {
     }
 
     public static Plan awaitPredecessor(String predecessor) {
-        return Plan.of(Phase.Replacing, "Moving", "waits until it has left " + predecessor).requeue(PREDECESSOR_POLL);
+        return Plan.of(Phase.Replacing, Reason.Moving, "waits until it has left " + predecessor).requeue(PREDECESSOR_POLL);
     }
 
     /** A terminating pod goes by itself, unless the Go controller's finalizer holds it. */

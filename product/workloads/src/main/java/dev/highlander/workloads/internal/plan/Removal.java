@@ -1,6 +1,7 @@
 package dev.highlander.workloads.internal.plan;
 
 import dev.highlander.resources.custom.Phase;
+import dev.highlander.workloads.internal.reason.Reason;
 import dev.highlander.workloads.internal.snapshot.Scope;
 import dev.highlander.workloads.internal.snapshot.Snapshot;
 import dev.highlander.workloads.render.MarkedObject;
@@ -30,7 +31,7 @@ public final class Removal {
         }
         if (objects.stream()
                 .anyMatch(object -> isRestoredByVelero(object) && mayPrecedeItsWorkload(snapshot, object))) {
-            return Plan.of(Phase.Pending, Plan.RESTORING, "waits for its custom resource").requeue(Plan.RESYNC);
+            return Plan.of(Phase.Pending, Reason.Restoring, "waits for its custom resource").requeue(Plan.RESYNC);
         }
         // The garbage collector may already have removed the owner references, and then the finalizer "orphan".
         List<Action.Orphan> orphans = snapshot.observed().objects().stream()
@@ -40,7 +41,7 @@ public final class Removal {
                                 .isPresent())
                 .map(Action.Orphan::new).toList();
         if (!orphans.isEmpty()) {
-            return Plan.of(Phase.Stopping, "Orphaning", "its pods are left running").with(orphans).requeue(Plan.SOON);
+            return Plan.of(Phase.Stopping, Reason.Orphaning, "its pods are left running").with(orphans).requeue(Plan.SOON);
         }
         return objects.stream().anyMatch(Removal::isOrphaned)
                 ? Planner.remove(scope,

@@ -12,6 +12,8 @@ import dev.highlander.workloads.internal.plan.Action;
 import dev.highlander.workloads.internal.plan.ObjectPlanner;
 import dev.highlander.workloads.internal.plan.Plan;
 import dev.highlander.workloads.internal.plan.Planner;
+import dev.highlander.workloads.internal.reason.Cause;
+import dev.highlander.workloads.internal.reason.Reason;
 import dev.highlander.workloads.internal.snapshot.Scope;
 import dev.highlander.workloads.internal.snapshot.Snapshot;
 import dev.highlander.workloads.process.Counters;
@@ -56,10 +58,10 @@ public record PodPlanner(Scope scope, ProcessSpec spec, String ownerUid, String 
      */
     public Plan plan(Optional<Pod> pod, Snapshot.PodTimers timers, Supplier<String> predecessor, boolean completed) {
         boolean suspended = spec.template().suspend();
-        Plan done = Plan.of(Phase.Completed, "Completed", "");
+        Plan done = Plan.of(Phase.Completed, Reason.Completed, "");
         if (pod.isEmpty()) {
             return suspended
-                    ? Plan.of(Phase.Suspended, "Suspended", "")
+                    ? Plan.of(Phase.Suspended, Reason.Suspended, "")
                     : completed ? done : missing(timers.next(), predecessor.get());
         }
         PodFacts facts = new PodFacts(pod.get());
@@ -76,12 +78,6 @@ public record PodPlanner(Scope scope, ProcessSpec spec, String ownerUid, String 
         return new Counters(before.restarts() + 1, stable ? 1 : before.failures() + 1);
     }
 
-    /** The counters of the pod after one that was evicted or has vanished. */
-    public static Counters afterInterruption(Pod pod) {
-        Counters before = Counters.of(pod);
-        return new Counters(before.restarts() + 1, before.failures());
-    }
-
     private Plan missing(Counters counters, String predecessor) {
         if (!predecessor.isEmpty()) {
             return Planner.awaitPredecessor(predecessor);
@@ -91,7 +87,7 @@ public record PodPlanner(Scope scope, ProcessSpec spec, String ownerUid, String 
         PodTemplates.annotate(pod.object().getMetadata(), Marks.FAILURES, Integer.toString(counters.failures()));
         configDigest
                 .ifPresent(digest -> PodTemplates.annotate(pod.object().getMetadata(), Marks.CONFIG_DIGEST, digest));
-        return Plan.of(Phase.Pending, "Pending", "").with(new Action.Create(pod)).about(Optional.of(pod.object()));
+        return Plan.of(Phase.Pending, Reason.Pending, "").with(new Action.Create(pod)).about(Optional.of(pod.object()));
     }
 
     private Plan existing(PodFacts pod, Snapshot.PodTimers timers) {
@@ -100,23 +96,23 @@ public record PodPlanner(Scope scope, ProcessSpec spec, String ownerUid, String 
             return terminating(pod.pod(), timers.terminatingFor());
         }
         if (spec.template().suspend()) {
-            return Plan.of(Phase.Stopping, "Suspending", "")
+            return Plan.of(Phase.Stopping, Reason.Suspending, "")
                     .with(new Action.Stop(pod.pod(), Action.StopReason.SUSPENDED, reset));
         }
         if (!matchesSpec(pod)) {
-            return Plan.of(Phase.Replacing, "SpecChanged", "the old pod ends before the new one starts")
+            return Plan.of(Phase.Replacing, Reason.SpecChanged, "the old pod ends before the new one starts")
                     .with(new Action.Stop(pod.pod(), Action.StopReason.CHANGED, reset));
         }
         Phase phase = phaseOf(pod);
         if (scope.needsAdoption(pod.pod(), ownerUid)) {
             // Whether a failure is final is decided after the adoption.
-            return Plan.of(phase == Phase.Failed ? Phase.BackingOff : phase, "Adopting", "a new leader takes it over")
+            return Plan.of(phase == Phase.Failed ? Phase.BackingOff : phase, Reason.Adopting, "a new leader takes it over")
                     .with(new Action.Adopt(pod.pod(), fingerprint));
         }
         Optional<Action.RecordConfig> config = ObjectPlanner.recordConfig(pod.pod(), configDigest)
                 .filter(_ -> !pod.completed());
         if (config.filter(Action.RecordConfig::restart).isPresent()) {
-            return Plan.of(Phase.Replacing, "ConfigChanged", "the old pod ends before the new one starts")
+            return Plan.of(Phase.Replacing, Reason.ConfigChanged, "the old pod ends before the new one starts")
                     .with(new Action.Stop(pod.pod(), Action.StopReason.CONFIG_CHANGED, reset));
         }
         Plan plan = adopted(pod, phase, timers);
@@ -127,19 +123,19 @@ public record PodPlanner(Scope scope, ProcessSpec spec, String ownerUid, String 
         if (pod.finished() && pod.interrupted()) {
             // A node that has rejected the pod is not asked again at once.
             return stopAfter((pod.lastRun().isPresent() ? Duration.ZERO : REJECTED_DELAY).minus(timers.finishedFor()),
-                    Plan.of(Phase.Replacing, "Interrupted",
+                    Plan.of(Phase.Replacing, Reason.Interrupted,
                             "its pod was evicted, preempted or shut down, or has lost its lease"),
-                    new Action.Stop(pod.pod(), Action.StopReason.INTERRUPTED, afterInterruption(pod.pod())));
+                    new Action.Stop(pod.pod(), Action.StopReason.INTERRUPTED, Snapshot.PodTimers.afterInterruption(pod.pod())));
         }
         if (pod.finished() && (!pod.completed() || spec.restartPolicy() == RestartPolicy.Always)) {
             return failed(pod, timers.finishedFor());
         }
         if (pod.keptAliveBySidecar()) {
-            return Plan.of(Phase.Completed, "Completed", "")
+            return Plan.of(Phase.Completed, Reason.Completed, "")
                     .with(new Action.Stop(pod.pod(), Action.StopReason.COMPLETED, Counters.of(pod.pod())));
         }
         boolean waiting = (phase == Phase.BackingOff || phase == Phase.Pending) && !pod.waitingFor().isEmpty();
-        return Plan.of(phase, waiting ? pod.waitingFor() : phase.name(), "");
+        return Plan.of(phase, new Cause.Quoted(waiting ? pod.waitingFor() : phase.name()), "");
     }
 
     private boolean matchesSpec(PodFacts pod) {
@@ -152,7 +148,7 @@ public record PodPlanner(Scope scope, ProcessSpec spec, String ownerUid, String 
     private Plan terminating(Pod pod, Duration terminatingFor) {
         boolean writes = UnguardedWriters.areIn(pod);
         boolean replace = spec.nodeLossPolicy() == NodeLossPolicy.REPLACE && !writes;
-        Plan plan = Plan.of(spec.template().suspend() ? Phase.Stopping : Phase.Replacing, "Ending",
+        Plan plan = Plan.of(spec.template().suspend() ? Phase.Stopping : Phase.Replacing, Reason.Ending,
                 "waits until the old pod is gone" + (replace ? ", or its node is known to be lost" : "")
                         + (writes ? "; " + UnguardedWriters.notRemoved(pod) : ""))
                 .with(Planner.releaseLegacyFinalizer(pod));
@@ -168,7 +164,7 @@ public record PodPlanner(Scope scope, ProcessSpec spec, String ownerUid, String 
     private Plan failed(PodFacts pod, Duration finishedFor) {
         Counters counters = afterFailure(pod);
         if (spec.maxRestarts() >= 0 && counters.failures() > spec.maxRestarts()) {
-            return Plan.of(Phase.Failed, "RestartLimitReached",
+            return Plan.of(Phase.Failed, Reason.RestartLimitReached,
                     "failed " + counters.failures() + " times in a row, and maxRestarts is "
                             + spec.maxRestarts() + "; change the workload or delete its pod to try again");
         }
@@ -176,8 +172,8 @@ public record PodPlanner(Scope scope, ProcessSpec spec, String ownerUid, String 
         Duration delay = BACKOFF.delay(counters.failures(), 0).minus(pod.lastRun().orElse(Duration.ZERO))
                 .minus(finishedFor);
         return stopAfter(delay, delay.isPositive()
-                ? Plan.of(Phase.BackingOff, "BackOff", "next try after failure " + counters.failures() + " in a row")
-                : Plan.of(Phase.BackingOff, "Restarting", ""),
+                ? Plan.of(Phase.BackingOff, Reason.BackOff, "next try after failure " + counters.failures() + " in a row")
+                : Plan.of(Phase.BackingOff, Reason.Restarting, ""),
                 new Action.Stop(pod.pod(), Action.StopReason.FAILED, counters));
     }
 

@@ -3,6 +3,7 @@ package dev.highlander.workloads.internal.process;
 import dev.highlander.resources.custom.Phase;
 import dev.highlander.resources.custom.WorkloadStatus;
 import dev.highlander.workloads.internal.plan.Plan;
+import dev.highlander.workloads.internal.reason.Reason;
 import dev.highlander.workloads.process.Counters;
 import dev.highlander.workloads.report.Fault;
 import dev.highlander.workloads.report.Figures;
@@ -20,12 +21,12 @@ public final class ProcessStatus {
     public static WorkloadStatus of(Plan plan, Optional<Pod> pod, Function<Pod, String> errorOf, Optional<Fault> fault,
             long generation, WorkloadStatus previous, Instant now) {
         Phase phase = plan.phase().orElseThrow();
-        Optional<PodFacts> facts = pod.filter(_ -> !plan.reason().equals(Plan.NAME_CLASH)).map(PodFacts::new);
+        Optional<PodFacts> facts = pod.filter(_ -> !plan.is(Reason.NameClash)).map(PodFacts::new);
         boolean active = facts.map(PodFacts::running).orElse(false) && phase != Phase.Stopping;
         boolean ready = facts.map(PodFacts::ready).orElse(false);
         boolean healthy = (active && ready && phase == Phase.Running) || phase == Phase.Completed
                 || phase == Phase.Suspended;
-        Finding finding = new Finding(phase, plan.reason(), plan.message(), active, ready, healthy,
+        Finding finding = new Finding(phase, plan.reason().name(), plan.message(), active, ready, healthy,
                 error(phase, plan.message(), facts, errorOf, previous),
                 facts.flatMap(PodFacts::readySince));
 

@@ -14,6 +14,8 @@ import dev.highlander.workloads.internal.plan.Action;
 import dev.highlander.workloads.internal.plan.KindStrategy;
 import dev.highlander.workloads.internal.plan.Plan;
 import dev.highlander.workloads.internal.plan.Planner;
+import dev.highlander.workloads.internal.reason.Cause;
+import dev.highlander.workloads.internal.reason.Reason;
 import dev.highlander.workloads.internal.snapshot.Snapshot;
 import dev.highlander.workloads.process.Counters;
 import dev.highlander.workloads.render.Marks;
@@ -58,7 +60,7 @@ public final class ProcessStrategy implements KindStrategy {
         List<Slot> others = slots.subList(1, slots.size());
         if (stopsRunningPod(slots.getFirst()) && others.stream().noneMatch(ProcessStrategy::canTakeOver)
                 && others.stream().anyMatch(other -> isStarting(other, snapshot.now()))) {
-            plan = Plan.of(Phase.Replacing, "SpecChanged", "the holder hands over when a new standby waits")
+            plan = Plan.of(Phase.Replacing, Reason.SpecChanged, "the holder hands over when a new standby waits")
                     .requeue(STANDBY_POLL).about(plan.subject());
         }
         for (Slot other : others) {
@@ -75,7 +77,7 @@ public final class ProcessStrategy implements KindStrategy {
                 .filter(it -> plan.is(Phase.Pending) && plan.message().isEmpty() && !Switchover.isAtGate(it)
                         && new PodFacts(it).lastError().isEmpty())
                 .flatMap(snapshot.observed().warning())
-                .map(cause -> plan.reporting(Phase.Pending, cause.reason(), cause.message())).orElse(plan);
+                .map(cause -> plan.reporting(Phase.Pending, new Cause.Quoted(cause.reason()), cause.message())).orElse(plan);
         return ProcessStatus.of(explained, pod, snapshot.observed().podError(), fault, snapshot.generation(),
                 snapshot.previous(), snapshot.now());
     }

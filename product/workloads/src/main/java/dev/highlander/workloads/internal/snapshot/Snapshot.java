@@ -11,8 +11,7 @@ import dev.highlander.workloads.internal.cache.WarningEvents;
 import dev.highlander.workloads.internal.desired.DesiredState;
 import dev.highlander.workloads.internal.desired.Predecessors;
 import dev.highlander.workloads.internal.desired.Rendering;
-import dev.highlander.workloads.internal.guard.GuardState;
-import dev.highlander.workloads.internal.plan.ObjectPlanner;
+import dev.highlander.workloads.internal.guard.model.GuardReport;
 import dev.highlander.workloads.process.Counters;
 import dev.highlander.workloads.report.Fault;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -64,19 +63,25 @@ public record Snapshot(Scope scope, DesiredState desired, Optional<Rendering> re
      *
      * @param pods by name, the pods of a process that were seen
      * @param notReadyFor how long the present spec has been without all its replicas ready
-     * @param writtenVersions by uid, the {@link ObjectPlanner#version} that resulted from our last write
-     * @param guard what the guard's Leases said last
+     * @param writtenVersions by uid, the {@link Tracker#version} that resulted from our last write
+     * @param guard what the guard's Leases say, and whether the workload is paused
      * @param wasDesired whether this controller has seen the workload declared
      */
     public record Tracked(Map<String, PodTimers> pods, Duration notReadyFor, Map<String, String> writtenVersions,
-            GuardState guard, boolean wasDesired) {}
+            GuardReport guard, boolean wasDesired) {}
 
     /**
      * A pod of a process. Each duration is zero unless the pod is in that state.
      *
      * @param next the counters for the pod that replaces it
      */
-    public record PodTimers(Counters next, Duration finishedFor, Duration terminatingFor) {}
+    public record PodTimers(Counters next, Duration finishedFor, Duration terminatingFor) {
+        /** The counters of the pod after one that was evicted or has vanished. */
+        public static Counters afterInterruption(Pod pod) {
+            Counters before = Counters.of(pod);
+            return new Counters(before.restarts() + 1, before.failures());
+        }
+    }
 
     public WorkloadKey key() {
         return scope.key();
@@ -106,6 +111,16 @@ public record Snapshot(Scope scope, DesiredState desired, Optional<Rendering> re
         return observed.objects.stream().filter(object -> !(object instanceof Service) && scope.owns(object))
                 .min(Comparator
                         .comparing(object -> !object.getMetadata().getName().equals(tracked.guard.status().holder())));
+    }
+
+    /** Whether an operator has asked that nothing be moved or replaced. */
+    public boolean paused() {
+        return tracked.guard.pause().isPresent();
+    }
+
+    /** Where its events go: to its custom resource, or else to its main object. */
+    public EventSubject subject() {
+        return new EventSubject(key(), owner().map(HasMetadata.class::cast), main());
     }
 
     public Snapshot with(WorkloadResource updated) {

@@ -7,9 +7,7 @@ import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.workloads.internal.cache.WorkloadMemory;
 import dev.highlander.workloads.internal.desired.DesiredState;
-import dev.highlander.workloads.internal.guard.GuardState;
-import dev.highlander.workloads.internal.plan.ObjectPlanner;
-import dev.highlander.workloads.internal.process.PodPlanner;
+import dev.highlander.workloads.internal.guard.model.GuardReport;
 import dev.highlander.workloads.objects.Progress;
 import dev.highlander.workloads.process.Counters;
 import dev.highlander.workloads.report.PodFacts;
@@ -43,12 +41,18 @@ public final class Tracker {
         this.writtenVersions = memory.newMap();
     }
 
+    /** Changes whenever an object's spec does: its generation, or its resource version if it has none. */
+    public static String version(HasMetadata object) {
+        Long generation = object.getMetadata().getGeneration();
+        return generation == null ? "v" + object.getMetadata().getResourceVersion() : "g" + generation;
+    }
+
     /** Notes the response to a create or update. */
     public void written(WorkloadKey key, HasMetadata response) {
         if (response instanceof Pod pod) {
             track(key, pod);
         }
-        writtenVersions.merge(key, Map.of(response.getMetadata().getUid(), ObjectPlanner.version(response)),
+        writtenVersions.merge(key, Map.of(response.getMetadata().getUid(), version(response)),
                 Tracker::union);
     }
 
@@ -60,8 +64,8 @@ public final class Tracker {
     }
 
     /** Advances the timers of a workload with its objects and the fingerprint of its spec. */
-    Snapshot.Tracked observe(Scope scope, DesiredState desired, List<HasMetadata> objects, String fingerprint,
-            GuardState guard) {
+    public Snapshot.Tracked observe(Scope scope, DesiredState desired, List<HasMetadata> objects, String fingerprint,
+            GuardReport guard) {
         WorkloadKey key = scope.key();
         if (!(desired instanceof DesiredState.Absent)) {
             wasDesired.put(key, true);
@@ -104,7 +108,7 @@ public final class Tracker {
             TrackedPod same = known.get(name);
             return same != null && same.uid.equals(uid)
                     ? known
-                    : union(known, Map.of(name, new TrackedPod(uid, PodPlanner.afterInterruption(pod),
+                    : union(known, Map.of(name, new TrackedPod(uid, Snapshot.PodTimers.afterInterruption(pod),
                             new UnchangedTimer(time), new UnchangedTimer(time))));
         });
         return requireNonNull(requireNonNull(tracked).get(name));

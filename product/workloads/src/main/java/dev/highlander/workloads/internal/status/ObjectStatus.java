@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNullElse;
 import dev.highlander.resources.custom.Phase;
 import dev.highlander.resources.custom.WorkloadStatus;
 import dev.highlander.workloads.internal.plan.Plan;
+import dev.highlander.workloads.internal.reason.Reason;
 import dev.highlander.workloads.internal.snapshot.Snapshot;
 import dev.highlander.workloads.report.Fault;
 import dev.highlander.workloads.report.Figures;
@@ -20,7 +21,7 @@ import java.util.function.Function;
 public record ObjectStatus(Finding finding, Figures figures) {
     /** Of a workload whose main object does not exist. */
     public static final ObjectStatus MISSING = new ObjectStatus(
-            new Finding(Phase.Pending, "Creating", "", false, false, false, "", Optional.empty()),
+            new Finding(Phase.Pending, Reason.Creating.name(), "", false, false, false, "", Optional.empty()),
             Figures.ofReplicas(0, 0, 0, ""));
 
     /** The status. Objects that the plan changes still show the previous generation. */
@@ -34,10 +35,10 @@ public record ObjectStatus(Finding finding, Figures figures) {
             Instant now) {
         Finding found = fault.filter(_ -> finding.phase() != Phase.Suspended).map(finding::with).orElse(finding);
         return plan.phase().map(phase -> phase == Phase.Stopping || phase == Phase.Replacing
-                ? new Finding(phase, plan.reason(), plan.message(), false, false, false, found.error(),
+                ? new Finding(phase, plan.reason().name(), plan.message(), false, false, false, found.error(),
                         Optional.empty())
                 // What runs keeps running while it cannot be written.
-                : new Finding(phase == Phase.Pending && found.active() ? found.phase() : phase, plan.reason(),
+                : new Finding(phase == Phase.Pending && found.active() ? found.phase() : phase, plan.reason().name(),
                         plan.message(), found.active(),
                         found.ready(), false, plan.message(), Optional.empty()))
                 .orElse(found).status(figures, generation, previous, now);

@@ -10,6 +10,7 @@ import dev.highlander.resources.schema.Spans;
 import dev.highlander.workloads.guard.Switchover;
 import dev.highlander.workloads.internal.desired.Rendering;
 import dev.highlander.workloads.internal.plan.Plan;
+import dev.highlander.workloads.internal.reason.Reason;
 import dev.highlander.workloads.internal.snapshot.Snapshot;
 import dev.highlander.workloads.objects.Progress;
 import dev.highlander.workloads.report.Fault;
@@ -82,7 +83,7 @@ public final class ReplicaStatus {
     private static Finding scaledToZero(Progress progress, List<PodFacts> pods, boolean suspended) {
         boolean active = pods.stream().anyMatch(PodFacts::running);
         boolean stopped = progress.seen() && pods.stream().allMatch(PodFacts::ended);
-        return new Finding(stopped ? Phase.Suspended : Phase.Stopping, suspended ? "Suspended" : "NoReplicas",
+        return new Finding(stopped ? Phase.Suspended : Phase.Stopping, (suspended ? Reason.Suspended : Reason.NoReplicas).name(),
                 stopped ? "" : "its pods end", active,
                 active, stopped, "", Optional.empty());
     }
@@ -100,7 +101,7 @@ public final class ReplicaStatus {
         String count = ready + " of " + progress.wanted() + " pods are ready";
         String message = error.isEmpty() ? count : count + "; " + error;
         if (exceededTimeout.isPresent()) {
-            return new Finding(Phase.Stalled, "ReadinessTimeout",
+            return new Finding(Phase.Stalled, Reason.ReadinessTimeout.name(),
                     "not ready within " + Spans.format(exceededTimeout.get()) + ": " + message, active, false,
                     false, error.isEmpty() ? count : error, Optional.empty());
         }

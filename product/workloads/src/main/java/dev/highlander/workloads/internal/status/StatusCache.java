@@ -2,18 +2,18 @@ package dev.highlander.workloads.internal.status;
 
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.custom.Condition;
-import dev.highlander.resources.custom.GuardStatus;
 import dev.highlander.resources.custom.WorkloadResource;
 import dev.highlander.resources.custom.WorkloadStatus;
 import dev.highlander.workloads.WorkloadReport;
 import dev.highlander.workloads.internal.cache.WorkloadMemory;
 import dev.highlander.workloads.internal.desired.Rendering;
-import dev.highlander.workloads.internal.guard.GuardCoverage;
+import dev.highlander.workloads.internal.guard.status.GuardedStatus;
 import dev.highlander.workloads.internal.snapshot.Snapshot;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /** The last status of each workload, which for an entry of the config file is stored nowhere else. Thread-safe. */
 public final class StatusCache {
@@ -44,40 +44,21 @@ public final class StatusCache {
     /**
      * The report for the console: with the leader's status, or with the one that {@code derive} computes if none is known here.
      *
-     * @param watched stands in for a guard's status that is not known here
+     * @param guard completes the guard's part with what this controller knows first-hand
      */
     public WorkloadReport report(Snapshot snapshot, Supplier<WorkloadStatus> derive, Map<String, Object> kindDetails,
-            Supplier<GuardStatus> watched) {
+            UnaryOperator<WorkloadStatus> guard) {
         WorkloadStatus known = Optional.ofNullable(leading ? latest.get(snapshot.key()) : null)
                 .or(() -> snapshot.owner().flatMap(StatusCache::stored))
                 .orElseGet(() -> leading ? derive.get() : put(snapshot.key(), derive.get()));
-        WorkloadStatus status = leaderless && !leading ? UnknownStatus.of(known, snapshot.now()) : known;
+        WorkloadStatus status = guard.apply(leaderless && !leading ? UnknownStatus.of(known, snapshot.now()) : known);
         Map<String, Object> details = new LinkedHashMap<>(kindDetails);
         status.condition(Condition.HEALTHY).filter(_ -> !status.healthy())
                 .ifPresent(condition -> details.put("reason", condition.reason()));
-        boolean guarded = snapshot.rendering().flatMap(Rendering::guard).isPresent();
-        GuardStatus guard = guarded && status.guard().equals(GuardStatus.NONE) ? watched.get() : status.guard();
-        if (guarded || !guard.holder().isEmpty()) {
+        if (snapshot.rendering().flatMap(Rendering::guard).isPresent() || !status.guard().holder().isEmpty()) {
             details.put("guarded", true);
         }
-        if (!guard.equals(GuardStatus.NONE)) {
-            details.put("holder", guard.holder());
-            details.put("epoch", guard.epoch());
-            details.put("standbys", guard.standbys());
-            details.put("lastFailoverTime", guard.lastFailoverTime());
-            details.put("lastFailoverCause", guard.lastFailoverCause());
-            details.put("lastFailoverGapMillis", guard.lastFailoverGapMillis());
-        }
-        if (!guard.protection().isEmpty()) {
-            details.put("protection", guard.protection());
-            details.put("protectionMessage", guard.protectionMessage());
-            details.put("witnesses", guard.witnesses());
-        }
-        if (!guard.outdatedPods().isEmpty()) {
-            details.put("outdatedPods", guard.outdatedPods());
-            details.put("remedy", guard.remedy());
-        }
-        details.putAll(GuardCoverage.details(guard));
+        details.putAll(GuardedStatus.details(status));
         return new WorkloadReport(snapshot.key(), snapshot.desired().origin(), status, details);
     }
 

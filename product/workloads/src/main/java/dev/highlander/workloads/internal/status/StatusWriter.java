@@ -6,11 +6,16 @@ import dev.highlander.resources.custom.Condition;
 import dev.highlander.resources.custom.Phase;
 import dev.highlander.resources.custom.WorkloadResource;
 import dev.highlander.resources.custom.WorkloadStatus;
-import dev.highlander.workloads.internal.ControllerContext;
-import dev.highlander.workloads.internal.LeaderContext;
+import dev.highlander.workloads.WorkloadListener;
+import dev.highlander.workloads.internal.apply.LeaderApi;
+import dev.highlander.workloads.internal.apply.MetricsRecorder;
 import dev.highlander.workloads.internal.apply.StatusPatch;
-import dev.highlander.workloads.internal.guard.GuardCoverage;
-import dev.highlander.workloads.internal.plan.Plan;
+import dev.highlander.workloads.internal.cache.InformerCache;
+import dev.highlander.workloads.internal.guard.model.GuardReport;
+import dev.highlander.workloads.internal.guard.status.GuardCoverage;
+import dev.highlander.workloads.internal.guard.status.GuardedStatus;
+import dev.highlander.workloads.internal.reason.Cause;
+import dev.highlander.workloads.internal.reason.Reason;
 import dev.highlander.workloads.internal.snapshot.Snapshot;
 import dev.highlander.workloads.report.Figures;
 import dev.highlander.workloads.report.Finding;
@@ -21,40 +26,38 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Publishes statuses. It writes a custom resource only if its status has changed, and warns once of each new problem. */
-public record StatusWriter(LeaderContext leader) {
+public record StatusWriter(LeaderApi leader, InformerCache cache, StatusCache statuses, MetricsRecorder metrics, WorkloadListener listener) {
     private static final Map<Phase, String> ALARMS = Map.of(Phase.Failed, "restart-limit", Phase.Stalled,
             "readiness-timeout", Phase.Refused, "refused");
-    private static final Set<String> TRANSIENT = Set.of("Adopting", "Creating", "Restarting", "NotReady",
-            "WaitingForLease", Plan.RESTORING);
+    private static final Set<Cause> TRANSIENT = Set.of(Reason.Adopting, Reason.Creating, Reason.Restarting, Reason.NotReady, Reason.WaitingForLease, Reason.Restoring);
 
     public void write(Snapshot snapshot, WorkloadStatus derived) {
-        ControllerContext context = leader.controller();
         WorkloadStatus before = snapshot.previous();
-        WorkloadStatus guarded = context.guards.of(snapshot.key()).addTo(derived, snapshot);
-        GuardCoverage coverage = GuardCoverage.of(snapshot, guarded.guard().holder());
-        WorkloadStatus status = context.statuses.put(snapshot.key(), coverage.addTo(guarded, before, snapshot.now()));
+        GuardReport guard = snapshot.tracked().guard();
+        GuardCoverage coverage = GuardCoverage.of(snapshot, guard.status().holder());
+        WorkloadStatus status = statuses.put(snapshot.key(), new GuardedStatus(snapshot.key().kind(), snapshot.observed().pods(), guard, before, snapshot.now()).addTo(derived, coverage));
         List<String> warnings = coverage.warningsSince(before.guard());
         if (!warnings.isEmpty()) {
-            leader.events().warning(snapshot, "GuardLimited", String.join(". ", warnings));
+            leader.events().warning(snapshot, Reason.GuardLimited, String.join(". ", warnings));
         }
         if (status.active()) {
-            context.metrics.active(snapshot.key());
+            metrics.active(snapshot.key());
         }
         String alarm = ALARMS.get(status.phase());
         if (alarm == null) {
             problem(status).filter(now -> problem(before).filter(then -> then.reason().equals(now.reason())).isEmpty())
-                    .ifPresent(condition -> leader.events().warning(snapshot, condition.reason(), status.lastError()));
+                    .ifPresent(condition -> leader.events().warning(snapshot, Cause.named(condition.reason()), status.lastError()));
         } else if (status.phase() != before.phase()) {
-            context.listener.broke(snapshot.key(), alarm);
+            listener.broke(snapshot.key(), alarm);
             status.condition(status.phase() == Phase.Refused ? Condition.ACCEPTED : Condition.HEALTHY)
-                    .ifPresent(condition -> leader.events().warning(snapshot, condition.reason(), condition.message()));
+                    .ifPresent(condition -> leader.events().warning(snapshot, Cause.named(condition.reason()), condition.message()));
         }
         snapshot.resource().filter(_ -> snapshot.shadowedBy().isEmpty()).ifPresent(resource -> store(resource, status));
     }
 
     /** Writes the status of a workload of which nothing runs here. */
-    public void writeInactive(Snapshot snapshot, Phase phase, String reason, String message) {
-        write(snapshot, new Finding(phase, reason, message, false, false, false, "", Optional.empty())
+    public void writeInactive(Snapshot snapshot, Phase phase, Reason reason, String message) {
+        write(snapshot, new Finding(phase, reason.name(), message, false, false, false, "", Optional.empty())
                 .status(Figures.ofProcess("", snapshot.previous().restarts(), 0), snapshot.generation(),
                         snapshot.previous(), snapshot.now()));
     }
@@ -62,13 +65,13 @@ public record StatusWriter(LeaderContext leader) {
     /** Tells a custom resource that an entry of the config file is in force instead. Returns the resource as it is now. */
     public WorkloadResource writeShadowed(WorkloadResource resource, String position, Instant now) {
         WorkloadStatus before = StatusCache.stored(resource).orElse(WorkloadStatus.UNKNOWN);
-        WorkloadStatus status = Finding.refused(Plan.NAME_CLASH,
+        WorkloadStatus status = Finding.refused(Reason.NameClash.name(),
                 "the config file (" + position
                         + ") has a workload of this kind, namespace and name, and that one is followed; rename one of the two")
                 .status(Figures.ofProcess("", before.restarts(), before.failuresInRow()),
                         requireNonNullElse(resource.getMetadata().getGeneration(), 0L), before, now);
         if (!status.equals(before)) {
-            leader.events().events().warning(resource, Plan.NAME_CLASH, status.lastError());
+            leader.events().events().warning(resource, Reason.NameClash.name(), status.lastError());
         }
         return store(resource, status);
     }
@@ -78,7 +81,7 @@ public record StatusWriter(LeaderContext leader) {
             return resource;
         }
         WorkloadResource response = leader.api().patchStatus(resource, StatusPatch.of(status));
-        leader.controller().cache.written(response);
+        cache.written(response);
         return response;
     }
 
@@ -87,7 +90,7 @@ public record StatusWriter(LeaderContext leader) {
         return status.condition(Condition.HEALTHY)
                 .filter(condition -> !status.healthy() && !status.lastError().isEmpty()
                         && status.phase() != Phase.Stopping
-                        && status.phase() != Phase.Replacing && !TRANSIENT.contains(condition.reason())
+                        && status.phase() != Phase.Replacing && !TRANSIENT.contains(Cause.named(condition.reason()))
                         && (status.phase() != Phase.Pending || status.failuresInRow() == 0));
     }
 }

@@ -13,6 +13,7 @@ import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
 import java.util.stream.Stream;
 
 /**
@@ -25,11 +26,21 @@ public final class TimelineRecords {
     private final InformerCache cache;
     private final String tenant;
     private final String suffix;
+    private final CountDownLatch restored = new CountDownLatch(1);
 
     public TimelineRecords(InformerCache cache, String tenant) {
         this.cache = cache;
         this.tenant = tenant;
         this.suffix = "." + KubernetesFence.suffix(tenant);
+    }
+
+    /** The history in memory now continues the stored timelines, which must not be overwritten before. */
+    public void restored() {
+        restored.countDown();
+    }
+
+    void awaitRestored() throws InterruptedException {
+        restored.await();
     }
 
     /** Every stored timeline of the tenant. */

@@ -2,6 +2,7 @@ package dev.highlander.workloads.internal.timeline;
 
 import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.ownership.OwnershipLostException;
+import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.reconcile.Controller;
 import dev.highlander.reconcile.Outcome;
 import dev.highlander.reconcile.internal.Rejections;
@@ -10,14 +11,16 @@ import dev.highlander.resources.custom.RunHistory;
 import dev.highlander.resources.custom.WorkloadRecord;
 import dev.highlander.workloads.Authority;
 import dev.highlander.workloads.guard.LeaseWatch;
-import dev.highlander.workloads.internal.ControllerContext;
-import dev.highlander.workloads.internal.LeaderContext;
+import dev.highlander.workloads.history.HolderHistory;
 import dev.highlander.workloads.internal.apply.ApiErrors;
 import dev.highlander.workloads.internal.apply.ApiWriter;
 import dev.highlander.workloads.internal.apply.StaleEpochException;
+import dev.highlander.workloads.internal.cache.InformerCache;
 import dev.highlander.workloads.internal.cache.PendingWrites;
 import dev.highlander.workloads.internal.cache.WorkloadMemory;
+import dev.highlander.workloads.internal.desired.DesiredStates;
 import dev.highlander.workloads.internal.injected.InjectedWorkload;
+import dev.highlander.workloads.internal.injected.InjectedWorkloads;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.OwnerReferenceBuilder;
@@ -45,7 +48,12 @@ public final class TimelineWriter implements LeaseWatch.Listener, AutoCloseable 
     private static final Duration SYNC_TIMEOUT = Duration.ofMinutes(1);
     private static final Duration RETRY = Duration.ofSeconds(1);
 
-    private final ControllerContext context;
+    private final LeaseWatch leases;
+    private final HolderHistory holders;
+    private final TimelineRecords timelines;
+    private final InjectedWorkloads injected;
+    private final DesiredStates desired;
+    private final TimeSource time;
     private final ApiWriter api;
     private final Authority authority;
     private final WorkloadMemory memory = new WorkloadMemory();
@@ -58,20 +66,25 @@ public final class TimelineWriter implements LeaseWatch.Listener, AutoCloseable 
     private final Thread starter;
 
     /** Does nothing before {@link #start}. */
-    public TimelineWriter(LeaderContext leader, Authority authority) {
-        this.context = leader.controller();
-        this.api = leader.api();
+    public TimelineWriter(ApiWriter api, Authority authority, InformerCache cache, LeaseWatch leases, HolderHistory holders, TimelineRecords timelines, InjectedWorkloads injected, DesiredStates desired, TimeSource time) {
+        this.leases = leases;
+        this.holders = holders;
+        this.timelines = timelines;
+        this.injected = injected;
+        this.desired = desired;
+        this.time = time;
+        this.api = api;
         this.authority = authority;
-        this.pending = new PendingWrites(context.cache, memory);
+        this.pending = new PendingWrites(cache, memory);
         this.queue = Controller.named("timelines").<WorkloadKey>reconciler(this::reconcile).workers(1)
-                .time(context.time).build();
+                .time(time).build();
         this.enqueue = queue::enqueue;
         this.starter = Thread.ofVirtual().name("timelines-start").unstarted(this::startWorker);
     }
 
     public void start() {
-        context.leases.subscribe(this);
-        context.injected.subscribe(enqueue);
+        leases.subscribe(this);
+        injected.subscribe(enqueue);
         starter.start();
     }
 
@@ -83,28 +96,28 @@ public final class TimelineWriter implements LeaseWatch.Listener, AutoCloseable 
     @Override
     public void changed(String lease, Optional<LeaseRecord> record, boolean renewal) {
         if (!renewal) {
-            context.holders.workloadOf(lease).ifPresent(enqueue);
+            holders.workloadOf(lease).ifPresent(enqueue);
         }
     }
 
     @Override
     public void close() {
         starter.interrupt();
-        context.injected.unsubscribe(enqueue);
-        context.leases.unsubscribe(this);
+        injected.unsubscribe(enqueue);
+        leases.unsubscribe(this);
         queue.close();
     }
 
     private void startWorker() {
         try {
-            context.timelinesRestored.await();
+            timelines.awaitRestored();
             // Until then, an injected workload would look removed.
-            while (!context.injected.awaitSync(SYNC_TIMEOUT)) {
+            while (!injected.awaitSync(SYNC_TIMEOUT)) {
                 log.debug("waiting for the cache of injected workloads");
             }
             queue.start();
             // A declared workload is enqueued after its first reconciliation, which is more urgent.
-            Stream.concat(context.injected.keys(), context.timelines.all().keySet().stream()).forEach(enqueue);
+            Stream.concat(injected.keys(), timelines.all().keySet().stream()).forEach(enqueue);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt(); // the term ended before it began
         } catch (IllegalStateException e) {
@@ -114,35 +127,35 @@ public final class TimelineWriter implements LeaseWatch.Listener, AutoCloseable 
 
     private Outcome reconcile(WorkloadKey key) {
         Optional<WorkloadRecord> stored = pending
-                .overlay(key, WorkloadRecord.class, () -> context.timelines.get(key).stream().toList()).stream()
+                .overlay(key, WorkloadRecord.class, () -> timelines.get(key).stream().toList()).stream()
                 .findFirst();
-        Optional<HasMetadata> injected = context.injected.get(key).flatMap(InjectedWorkload::object);
-        if (injected.isEmpty() && !context.desired.isDeclared(key)) {
+        Optional<HasMetadata> object = injected.get(key).flatMap(InjectedWorkload::object);
+        if (object.isEmpty() && !desired.isDeclared(key)) {
             memory.forget(key);
             // A record without an owner is of a config file, whose workload may only be evacuated, or unknown to this controller.
             return stored
-                    .filter(record -> context.desired.removed(key)
+                    .filter(record -> desired.removed(key)
                             || !record.getMetadata().getOwnerReferences().isEmpty())
                     .map(record -> attempt(key, () -> api.delete(record))).orElse(Outcome.done());
         }
-        Optional<RunHistory> timeline = context.holders.toStore(key)
+        Optional<RunHistory> timeline = holders.toStore(key)
                 .filter(next -> Stream
                         .concat(stored.map(TimelineRecords::content).stream(), Stream.ofNullable(attempted.get(key)))
                         .noneMatch(known -> boundaries(known).equals(boundaries(next))));
         if (timeline.isEmpty()) {
             return Outcome.done();
         }
-        WriteLimit limit = limits.computeIfAbsent(key, _ -> new WriteLimit(context.time.nanos()));
-        Duration delay = limit.delay(context.time.nanos());
+        WriteLimit limit = limits.computeIfAbsent(key, _ -> new WriteLimit(time.nanos()));
+        Duration delay = limit.delay(time.nanos());
         if (delay.isPositive()) {
             return Outcome.again(delay);
         }
-        WorkloadRecord next = context.timelines.of(key, timeline.get());
+        WorkloadRecord next = timelines.of(key, timeline.get());
         next.getMetadata().setOwnerReferences(
-                injected.or(() -> context.desired.resource(key).filter(_ -> context.desired.entry(key).isEmpty()))
+                object.or(() -> desired.resource(key).filter(_ -> desired.entry(key).isEmpty()))
                         .map(TimelineWriter::reference).stream().toList());
         return attempt(key, () -> {
-            limit.written(context.time.nanos());
+            limit.written(time.nanos());
             attempted.put(key, timeline.get());
             write(key, stored, next);
         });

@@ -6,13 +6,13 @@ import static dev.highlander.workloads.GuardedPods.running;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.guard.internal.pod.GuardedContainer;
-import dev.highlander.guard.lease.LeaseRecord;
-import dev.highlander.guard.lease.LeaseRecord.Field;
 import dev.highlander.workloads.GuardedPods;
 import dev.highlander.workloads.guard.GuardedPod;
 import dev.highlander.workloads.guard.Switchover;
 import dev.highlander.workloads.guard.internal.StandbyPlacement;
 import dev.highlander.workloads.guard.internal.UnguardedWriters;
+import dev.highlander.workloads.internal.guard.model.VolumeView;
+import dev.highlander.workloads.internal.guard.status.GuardCoverage;
 import dev.highlander.workloads.report.PodFacts;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
@@ -67,19 +67,9 @@ class WholePodRulesTest {
 
     @Test
     void noVolumeIsDetachedForAPodWithAnUnguardedWriter() {
-        assertThat(VolumeDetacher.mayGetVolumes(GuardedPods.of("a", "node", WRITER))).isFalse();
-        assertThat(VolumeDetacher.mayGetVolumes(GuardedPods.of("a", "node", WRITER, "sync"))).isTrue();
-        assertThat(VolumeDetacher.mayGetVolumes(GuardedPods.of("a", "node", GUARDED))).isTrue();
-    }
-
-    @Test
-    void aHolderWithAnUnguardedWriterHandsOverOnlyToAStandby() {
-        Pod holder = running(GuardedPods.of("a", "node-1", WRITER));
-        Pod standby = running(GuardedPods.of("b", "node-2", WRITER));
-        LeaseRecord lease = LeaseRecord.fresh().with(Field.HOLDER, "a").with(Field.POD_UID, "a");
-        assertThat(GuardSupervisor.canFailOver(holder, lease, List.of(holder))).isFalse();
-        assertThat(GuardSupervisor.canFailOver(holder, lease, List.of(holder, standby))).isTrue();
-        assertThat(GuardSupervisor.canFailOver(standby, lease, List.of(holder, standby))).isFalse();
+        assertThat(VolumeView.mayBeAwaitedBy(GuardedPods.of("a", "node", WRITER))).isFalse();
+        assertThat(VolumeView.mayBeAwaitedBy(GuardedPods.of("a", "node", WRITER, "sync"))).isTrue();
+        assertThat(VolumeView.mayBeAwaitedBy(GuardedPods.of("a", "node", GUARDED))).isTrue();
     }
 
     @ParameterizedTest

@@ -7,10 +7,12 @@ import dev.highlander.guard.lease.LeaseRecord.Field;
 import dev.highlander.resources.custom.Condition;
 import dev.highlander.resources.custom.WorkloadStatus;
 import dev.highlander.workloads.GuardedPods;
+import dev.highlander.workloads.internal.guard.model.LeaseView;
 import dev.highlander.workloads.render.PodTemplates;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.DeploymentBuilder;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -48,7 +50,7 @@ class InjectedWorkloadTest {
         Deployment web = new DeploymentBuilder().withNewMetadata().withName("web").withNamespace("default")
                 .endMetadata().withNewSpec().withTemplate(PodTemplates.of(POD).orElseThrow()).endSpec().build();
         WorkloadStatus status = new InjectedWorkload(InjectedWorkload.keyOf(web).orElseThrow(), Optional.of(web),
-                List.of(pod), Optional.of(lease), true, Optional.empty()).report(WorkloadStatus.UNKNOWN, Instant.EPOCH)
+                List.of(pod), Optional.empty()).report(Optional.of(LeaseView.of(lease, Duration.ofMinutes(1), false)), Instant.EPOCH)
                 .status();
         return status.phase() + " " + status.condition(Condition.HEALTHY).orElseThrow().reason()
                 + (status.active() ? " active" : "");

@@ -1,0 +1,76 @@
+package dev.highlander.workloads.internal;
+
+import dev.highlander.resources.WorkloadKey;
+import dev.highlander.resources.custom.Phase;
+import dev.highlander.resources.custom.WorkloadResource;
+import dev.highlander.workloads.internal.apply.ApiWriter;
+import dev.highlander.workloads.internal.apply.ExitRecorder;
+import dev.highlander.workloads.internal.apply.RecordStore;
+import dev.highlander.workloads.internal.cache.InformerCache;
+import dev.highlander.workloads.internal.desired.DesiredStates;
+import dev.highlander.workloads.internal.plan.Plan;
+import dev.highlander.workloads.internal.plan.Removal;
+import dev.highlander.workloads.internal.reason.Reason;
+import dev.highlander.workloads.internal.snapshot.Snapshot;
+import dev.highlander.workloads.internal.status.StatusWriter;
+import dev.highlander.workloads.render.Marks;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Keeps a declared workload's custom resource and its record in step with the leader's epoch, its pods and its removal. */
+record Bookkeeper(ApiWriter api, InformerCache cache, DesiredStates desired, RecordStore records, ExitRecorder exits,
+        StatusWriter status) {
+    private static final Logger log = LoggerFactory.getLogger(Bookkeeper.class);
+
+    /** Writes our epoch on the custom resource, and the finalizer unless it is refused or shadowed. */
+    Snapshot claim(Snapshot snapshot, Plan plan) {
+        WorkloadResource resource = snapshot.resource().orElse(null);
+        if (resource == null) {
+            return snapshot;
+        }
+        snapshot.owner().ifPresent(api::checkEpoch);
+        boolean finalizer = snapshot.shadowedBy().isEmpty()
+                && (resource.hasFinalizer(Marks.FINALIZER)
+                        || (snapshot.owner().isPresent() && !plan.is(Phase.Refused)));
+        if (finalizer != resource.hasFinalizer(Marks.FINALIZER) || snapshot.scope().hasOlderEpoch(resource)
+                || Restores.isRestored(snapshot)) {
+            resource = api.claim(resource, finalizer);
+            cache.written(resource);
+        }
+        return snapshot.with(snapshot.shadowedBy().isEmpty()
+                ? resource
+                : status.writeShadowed(resource, snapshot.shadowedBy().get(), snapshot.now()));
+    }
+
+    /** What a pod shows is stored before anything is done that could remove the pod. */
+    Plan saveRecord(Snapshot snapshot, Plan plan) {
+        WorkloadKey key = snapshot.key();
+        if (!desired.removed(key)) {
+            records.save(api, key, snapshot.record(),
+                    exits.withLastExit(snapshot.observed().pods(), snapshot.history()));
+        } else if (records.record(key).filter(record -> Removal.mayPrecedeItsWorkload(snapshot, record))
+                .isPresent()) {
+            records.fence(api, key);
+            return plan.requeue(Plan.RESYNC);
+        } else if (plan.gone()) {
+            records.delete(api, key);
+        }
+        return plan;
+    }
+
+    /** Nothing of the workload is left. A custom resource that stays gets its last status. */
+    void release(Snapshot snapshot) {
+        WorkloadKey key = snapshot.key();
+        WorkloadResource resource = snapshot.resource().orElse(null);
+        if (resource != null && !resource.isMarkedForDeletion()) {
+            status.writeInactive(snapshot, Phase.Pending, Reason.InactiveCluster,
+                    "the workloads of this tenant run in another cluster");
+        } else if (resource != null && resource.hasFinalizer(Marks.FINALIZER)) {
+            WorkloadResource released = api.claim(resource, false);
+            log.info("workload removed workload=\"{}\"", key);
+            if (resource.getFinalizers().size() > 1) {
+                status.writeInactive(snapshot.with(released), Phase.Stopping, Reason.Gone, "another finalizer holds it");
+            }
+        }
+    }
+}

@@ -1,0 +1,44 @@
+package dev.highlander.workloads.internal;
+
+import dev.highlander.resources.WorkloadKey;
+import dev.highlander.resources.custom.GuardStatus;
+import dev.highlander.resources.custom.WorkloadStatus;
+import dev.highlander.workloads.WorkloadReport;
+import dev.highlander.workloads.internal.desired.Rendering;
+import dev.highlander.workloads.internal.guard.model.GuardSnapshot;
+import dev.highlander.workloads.internal.guard.observe.WatchedLeases;
+import dev.highlander.workloads.internal.guard.status.GuardCoverage;
+import dev.highlander.workloads.internal.guard.status.GuardReports;
+import dev.highlander.workloads.internal.guard.status.GuardedStatus;
+import dev.highlander.workloads.internal.observe.SnapshotReader;
+import dev.highlander.workloads.internal.plan.KindStrategy;
+import dev.highlander.workloads.internal.plan.Plan;
+import dev.highlander.workloads.internal.plan.Planner;
+import dev.highlander.workloads.internal.snapshot.Snapshot;
+import dev.highlander.workloads.internal.status.StatusCache;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/** Reports declared workloads to the console, from memory, on the leader and on standbys. Thread-safe. */
+public record WorkloadReports(SnapshotReader snapshots, StatusCache statuses, WatchedLeases leases) {
+    /** Runs the pipeline without its apply stage. */
+    public WorkloadReport of(WorkloadKey key) {
+        Snapshot snapshot = snapshots.readOrBare(key, OptionalLong.empty());
+        KindStrategy strategy = KindStrategies.of(key);
+        Plan plan = Planner.plan(snapshot, strategy);
+        return statuses.report(snapshot, () -> strategy.status(snapshot, plan, Optional.empty()),
+                strategy.details(snapshot, plan), status -> withGuard(snapshot, status));
+    }
+
+    /** A standby has no other status of the guard than the watch's for an entry of the config file, whose status is not stored. */
+    private WorkloadStatus withGuard(Snapshot snapshot, WorkloadStatus status) {
+        GuardSnapshot watched = leases.read(snapshots.guardTarget(snapshot.key()), snapshot.now());
+        GuardStatus guard = status.guard();
+        if (guard.equals(GuardStatus.NONE) && snapshot.rendering().flatMap(Rendering::guard).isPresent()) {
+            GuardStatus seen = GuardReports.of(watched).status();
+            guard = GuardCoverage.of(snapshot, seen.holder()).addTo(seen);
+        }
+        return new GuardedStatus(snapshot.key().kind(), snapshot.observed().pods(), snapshot.tracked().guard(), status,
+                snapshot.now()).withPause(status.with(GuardReports.withVouching(guard, watched)));
+    }
+}

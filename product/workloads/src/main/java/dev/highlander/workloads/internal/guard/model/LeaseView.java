@@ -1,0 +1,163 @@
+package dev.highlander.workloads.internal.guard.model;
+
+import dev.highlander.guard.internal.witness.Takeover.Obstacle;
+import dev.highlander.guard.internal.witness.WitnessedLease;
+import dev.highlander.guard.lease.LeaseRecord;
+import dev.highlander.guard.lease.LeaseRecord.Field;
+import dev.highlander.resources.WorkloadKind;
+import dev.highlander.workloads.internal.desired.Pause;
+import io.fabric8.kubernetes.api.model.Pod;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A guard's Lease, and what has been observed of its holder.
+ *
+ * @param record if the Lease is {@link State#MISSING}, the placeholder to create
+ * @param obstacle why it is {@link State#AWAITING_WITNESSES}
+ */
+public record LeaseView(State state, LeaseRecord record, Obstacle obstacle) {
+    private static final String TENANT_PAUSE = "tenant";
+    private static final String WORKLOAD_PAUSE = "workload";
+
+    /** In the order in which a lost holder's Lease passes through them. */
+    public enum State {
+        MISSING,
+        /** It was renewed lately. A placeholder has no holder. */
+        HELD,
+        /** Several renewals are missing, so its program does not count as running. */
+        SILENT,
+        /** It is not renewed, and a witness keeps its holder running. */
+        VOUCHED,
+        /** It has been unchanged for its duration, and no witness clears it. */
+        AWAITING_WITNESSES,
+        /** Its holder has stopped for certain, and it may be freed. */
+        EXPIRED,
+        FREE
+    }
+
+    /** The pod that the Lease names. Both times are by that pod's clock. */
+    public record Holder(String pod, String uid, String node, Instant acquired, Instant renewed) {}
+
+    /** The last pod whose lease expired, and when that was noticed. */
+    public record Loss(String uid, String node, Instant at) {}
+
+    /**
+     * How the present holder got the lease.
+     *
+     * @param time as the Lease has it
+     * @param from empty if the Lease does not say
+     */
+    public record Handover(FailoverCause cause, String time, String from, String to, Duration gap) {
+        /** The next run of a cron job is no failover, nor is a restart in the same pod after a crash. */
+        public boolean isFailover(WorkloadKind kind) {
+            return switch (cause) {
+                case RELEASED -> kind != WorkloadKind.CRON_JOB;
+                case CRASHED -> kind != WorkloadKind.CRON_JOB && !to.equals(from);
+                case SWITCHOVER, RENEWAL_FAILED, EXPIRED, VANISHED, UNKNOWN -> true;
+            };
+        }
+    }
+
+    /**
+     * The view of somebody who asks no witness for a clearance.
+     *
+     * @param left how much of its duration remains if it is not renewed
+     */
+    public static LeaseView of(LeaseRecord record, Duration left, boolean vouched) {
+        State state = record.isFree()
+                ? State.FREE
+                : vouched
+                        ? State.VOUCHED
+                        : left.compareTo(durationOf(record).dividedBy(3)) <= 0 ? State.SILENT : State.HELD;
+        return new LeaseView(state, record, Obstacle.NONE);
+    }
+
+    /** The view after a single read, which has to trust the holder's clock. */
+    public static LeaseView at(LeaseRecord record, Instant now) {
+        return of(record, Duration.between(now, record.time(Field.RENEWED).plus(durationOf(record))), false);
+    }
+
+    /** A Lease's duration without the tolerance that its witnesses add. */
+    public static Duration durationOf(LeaseRecord record) {
+        return new WitnessedLease(record).shortened().duration();
+    }
+
+    /** The holder that the Lease names, whether it still runs or not. */
+    public Optional<Holder> holder() {
+        return Optional.of(record.get(Field.HOLDER)).filter(pod -> !pod.isEmpty())
+                .map(pod -> new Holder(pod, record.get(Field.POD_UID), record.get(Field.NODE),
+                        record.time(Field.ACQUIRED), record.time(Field.RENEWED)));
+    }
+
+    /** The holder, if it renews or a witness vouches for it. */
+    public Optional<Holder> liveHolder() {
+        return holder().filter(_ -> state == State.HELD || state == State.VOUCHED);
+    }
+
+    public boolean isHeldBy(Pod pod) {
+        return record.get(Field.POD_UID).equals(pod.getMetadata().getUid());
+    }
+
+    public Optional<Loss> loss() {
+        return Optional.of(new Loss(record.get(Field.LOST_POD_UID), record.get(Field.LOST_NODE), record.time(Field.LOST_AT)))
+                .filter(loss -> !loss.uid.isEmpty() || !loss.node.isEmpty());
+    }
+
+    /** Empty without a holder, and for a lease's first grant. */
+    public Optional<Handover> handover() {
+        return holder().filter(_ -> !record.get(Field.CAUSE).isEmpty())
+                .map(holder -> new Handover(FailoverCause.of(record.get(Field.CAUSE)), record.get(Field.ACQUIRED),
+                        record.get(Field.PREVIOUS_HOLDER), holder.pod, Duration.ofMillis(record.number(Field.GAP_MILLIS))));
+    }
+
+    public Optional<GuardReport.Completion> completion() {
+        return Optional.of(record.get(Field.COMPLETED)).filter(work -> !work.isEmpty())
+                .map(work -> new GuardReport.Completion(work, record.get(Field.PREVIOUS_HOLDER)));
+    }
+
+    /** The boot id of the holder's node when it got the lease; empty if its agent writes none. */
+    public Optional<String> bootId() {
+        String prefix = record.get(Field.CLAIM) + ",";
+        return Optional.of(record.get(Field.BOOT_ID)).filter(text -> text.startsWith(prefix))
+                .map(text -> text.substring(prefix.length())).filter(id -> !id.isEmpty());
+    }
+
+    public boolean isAskedToHandOver() {
+        return !record.get(Field.SWITCHOVER).isEmpty();
+    }
+
+    /** Whether an operator has declared the last holder gone. */
+    public boolean isForced() {
+        return witnessed().isForced();
+    }
+
+    /** Whether somebody other than the leader has paused the workload on its Lease, as the CLI does without a controller. */
+    public boolean isPausedDirectly() {
+        return !List.of("", TENANT_PAUSE, WORKLOAD_PAUSE).contains(record.get(Field.PAUSED));
+    }
+
+    public WitnessedLease witnessed() {
+        return new WitnessedLease(record);
+    }
+
+    /** The record that tells the agents of a stored pause, or of its end; empty if this one does. */
+    public Optional<LeaseRecord> showing(Optional<Pause> pause) {
+        String value = pause.map(it -> it.tenant() ? TENANT_PAUSE : WORKLOAD_PAUSE).orElse("");
+        return isPausedDirectly() || value.equals(record.get(Field.PAUSED))
+                ? Optional.empty()
+                : Optional.of(record.with(Field.PAUSED, value));
+    }
+
+    /** The record that asks the holder to hand over to any pod. */
+    public LeaseRecord askedToHandOver() {
+        return record.with(Field.SWITCHOVER, LeaseRecord.ANYBODY);
+    }
+
+    /** The record that frees the lease of a holder that has stopped. */
+    public LeaseRecord expired(Instant now) {
+        return witnessed().shortened().expired(now);
+    }
+}

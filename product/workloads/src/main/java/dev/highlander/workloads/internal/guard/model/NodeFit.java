@@ -1,0 +1,91 @@
+package dev.highlander.workloads.internal.guard.model;
+
+import static java.util.Objects.requireNonNullElse;
+
+import dev.highlander.workloads.report.PodFacts;
+import io.fabric8.kubernetes.api.model.Affinity;
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.NodeSelector;
+import io.fabric8.kubernetes.api.model.NodeSelectorRequirement;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.Quantity;
+import io.fabric8.kubernetes.api.model.Taint;
+import java.math.BigDecimal;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The scheduler's filters that can be told from a pod and a node. Affinity between pods, topology spread and host ports are left out. */
+public final class NodeFit {
+    private static final List<String> RESOURCES = List.of("cpu", "memory", "pods");
+
+    private NodeFit() {}
+
+    /** Whether a ready node accepts a pod like this one, if it has room. */
+    public static boolean accepts(NodeView view, Pod pod) {
+        Node node = view.node().filter(_ -> view.isReady()).orElse(null);
+        if (node == null || (node.getSpec() != null && Boolean.TRUE.equals(node.getSpec().getUnschedulable()))) {
+            return false;
+        }
+        PodSpec spec = pod.getSpec();
+        return node.getMetadata().getLabels().entrySet().containsAll(spec.getNodeSelector().entrySet())
+                && view.taints().stream().allMatch(taint -> "PreferNoSchedule".equals(taint.getEffect()) || tolerates(pod, taint))
+                && matches(node, Optional.ofNullable(spec.getAffinity()).map(Affinity::getNodeAffinity)
+                        .map(affinity -> affinity.getRequiredDuringSchedulingIgnoredDuringExecution()));
+    }
+
+    /** Whether a node's pods leave room for one like this; false if they were not read. */
+    public static boolean hasRoom(NodeView view, Pod pod) {
+        Map<String, Quantity> allocatable = view.node().map(Node::getStatus).map(status -> status.getAllocatable())
+                .orElse(Map.of());
+        return view.pods().filter(bound -> RESOURCES.stream().filter(allocatable::containsKey)
+                .allMatch(resource -> Stream.concat(Stream.of(pod), bound.stream().filter(other -> !new PodFacts(other).ended()))
+                        .map(each -> PodUsage.of(each, resource)).reduce(BigDecimal.ZERO, BigDecimal::add)
+                        .compareTo(allocatable.get(resource).getNumericalAmount()) <= 0))
+                .isPresent();
+    }
+
+    /** Whether a volume's node affinity allows a node. */
+    public static boolean reaches(NodeView view, VolumeView volume) {
+        return view.node().filter(node -> matches(node, volume.volume().map(found -> found.getSpec().getNodeAffinity())
+                .map(affinity -> affinity.getRequired()))).isPresent();
+    }
+
+    public static boolean tolerates(Pod pod, Taint taint) {
+        return pod.getSpec().getTolerations().stream().anyMatch(toleration -> isEmptyOr(toleration.getEffect(), taint.getEffect())
+                && isEmptyOr(toleration.getKey(), taint.getKey()) && ("Exists".equals(toleration.getOperator())
+                        || requireNonNullElse(toleration.getValue(), "").equals(requireNonNullElse(taint.getValue(), ""))));
+    }
+
+    private static boolean isEmptyOr(@Nullable String text, String expected) {
+        return text == null || text.isEmpty() || text.equals(expected);
+    }
+
+    private static boolean matches(Node node, Optional<NodeSelector> selector) {
+        return selector.map(required -> required.getNodeSelectorTerms().stream()
+                .anyMatch(term -> term.getMatchExpressions().stream()
+                        .allMatch(rule -> matches(rule, node.getMetadata().getLabels().get(rule.getKey())))
+                        && term.getMatchFields().stream().allMatch(rule -> matches(rule, node.getMetadata().getName()))))
+                .orElse(true);
+    }
+
+    private static boolean matches(NodeSelectorRequirement rule, @Nullable String value) {
+        return switch (rule.getOperator()) {
+            case "In" -> value != null && rule.getValues().contains(value);
+            case "NotIn" -> value == null || !rule.getValues().contains(value);
+            case "Exists" -> value != null;
+            case "DoesNotExist" -> value == null;
+            case "Gt" -> value != null && isBelow(rule.getValues().getFirst(), value);
+            case "Lt" -> value != null && isBelow(value, rule.getValues().getFirst());
+            default -> false;
+        };
+    }
+
+    private static boolean isBelow(String one, String other) {
+        return Stream.of(one, other).allMatch(text -> text.matches("-?[0-9]{1,18}"))
+                && Long.parseLong(one) < Long.parseLong(other);
+    }
+}

@@ -1,0 +1,139 @@
+package dev.highlander.workloads.internal.guard.observe;
+
+import dev.highlander.guard.agent.PodLayout;
+import dev.highlander.guard.internal.witness.Marker;
+import dev.highlander.guard.internal.witness.Network;
+import dev.highlander.guard.internal.witness.Takeover;
+import dev.highlander.guard.internal.witness.Takeover.Obstacle;
+import dev.highlander.guard.lease.LeaseObject;
+import dev.highlander.guard.lease.LeaseObserver;
+import dev.highlander.guard.lease.LeaseRecord;
+import dev.highlander.ownership.time.TimeSource;
+import dev.highlander.workloads.guard.ClientApi;
+import dev.highlander.workloads.guard.LeaseWatch;
+import dev.highlander.workloads.internal.guard.model.LeaseView;
+import dev.highlander.workloads.internal.guard.model.LeaseView.State;
+import dev.highlander.workloads.internal.guard.model.NodeFit;
+import dev.highlander.workloads.internal.guard.model.NodeView;
+import dev.highlander.workloads.internal.guard.model.Nodes;
+import dev.highlander.workloads.report.Timestamps;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.Taint;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * Follows one Lease as a taker does, for one term. Not thread-safe.
+ *
+ * <p>A Lease whose renewals arrive by the watch costs no request. One that has been quiet for half its duration is polled, so nothing depends on the watch.
+ * An outage of the API server is no node loss: the holder gets a whole lease to renew after it, and kubelets two minutes to report.
+ */
+final class LeaseFollower {
+    /** For how long after an outage a silent node may only be late: Kubernetes' own clients back off for up to a minute. */
+    static final Duration RECOVERY = Duration.ofMinutes(2);
+    private static final int POLLS_PER_LEASE = 15;
+    private static final Duration LONGEST_POLL = Duration.ofSeconds(2);
+
+    private final String qualifiedName;
+    private final LeaseObject object;
+    private final Marker marker;
+    private final WatchedLeases watch;
+    private final TimeSource time;
+    private final LeaseObserver observer;
+    private final Takeover takeover;
+    private long recoveredAt;
+    private OptionalLong failingSince = OptionalLong.empty();
+    private Optional<OutOfService> outOfService = Optional.empty();
+
+    /** A view, and when to take the next. */
+    record Reading(LeaseView view, Duration pollAfter) {}
+
+    /** Kept when the Node is deleted, which is what usually follows. */
+    private record OutOfService(LeaseView.Holder holder, long since) {}
+
+    /** A term may have begun because the API server was away, so {@code termStart} counts as the end of an outage. */
+    LeaseFollower(String namespace, String name, ClusterReads reads, WatchedLeases watch, Network network, long termStart,
+            TimeSource time) {
+        this.qualifiedName = namespace + "/" + name;
+        this.object = reads.lease(namespace, name);
+        this.marker = new Marker(reads.lease(namespace, PodLayout.markerName(name)));
+        this.watch = watch;
+        this.time = time;
+        this.observer = new LeaseObserver(time);
+        this.takeover = new Takeover(qualifiedName, network, time);
+        this.recoveredAt = termStart;
+    }
+
+    /** Reads the Lease. If it has been unchanged for its duration, this asks its witnesses for a clearance. */
+    Reading read(Duration duration, Instant now) {
+        long began = time.nanos();
+        try {
+            return follow(duration, now);
+        } catch (IOException e) {
+            failingSince = OptionalLong.of(failingSince.orElse(began));
+            throw ClientApi.unchecked(qualifiedName, e);
+        }
+    }
+
+    boolean isRecovering() {
+        return time.since(recoveredAt).compareTo(RECOVERY) < 0;
+    }
+
+    /** For how long the node of a holder that has not renewed since has been known to be out of service, by a taint that is newer than its claim. */
+    Duration outOfServiceFor(LeaseView view, List<Pod> pods, Nodes nodes) {
+        outOfService = outOfService.filter(known -> view.holder().equals(Optional.of(known.holder))
+                && nodes.named(known.holder.node()).filter(node -> node.node().isPresent() && node.outOfService().isEmpty())
+                        .isEmpty())
+                .or(() -> view.holder().filter(holder -> nodes.named(holder.node()).flatMap(NodeView::outOfService)
+                        .filter(taint -> isNewer(taint, holder, pods)).isPresent())
+                        .map(holder -> new OutOfService(holder, time.nanos())));
+        return outOfService.map(known -> time.since(known.since)).orElse(Duration.ZERO);
+    }
+
+    /** {@code kubectl taint} writes no time. But a taint that evicts the pod cannot have been there when it got the lease. */
+    private static boolean isNewer(Taint taint, LeaseView.Holder holder, List<Pod> pods) {
+        return Timestamps.parse(taint.getTimeAdded()).map(added -> added.isAfter(holder.acquired())).orElseGet(
+                () -> "NoExecute".equals(taint.getEffect()) && pods.stream().noneMatch(pod -> NodeFit.tolerates(pod, taint)));
+    }
+
+    private Reading follow(Duration duration, Instant now) throws IOException {
+        Duration trusted = duration.dividedBy(2);
+        // A lower epoch than before means that the watch is behind a direct read.
+        Optional<LeaseWatch.Seen> watched = watch.latest(qualifiedName).filter(
+                seen -> time.since(seen.at()).compareTo(trusted) < 0 && seen.record().epoch() >= observer.highestEpoch());
+        Duration poll = watched.map(seen -> trusted.minus(time.since(seen.at())))
+                .orElseGet(() -> shorter(duration.dividedBy(POLLS_PER_LEASE), LONGEST_POLL));
+        Optional<LeaseRecord> found = watched.isPresent() ? watched.map(LeaseWatch.Seen::record) : object.read();
+        // The holder could not renew either. Its run may have completed meanwhile, which only its agent and its kubelet know.
+        if (failingSince.isPresent() && time.since(failingSince.getAsLong()).compareTo(duration.dividedBy(3)) >= 0) {
+            observer.restart();
+            recoveredAt = time.nanos();
+        }
+        failingSince = OptionalLong.empty();
+        if (found.isEmpty()) {
+            return new Reading(new LeaseView(State.MISSING,
+                    takeover.placeholder(observer.placeholder(duration, now), marker), Obstacle.NONE), poll);
+        }
+        LeaseRecord record = found.get();
+        LeaseRecord shortened = takeover.observe(record);
+        Duration left = watched.isPresent()
+                ? observer.observe(shortened, duration, watched.get().at())
+                : observer.observe(shortened, duration);
+        if (left.isZero() && !record.isFree() && takeover.remaining(record, marker, duration).isZero()) {
+            return new Reading(new LeaseView(State.EXPIRED, record, Obstacle.NONE), poll);
+        }
+        Obstacle obstacle = takeover.obstacle();
+        boolean vouched = obstacle == Obstacle.VOUCHED || watch.isVouching(qualifiedName);
+        return new Reading(vouched || obstacle == Obstacle.NONE || record.isFree()
+                ? LeaseView.of(record, left, vouched)
+                : new LeaseView(State.AWAITING_WITNESSES, record, obstacle), left.isPositive() ? shorter(left, poll) : poll);
+    }
+
+    private static Duration shorter(Duration one, Duration other) {
+        return one.compareTo(other) < 0 ? one : other;
+    }
+}

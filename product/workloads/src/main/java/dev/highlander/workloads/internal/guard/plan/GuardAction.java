@@ -1,0 +1,54 @@
+package dev.highlander.workloads.internal.guard.plan;
+
+import dev.highlander.guard.internal.rollout.BlockedRollout;
+import dev.highlander.guard.lease.LeaseRecord;
+import dev.highlander.workloads.internal.guard.model.LostNodeMarkers;
+import dev.highlander.workloads.internal.guard.model.VolumeView;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.Service;
+import java.util.Optional;
+
+/** One write for a guarded workload. If it fails, the next reconciliation plans it again. */
+public sealed interface GuardAction {
+    /** A compare-and-swap on a Lease. */
+    record WriteLease(String name, LeaseRecord record, Purpose purpose) implements GuardAction {}
+
+    /** Frees a Lease that no witness clears, because its holder is known to be gone. */
+    record FreeLease(String name, LeaseRecord record, String evidence) implements GuardAction {}
+
+    /** Lets a pod be scheduled. It waits for its lease by itself. */
+    record OpenGate(Pod pod) implements GuardAction {}
+
+    /**
+     * Force-deletes a pod that holds no lease, so that it is replaced.
+     *
+     * @param marker to create first; see {@link LostNodeMarkers}
+     */
+    record RemovePod(Pod pod, boolean expired, Optional<Pod> marker) implements GuardAction {}
+
+    /** Deletes a pod gracefully whose init containers ran before another pod held the lease. */
+    record ReplacePod(Pod pod) implements GuardAction {}
+
+    record RemoveMarker(Pod marker) implements GuardAction {}
+
+    /** Deletes a VolumeAttachment. The driver's finalizer stays, so the volume is attached elsewhere only after the driver has cut the node off. */
+    record Detach(String claim, VolumeView.Attachment attachment) implements GuardAction {}
+
+    /** Scales an injected object, or the Deployment of its standbys, after the guard was removed. */
+    record Scale(HasMetadata object, int replicas) implements GuardAction {}
+
+    /** Removes the holder's label from a Service's selector. */
+    record SelectAllPods(Service service) implements GuardAction {}
+
+    /** Stops the old pods of a blocked rollout. */
+    record StopReplicaSet(BlockedRollout.Blocker set) implements GuardAction {}
+
+    /** Deletes a pod that is not scheduled, so that the scheduler looks at its replacement at once. */
+    record Reschedule(Pod pod) implements GuardAction {}
+
+    /** Why a Lease is written. */
+    enum Purpose {
+        CREATE, EXPIRE, HAND_OVER, PAUSE
+    }
+}

@@ -1,0 +1,47 @@
+package dev.highlander.workloads.internal.guard.plan;
+
+import dev.highlander.workloads.guard.internal.UnguardedWriters;
+import dev.highlander.workloads.internal.guard.model.GuardSnapshot;
+import dev.highlander.workloads.internal.guard.model.LeaseView;
+import dev.highlander.workloads.internal.guard.model.NodeFit;
+import dev.highlander.workloads.internal.guard.model.NodeView;
+import dev.highlander.workloads.internal.guard.model.Nodes;
+import dev.highlander.workloads.internal.guard.model.ObservedLease;
+import dev.highlander.workloads.internal.guard.model.VolumeView;
+import io.fabric8.kubernetes.api.model.Pod;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Tells whether the program of a holder on a silent node could run elsewhere: in a standby on a ready node, or in a new pod that a ready node can take. */
+final class Successor {
+    private Successor() {}
+
+    /** Why it could not, as the end of a sentence; empty if it could. */
+    static Optional<String> obstacle(GuardSnapshot snapshot, ObservedLease lease, Pod holder) {
+        Nodes nodes = snapshot.nodes();
+        if (lease.standbys().stream().anyMatch(standby -> nodes.of(standby).filter(NodeView::isReady).isPresent())) {
+            return Optional.empty();
+        }
+        if (UnguardedWriters.areIn(holder)) {
+            return Optional.of("a pod with an unguarded container that can write a volume is not replaced");
+        }
+        if (nodes.census().isEmpty()) {
+            return Optional.of("the controller cannot list nodes to find one for it; allow that in its ClusterRole");
+        }
+        List<VolumeView> volumes = new ArrayList<>();
+        for (String claim : VolumeView.claimsOf(holder)) {
+            VolumeView volume = snapshot.volumes().get(claim);
+            // A volume is detached only after an expiry, and a holder that reaches the API server releases its lease instead.
+            if (volume == null || !(volume.needsNoDetach()
+                    || (volume.fencing() && lease.view().state() == LeaseView.State.VOUCHED))) {
+                return Optional.of("the volume of claim " + claim + " cannot be moved to another node");
+            }
+            volumes.add(volume);
+        }
+        boolean fits = !snapshot.target().pinned().getAsBoolean() && nodes.byName().values().stream()
+                .anyMatch(node -> NodeFit.accepts(node, holder) && NodeFit.hasRoom(node, holder)
+                        && volumes.stream().allMatch(volume -> NodeFit.reaches(node, volume)));
+        return fits ? Optional.empty() : Optional.of("no ready node can take it");
+    }
+}
