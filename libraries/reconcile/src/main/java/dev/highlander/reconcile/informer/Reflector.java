@@ -18,6 +18,9 @@ import org.slf4j.LoggerFactory;
  * Keeps a local copy in step with its source: lists, watches from the list's revision, watches on from the last event when a watch
  * ends or its connection breaks, and lists again after any other error. Backs off, for at least as long as the source asks.
  * Tries for ever; only its thread's interruption ends it.
+ *
+ * <p>A broken watch is resumed only once. A server that stays away may come back from a snapshot, and then accepts a revision that it
+ * has not reached, or has reached by other changes, without an error. A restarted API server has forgotten earlier revisions anyway.
  */
 final class Reflector<T extends HasMetadata> implements Runnable {
     private static final Logger log = LoggerFactory.getLogger(Reflector.class);
@@ -41,6 +44,8 @@ final class Reflector<T extends HasMetadata> implements Runnable {
     /** Failures in a row; zero again with the first event. Only the first list counts: its watch may fail every time. */
     private int failures;
     private boolean troubled;
+    /** Whether the last attempt lost its connection, and no event has come since. */
+    private boolean disconnected;
     /** Whether a watch has been tried yet. */
     private boolean watched;
     /** The denial that was logged last. */
@@ -81,6 +86,7 @@ final class Reflector<T extends HasMetadata> implements Runnable {
             String from = revision == null ? list() : revision;
             watched = true;
             source.watch(from, this::take);
+            disconnected = false;
             if (from.equals(revision)) {
                 // It ended before anything happened. If that comes again and again, something is wrong with the source.
                 rest(Duration.ZERO);
@@ -95,8 +101,11 @@ final class Reflector<T extends HasMetadata> implements Runnable {
                 rest(Duration.ZERO);
             }
         } catch (IOException | RuntimeException e) {
-            if (!(e instanceof ListWatch.DisconnectedException
-                    || (e instanceof ListWatch.RejectedException rejected && rejected.isThrottled()))) {
+            boolean resumable = e instanceof ListWatch.DisconnectedException
+                    ? !disconnected
+                    : e instanceof ListWatch.RejectedException rejected && rejected.isThrottled();
+            disconnected = e instanceof ListWatch.DisconnectedException;
+            if (!resumable) {
                 // The same watch might fail for ever: the revision is ahead of a restored server, or an event cannot be read.
                 revision = null;
             }
@@ -108,6 +117,7 @@ final class Reflector<T extends HasMetadata> implements Runnable {
         ListWatch.Listed<T> listed = source.list();
         copy.replace(listed.items(), listed.revision());
         revision = listed.revision();
+        disconnected = false;
         if (!watched) {
             works();
         }
@@ -123,6 +133,7 @@ final class Reflector<T extends HasMetadata> implements Runnable {
             case BOOKMARK -> copy.reached(object.getMetadata().getResourceVersion());
         }
         revision = object.getMetadata().getResourceVersion();
+        disconnected = false;
         works();
     }
 

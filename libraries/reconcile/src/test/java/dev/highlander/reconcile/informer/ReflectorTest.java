@@ -160,6 +160,15 @@ class ReflectorTest {
     }
 
     @Test
+    void aServerThatWasAwayIsListedAgainBecauseItMayHaveBeenRestored() {
+        Fails away = new Fails(new ListWatch.DisconnectedException("connection refused", null));
+        run(new Lists("70", List.of(map("a", 60), map("b", 65))), away, away, away,
+                new Lists("9", List.of(map("a", 5))), away);
+        assertThat(asked).containsExactly("list", "watch 70", "watch 70", "list", "list", "watch 9", "watch 9");
+        assertThat(told).endsWith("-b65?", "a60>a5");
+    }
+
+    @Test
     void aThrottledWatchWaitsAsLongAsItIsToldAndDoesNotList() {
         run(new Fails(rejection(503, "starting", "3")), new Lists("7", List.of()),
                 new Fails(rejection(429, "too many requests", "20")), new Fails(rejection(429, "again", "86400")));
