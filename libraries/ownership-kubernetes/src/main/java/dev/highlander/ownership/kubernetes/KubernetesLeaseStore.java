@@ -306,7 +306,7 @@ public final class KubernetesLeaseStore implements LeaseStore {
             throw new LeaseStoreException("lease " + lease + ": object " + options.namespace() + "/" + name
                     + " is that of lease " + original + ", expected another namespace or name");
         }
-        return sightings.note(object);
+        return sightings.noteRead(object, known);
     }
 
     private Duration left(LeaseRequest request, long start) {

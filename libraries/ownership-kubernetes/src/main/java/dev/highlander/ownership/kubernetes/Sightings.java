@@ -68,6 +68,18 @@ final class Sightings {
         return newest;
     }
 
+    /**
+     * Notes an object that a read has returned. A read never lags, so if it is older than what was known before it was sent, etcd was restored.
+     *
+     * @param before what was known then
+     */
+    Sighting noteRead(LeaseObject read, @Nullable Sighting before) {
+        if (before != null && isOlder(read, before.object())) {
+            sightings.remove(read.name());
+        }
+        return note(read);
+    }
+
     /** Forgets an object that was deleted, unless another of its name is known by now. */
     void gone(LeaseObject deleted) {
         boolean[] isFreed = {false};

@@ -26,6 +26,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
@@ -60,6 +61,22 @@ class StepsTest {
     }
 
     // ---- Observation
+
+    @Test
+    void aReadThatReturnsAnEarlierVersionReplacesWhatWasKnownBeforeEtcdWasRestored() {
+        granted(acquire(store, lease, "ann#1", TTL));
+        LeaseObject snapshot = Objects.requireNonNull(store.known(lease));
+        granted(acquire(store, lease, "ann#1", TTL));
+        Sightings sightings = new Sightings(time, _ -> {});
+        Sightings.Sighting latest = sightings.note(Objects.requireNonNull(store.known(lease)));
+        time.pass(TTL);
+
+        assertThat(sightings.note(snapshot)).as("from a watch that lags").isEqualTo(latest);
+        assertThat(sightings.noteRead(snapshot, null)).as("from a read that was overtaken").isEqualTo(latest);
+        Sightings.Sighting restored = sightings.noteRead(snapshot, latest);
+        assertThat(restored.object()).isSameAs(snapshot);
+        assertThat(sightings.age(restored)).isZero();
+    }
 
     @Test
     void twoStoresCountFromTheirOwnFirstLook() {
