@@ -42,13 +42,15 @@ class GuardTest {
             String first = holder(world, epoch);
             assertThat(Main.commandLine().execute("switchover", "s", "--port",
                     Integer.toString(world.console().getPort()))).isZero();
-            assertThat(holder(world, epoch + 1)).isNotEqualTo(first);
+            long next = awaitLong().until(() -> world.workload("s").at("/details/epoch").asLong(),
+                    seen -> seen > epoch);
+            assertThat(holder(world, next)).isNotEqualTo(first);
             assertThat(world.workload("s").at("/details/lastFailoverCause").asText()).isEqualTo("switchover");
             awaitLong().untilAsserted(() -> {
                 JsonNode timeline = world.workload("default/s/detail").path("timeline");
                 assertThat(timeline.path("verdict").asText()).isEqualTo("no-overlap");
                 assertThat(timeline.findValuesAsText("type")).containsExactly("held", "gap", "held");
-                assertThat(timeline.findValuesAsText("epoch")).containsExactly(Long.toString(epoch + 1), "null",
+                assertThat(timeline.findValuesAsText("epoch")).containsExactly(Long.toString(next), "null",
                         Long.toString(epoch));
                 assertThat(timeline.at("/entries/2/pod").asText()).isEqualTo(first);
                 assertThat(timeline.at("/entries/2/reason").asText()).isEqualTo("switchover");
@@ -56,7 +58,7 @@ class GuardTest {
 
             Files.writeString(folder.resolve("config.yaml"), service.formatted("new"));
             awaitLong().until(() -> starts().getLast().startsWith("new"));
-            assertThat(starts()).startsWith("old " + epoch, "old " + (epoch + 1));
+            assertThat(starts()).startsWith("old " + epoch, "old " + next);
 
             Files.writeString(folder.resolve("config.yaml"), "workloads: {}");
             awaitLong().until(() -> world.kubectl().secrets().inNamespace("default").list().getItems().isEmpty());
@@ -92,7 +94,8 @@ class GuardTest {
             awaitLong().until(() -> world.workload("p").path("phase").asText().equals("Completed")
                     && world.kubectl().pods().inNamespace("default").list().getItems().stream()
                             .allMatch(pod -> pod.getStatus().getPhase().equals("Succeeded")));
-            assertThat(starts()).map(Long::valueOf).isEqualTo(first ? List.of(epoch) : List.of(epoch, epoch + 1));
+            assertThat(starts()).map(Long::valueOf).hasSize(first ? 1 : 2).startsWith(epoch).isSorted()
+                    .doesNotHaveDuplicates();
         }
     }
 

@@ -9,7 +9,11 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
 
-/** A guard's lease as a Kubernetes Lease. Every write is a compare-and-swap; a Lease that is missing is replaced by one that has to be waited out. */
+/**
+ * A guard's lease as a Kubernetes Lease. Every write is a compare-and-swap; a Lease that is missing is replaced by one that has to be waited out.
+ *
+ * <p>A new epoch is at least the Unix time in seconds, so that none is granted again after a restore of etcd, which a Lease does not show.
+ */
 public final class KubernetesGuardLease implements GuardLease {
     private static final int TRIES = 4;
 
@@ -33,6 +37,11 @@ public final class KubernetesGuardLease implements GuardLease {
     interface Precondition {
         /** Takes or renews it; one that is taken gets at least this epoch. */
         Result hold(long lowestEpoch) throws IOException;
+    }
+
+    /** Where the epoch of an acquisition comes from. */
+    private enum Epochs {
+        CLOCK, PRECONDITION
     }
 
     /** Asked just before the lease is taken. */
@@ -71,20 +80,24 @@ public final class KubernetesGuardLease implements GuardLease {
 
     @Override
     public Result hold(String claim, boolean acquire) throws IOException {
-        return hold(claim, acquire, lowestEpoch -> new Result.Held(lowestEpoch, false));
+        return hold(claim, acquire, lowestEpoch -> new Result.Held(lowestEpoch, false), Epochs.CLOCK);
     }
 
     /** The same, but the Lease is taken or renewed only if a precondition holds, which also chooses the epoch. */
     Result hold(String claim, boolean acquire, Precondition precondition) throws IOException {
+        return hold(claim, acquire, precondition, Epochs.PRECONDITION);
+    }
+
+    private Result hold(String claim, boolean acquire, Precondition precondition, Epochs epochs) throws IOException {
         try {
-            return attempt(claim, acquire, precondition);
+            return attempt(claim, acquire, precondition, epochs);
         } catch (IOException e) {
             failed = true;
             throw e;
         }
     }
 
-    private Result attempt(String claim, boolean acquire, Precondition precondition) throws IOException {
+    private Result attempt(String claim, boolean acquire, Precondition precondition, Epochs epochs) throws IOException {
         for (int i = 0; i < TRIES; i++) {
             Optional<LeaseRecord> found = i == 0 && !failed ? knownRecord(claim, acquire) : Optional.empty();
             if (found.isEmpty()) {
@@ -112,8 +125,8 @@ public final class KubernetesGuardLease implements GuardLease {
                     return denial.get();
                 }
             }
-            Result outer = precondition
-                    .hold(held ? record.epoch() : Math.max(observer.highestEpoch(), record.adopted(now).epoch()) + 1);
+            long highest = Math.max(observer.highestEpoch(), record.adopted(now).epoch());
+            Result outer = precondition.hold(held ? record.epoch() : highest + 1);
             if (!(outer instanceof Result.Held(long epoch, boolean _))) {
                 return outer;
             }
@@ -124,7 +137,7 @@ public final class KubernetesGuardLease implements GuardLease {
             LeaseRecord next = held
                     ? renewalTtl.map(record::lasting).orElse(record)
                             .with(Field.EPOCH, Long.toString(Math.max(epoch, record.epoch()))).renewed(now)
-                    : (record.isFree() ? record : record.expired(now)).acquired(me, claim, epoch, now);
+                    : acquired(record.isFree() ? record : record.expired(now), claim, epoch, epochs, now);
             Optional<LeaseRecord> written = write(witnessing.propose(next.withOwnUid().with(Field.FORCE_FAILOVER, "")));
             if (written.isPresent()) {
                 witnessing.confirm(written.get(), sentAt);
@@ -216,6 +229,13 @@ public final class KubernetesGuardLease implements GuardLease {
     /** To whom the holder is asked to hand over; see {@link Field#SWITCHOVER}. Thread-safe. */
     public String successor() {
         return last.map(record -> record.get(Field.SWITCHOVER)).orElse("");
+    }
+
+    private LeaseRecord acquired(LeaseRecord free, String claim, long next, Epochs epochs, Instant now) {
+        return switch (epochs) {
+            case CLOCK -> free.acquired(me, claim, Math.max(next, now.getEpochSecond()), now).following(next - 1);
+            case PRECONDITION -> free.acquired(me, claim, next, now);
+        };
     }
 
     /** How much longer a record must stay unchanged. An outage does not count: the holder could not renew either, and goes first. */

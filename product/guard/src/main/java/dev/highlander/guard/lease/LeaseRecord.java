@@ -82,7 +82,9 @@ public record LeaseRecord(String version, Map<Field, String> fields, String uid)
         /** A claim and the boot id of the kernel on which it was made, separated by a comma. Released agents leave it behind, so compare the claim. */
         BOOT_ID,
         /** Not empty while the workload is paused. The leader writes and removes {@code tenant} and {@code workload}, and leaves other values alone. */
-        PAUSED;
+        PAUSED,
+        /** An epoch and the one before it, separated by a comma; see {@link LeaseRecord#previousEpoch}. */
+        PREVIOUS_EPOCH;
 
         private final String specName;
 
@@ -184,7 +186,10 @@ public record LeaseRecord(String version, Map<Field, String> fields, String uid)
 
     /** A field as a number; 0 if it is none. */
     public long number(Field field) {
-        String text = get(field);
+        return number(get(field));
+    }
+
+    private static long number(String text) {
         return !text.isEmpty() && text.length() < 19 && text.chars().allMatch(digit -> digit >= '0' && digit <= '9')
                 ? Long.parseLong(text)
                 : 0;
@@ -202,6 +207,13 @@ public record LeaseRecord(String version, Map<Field, String> fields, String uid)
     /** The epoch of the present or last holder. */
     public long epoch() {
         return number(Field.EPOCH);
+    }
+
+    /** The epoch before this one. Agents that do not record it count in steps of one. */
+    public long previousEpoch() {
+        String prefix = epoch() + ",";
+        String recorded = get(Field.PREVIOUS_EPOCH);
+        return recorded.startsWith(prefix) ? number(recorded.substring(prefix.length())) : epoch() - 1;
     }
 
     /** Whether the last holder's program is known to have stopped. */
@@ -292,9 +304,15 @@ public record LeaseRecord(String version, Map<Field, String> fields, String uid)
                 .with(Field.RESERVED_UNTIL, "").renewed(now);
     }
 
-    /** With the next epoch, for a program that its holder starts again. It reads as if the holder had released and acquired it. */
+    /** The same with a note that no epoch was granted between that one and its own. */
+    LeaseRecord following(long previous) {
+        return with(Field.PREVIOUS_EPOCH, epoch() + "," + previous);
+    }
+
+    /** With a higher epoch, for a program that its holder starts again. It reads as if the holder had released and acquired it. */
     LeaseRecord restarted(Instant now) {
-        return with(Field.EPOCH, Long.toString(epoch() + 1)).with(Field.ACQUIRED, MICRO_TIME.format(now))
+        return with(Field.EPOCH, Long.toString(Math.max(epoch() + 1, now.getEpochSecond()))).following(epoch())
+                .with(Field.ACQUIRED, MICRO_TIME.format(now))
                 .with(Field.PREVIOUS_HOLDER, get(Field.HOLDER)).with(Field.CAUSE, "crashed").with(Field.GAP_MILLIS, "");
     }
 

@@ -47,7 +47,8 @@ class PodSimulationTest {
         SimulatedPods world = settled(WHOLE_POD);
         assertThat(world.starts).extracting(Start::container).containsExactly("restore", "proxy", "migrate", "",
                 "cron");
-        assertThat(world.starts).allMatch(start -> start.epoch() == 1 && start.pod().equals("pod-1"));
+        assertThat(world.starts)
+                .allMatch(start -> start.epoch() == world.record.epoch() && start.pod().equals("pod-1"));
     }
 
     @Test
@@ -55,7 +56,10 @@ class PodSimulationTest {
         SimulatedPods world = settled(WHOLE_POD);
         world.pods.getFirst().main().exit(false, LEASE.multipliedBy(4).toMillis());
         world.pass(LEASE.multipliedBy(4).plus(SOON));
-        assertThat(world.startsOf("")).extracting(Start::epoch).containsExactly(1L, 2L);
+        assertThat(world.startsOf("")).extracting(Start::epoch).containsExactly(world.record.previousEpoch(),
+                world.record.epoch());
+        assertThat(world.record.epoch()).as("the time of the restart, so that a restored Lease does not repeat it")
+                .isGreaterThanOrEqualTo(world.record.previousEpoch() + LEASE.multipliedBy(4).toSeconds());
         assertThat(world.startsOf("cron")).hasSize(1);
         assertThat(world.startsOf("restore")).hasSize(1);
         assertThat(world.record.get(Field.CAUSE)).isEqualTo("crashed");
@@ -69,7 +73,8 @@ class PodSimulationTest {
         world.pods.forEach(pod -> pod.cutOff = true);
         world.pods.getFirst().main().exit(false, 500);
         world.pass(SOON);
-        assertThat(world.starts).hasSize(2).allMatch(start -> start.epoch() == 1 && start.pod().equals("pod-1"));
+        assertThat(world.starts).hasSize(2)
+                .allMatch(start -> start.epoch() == world.record.epoch() && start.pod().equals("pod-1"));
     }
 
     @Test

@@ -251,12 +251,12 @@ final class Tenures {
         // Epochs that are skipped were granted in another cluster, or while this controller's watch was down.
         long previousEpoch = last(LEASE + slot).map(known -> known.tenure)
                 .filter(known -> known.pod().equals(previous)
-                        && (known.epoch() == record.epoch() - 1 || known.state() == State.ENDED))
+                        && (known.epoch() == record.previousEpoch() || known.state() == State.ENDED))
                 .map(Tenure::epoch).orElse(0L);
         ended(record, slot, previousEpoch, Optional.empty(), previousEnd, now);
         Predecessor predecessor = last(LEASE + slot).map(known -> known.tenure)
                 .map(known -> known.state() == State.ENDED && known.pod().equals(previous)
-                        && (known.epoch() == 0 || known.epoch() == record.epoch() - 1)
+                        && (known.epoch() == 0 || known.epoch() == record.previousEpoch())
                                 ? Predecessor.DIRECT
                                 : Predecessor.MISSED)
                 .orElse(Predecessor.UNRELATED);
@@ -281,9 +281,11 @@ final class Tenures {
         Entry entry = same.orElseGet(() -> append(slot, from.or(() -> to).orElse(now),
                 new Tenure(slot, pod, cause.equals("expired") ? record.get(Field.LOST_NODE) : "", epoch, from, to,
                         State.ENDED,
-                        last.map(known -> known.tenure.state() == State.ENDED && known.tenure.epoch() == epoch - 1
-                                ? Predecessor.DIRECT
-                                : Predecessor.MISSED).orElse(Predecessor.UNRELATED),
+                        last.map(known -> known.tenure.state() == State.ENDED && epoch == record.epoch()
+                                && known.tenure.epoch() == record.previousEpoch()
+                                        ? Predecessor.DIRECT
+                                        : Predecessor.MISSED)
+                                .orElse(Predecessor.UNRELATED),
                         "", "")));
         entry.tenure = entry.tenure.ended(to, State.ENDED, cause.isEmpty() ? "released" : cause, switch (cause) {
             case "expired" -> "the lease expired; the end shown is its last renewal";

@@ -66,6 +66,17 @@ class HolderHistoryTest {
     }
 
     @Test
+    void epochsFromTheClockFollowEachOtherIfTheLeaseSaysSo() {
+        tenures.lease(held("a", 100, 0, 10), "", at(10));
+        tenures.lease(after(held("b", 126, 26, 26), "a", "expired", 16).with(Field.PREVIOUS_EPOCH, "126,100"), "",
+                at(26));
+        tenures.lease(after(held("a", 130, 30, 30), "b", "released", 1).with(Field.PREVIOUS_EPOCH, "130,128"), "",
+                at(30));
+        assertThat(lines(31)).startsWith("a@100 0..10 ENDED UNRELATED expired",
+                "b@126 26..? UNCONFIRMED DIRECT Unconfirmed");
+    }
+
+    @Test
     void anExpiredLeaseEndsAtItsLastRenewalWhetherOrNotItWasSeenFree() {
         LeaseRecord first = held("a", 1, 0, 10);
         LeaseRecord second = after(held("b", 2, 26, 26), "a", "expired", 16);
