@@ -17,6 +17,8 @@ import dev.highlander.guard.lease.Witnessing;
 import dev.highlander.ownership.time.TimeSource;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -24,6 +26,8 @@ import java.util.function.Consumer;
 
 /** Connects a pod's agent to the witness protocol: as a holder or taker, and as a witness for the other pods of its workload. */
 final class PodWitnesses implements AgentWitnessing.Pods {
+    private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
+
     private final KubernetesApi api;
     private final LeaseRecord.Candidate me;
     private final WitnessSettings settings;
@@ -78,12 +82,7 @@ final class PodWitnesses implements AgentWitnessing.Pods {
 
     @Override
     public boolean isOutOfService(String name, String uid) throws IOException {
-        KubernetesApi.Response response = api.send("GET",
-                "/api/v1/namespaces/" + settings.namespace() + "/pods/" + name, "");
-        if (response.status() == 404) {
-            return true;
-        }
-        Map<String, String> pod = Json.flatten(response.succeeded());
+        Map<String, String> pod = read(name);
         return !uid.equals(pod.get("/metadata/uid")) || pod.containsKey("/metadata/deletionTimestamp")
                 || pod.entrySet().stream()
                         .filter(entry -> entry.getKey().matches("/status/conditions/[0-9]+/type")
@@ -91,11 +90,32 @@ final class PodWitnesses implements AgentWitnessing.Pods {
                         .noneMatch(entry -> "True".equals(pod.get(entry.getKey().replace("/type", "/status"))));
     }
 
+    @Override
+    public Optional<AgentWitnessing.Location> locate() throws IOException {
+        Map<String, String> pod = read(me.name());
+        if (!me.podUid().equals(pod.get("/metadata/uid"))) {
+            return Optional.empty();
+        }
+        // In a sandbox such as gVisor or Kata each pod has a boot id of its own, which would look like a reboot of the node.
+        boolean onNodesKernel = !pod.containsKey("/spec/runtimeClassName") && Files.isReadable(BOOT_ID);
+        return Optional.of(new AgentWitnessing.Location(me.node(),
+                onNodesKernel ? Files.readString(BOOT_ID).strip() : "",
+                Duration.ofSeconds(Long.parseLong(pod.getOrDefault("/spec/terminationGracePeriodSeconds", "30")))));
+    }
+
+    @Override
+    public Map<String, String> read(String name) throws IOException {
+        KubernetesApi.Response response = api.send("GET",
+                "/api/v1/namespaces/" + settings.namespace() + "/pods/" + name, "");
+        return response.status() == 404 ? Map.of() : Json.flatten(response.succeeded());
+    }
+
     private Optional<Promises> listen(String address, TimeSource time, Consumer<String> log) {
         try {
             WitnessServer server = WitnessServer.bind(InetAddress.ofLiteral(address), WitnessServer.PORT);
             Promises witness = new Promises(
-                    new Witness(me.name(), me.podUid(), Datagrams.random(), server.host(), server.port(), me.node(),
+                    new Witness(me.name(), me.podUid(), Witness.agentId(Datagrams.random()), server.host(),
+                            server.port(), me.node(),
                             ""),
                     time);
             server.start(witness, e -> log.accept("cannot respond as a witness error=\"" + e.getMessage() + "\""));

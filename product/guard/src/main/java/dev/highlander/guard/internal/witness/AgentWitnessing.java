@@ -9,6 +9,7 @@ import dev.highlander.ownership.time.TimeSource;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -21,7 +22,9 @@ public final class AgentWitnessing implements Witnessing {
     private final Takeover takeover;
     private final Holder holder;
     private final Selection selection;
+    private final EvidenceReader evidence;
     private final AtomicBoolean foundWitnesses = new AtomicBoolean();
+    private volatile Optional<Location> location = Optional.empty();
     private volatile Optional<WitnessedLease> latest = Optional.empty();
     /** The offers in {@link #latest} if its holder wants witnesses and has none. */
     private volatile Optional<Offers> openOffers = Optional.empty();
@@ -43,7 +46,25 @@ public final class AgentWitnessing implements Witnessing {
     public interface Pods {
         /** Whether Kubernetes has given up on a pod: it is gone, terminating or not ready. */
         boolean isOutOfService(String name, String uid) throws IOException;
+
+        /** Where this agent's pod runs; empty for an agent that reads no {@link Evidence}. */
+        default Optional<Location> locate() throws IOException {
+            return Optional.empty();
+        }
+
+        /** A pod's fields by their JSON pointers; none if it does not exist. */
+        default Map<String, String> read(String name) throws IOException {
+            throw new IOException("this agent cannot read the pod " + name);
+        }
     }
+
+    /**
+     * Where an agent runs.
+     *
+     * @param bootId of the node's kernel; empty if it is not known
+     * @param gracePeriod of its pod, and so of the workload's other pods
+     */
+    public record Location(String node, String bootId, Duration gracePeriod) {}
 
     /** The witnesses that one holder can choose from. */
     private record Offers(String claim, List<Witness> candidates) {
@@ -59,11 +80,14 @@ public final class AgentWitnessing implements Witnessing {
         this.takeover = new Takeover(settings.qualifiedName(), ports.network, time);
         this.holder = new Holder(settings, ports.network, ports.memory, ports.keys, time);
         this.selection = new Selection(settings, ports.network, ports.marker, time);
+        this.evidence = new EvidenceReader(ports.pods, takeover);
     }
 
     @Override
     public LeaseRecord observe(LeaseRecord record) {
-        latest = Optional.of(new WitnessedLease(record));
+        WitnessedLease seen = new WitnessedLease(record);
+        evidence.observe(seen);
+        latest = Optional.of(seen);
         openOffers = witnessedLease().filter(lease -> lease.witnesses().isEmpty()).map(Offers::of);
         return takeover.observe(record);
     }
@@ -71,10 +95,13 @@ public final class AgentWitnessing implements Witnessing {
     @Override
     public Duration awaitClearance(LeaseRecord record) throws IOException {
         // Only this pod's agent could have asked witnesses for an earlier gate of this pod, as after a reboot.
-        if (isOwn(record) && takeover.isCurrent(record)) {
-            return holder.isSilent() ? Duration.ZERO : settings.lease().dividedBy(15);
+        boolean own = isOwn(record) && takeover.isCurrent(record);
+        if (own && !holder.isSilent()) {
+            return settings.lease().dividedBy(15);
         }
-        Duration left = takeover.remaining(record, ports.marker, settings.lease());
+        Duration left = own
+                ? takeover.awaitVeto(record, settings.lease())
+                : takeover.remaining(record, ports.marker, settings.lease());
         if (takeover.obstacle() != reportedObstacle) {
             reportedObstacle = takeover.obstacle();
             if (left.isPositive()) {
@@ -93,7 +120,8 @@ public final class AgentWitnessing implements Witnessing {
 
     @Override
     public LeaseRecord propose(LeaseRecord next) throws IOException {
-        return holder.propose(selection.prune(next), selection.chosen(next.get(Field.CLAIM)));
+        LeaseRecord located = Evidence.withBootId(next, location.map(Location::bootId).orElse(""));
+        return holder.propose(selection.prune(located), selection.chosen(next.get(Field.CLAIM)));
     }
 
     @Override
@@ -136,10 +164,11 @@ public final class AgentWitnessing implements Witnessing {
         return holder.extend(claim);
     }
 
-    /** Whether the holder has no witnesses, and is new or has a new offer since the last {@link #maintain}. */
+    /** Whether the Lease is seen for the first time, or its holder has no witnesses, and is new or has a new offer since the last {@link #maintain}. */
     public boolean needsMaintenance() {
         Optional<Offers> offers = openOffers;
-        return offers.isPresent() && !offers.equals(maintained);
+        return (maintained.isEmpty() && witnessedLease().isPresent())
+                || (offers.isPresent() && !offers.equals(maintained));
     }
 
     /**
@@ -148,10 +177,19 @@ public final class AgentWitnessing implements Witnessing {
      * @param self this agent as a witness; empty if it is none
      */
     public void maintain(Optional<Witness> self) throws IOException {
-        WitnessedLease lease = witnessedLease().orElse(null);
-        if (lease == null) {
-            return;
+        Optional<WitnessedLease> lease = witnessedLease();
+        if (lease.isPresent()) {
+            maintain(lease.get(), self);
         }
+        if (location.isEmpty()) {
+            location = ports.pods.locate();
+        }
+        if (lease.isPresent() && location.isPresent() && !isOwn(lease.get().record())) {
+            evidence.read(lease.get(), location.get());
+        }
+    }
+
+    private void maintain(WitnessedLease lease, Optional<Witness> self) throws IOException {
         maintained = Optional.of(Offers.of(lease));
         LeaseRecord record = lease.record();
         if (isOwn(record)) {

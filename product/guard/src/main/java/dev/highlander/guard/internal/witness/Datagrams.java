@@ -8,7 +8,7 @@ import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Optional;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.crypto.Mac;
@@ -27,7 +27,7 @@ public final class Datagrams {
     private static final byte YES = 1;
     private static final byte NO = 2;
     private static final Pattern FORMAT = Pattern
-            .compile("witness/1 (PING|VOUCH|CLEAR) (\\S+) (\\S+) (\\S+) ([0-9a-f]{16}) ([0-9a-f]{16}) \\S+");
+            .compile("witness/1 (PING|VOUCH|CLEAR|CHECK) (\\S+) (\\S+) (\\S+) ([0-9a-f]{16}) ([0-9a-f]{16}) \\S+");
     private static final HexFormat HEX = HexFormat.of();
     private static final SecureRandom RANDOM = new SecureRandom();
 
@@ -48,17 +48,18 @@ public final class Datagrams {
     }
 
     /** Empty unless the datagram is a request with the key of its Lease. */
-    static Optional<Request> readRequest(byte[] datagram, Function<String, Optional<String>> keys) {
+    static Optional<Request> readRequest(byte[] datagram, BiFunction<Request.Kind, String, Optional<String>> keys) {
         int length = Math.max(0, datagram.length - MAC_BYTES);
         byte[] text = Arrays.copyOf(datagram, length);
         Matcher parts = FORMAT.matcher(new String(text, UTF_8));
         if (!parts.matches()) {
             return Optional.empty();
         }
-        return keys.apply(parts.group(2))
+        Request.Kind kind = Request.Kind.valueOf(parts.group(1));
+        return keys.apply(kind, parts.group(2))
                 .filter(key -> MessageDigest.isEqual(mac(key, REQUEST, text),
                         Arrays.copyOfRange(datagram, length, datagram.length)))
-                .map(key -> new Request(Request.Kind.valueOf(parts.group(1)), parts.group(2), key, parts.group(3),
+                .map(key -> new Request(kind, parts.group(2), key, parts.group(3),
                         parts.group(4), HexFormat.fromHexDigitsToLong(parts.group(5)),
                         HexFormat.fromHexDigitsToLong(parts.group(6))));
     }

@@ -15,7 +15,8 @@ import java.util.OptionalLong;
  * <ul>
  * <li>Rule 3: a witness that vouches clears nobody for one lease. It refuses a version at or below one that it has cleared.
  * <li>Rule 6: it never vouches under the id of an earlier start, and clears for that id once it has run for one lease.
- * <li>It refuses a holder whose Lease it has seen deleted, restored, taken or asked to hand over.
+ * <li>It refuses a holder whose Lease it has seen deleted, restored, taken or asked to hand over, and one with a lower epoch than it has seen.
+ * <li>It vetoes a takeover of an earlier version or epoch than it knows, until the later one's holder has been silent for one lease.
  * </ul>
  */
 public final class Promises {
@@ -31,8 +32,12 @@ public final class Promises {
     /** What is known of the latest claim to one Lease. */
     private static final class Claim {
         final Terms terms;
+        /** The Lease's. */
+        final String uid;
         long epoch;
         long version;
+        /** When that version arrived. */
+        OptionalLong renewedAt = OptionalLong.empty();
         long cleared = Long.MIN_VALUE;
         boolean deposed;
         OptionalLong deletedAt = OptionalLong.empty();
@@ -41,8 +46,16 @@ public final class Promises {
         long promisedVersion;
         long askedAt;
 
-        Claim(Terms terms) {
+        Claim(Terms terms, String uid) {
             this.terms = terms;
+            this.uid = uid;
+        }
+
+        /** A Lease that was created again may count from a lower epoch. */
+        boolean precedes(WitnessedLease other) {
+            LeaseRecord record = other.record();
+            return record.epoch() > epoch
+                    || (other.version() > version && (record.epoch() == epoch || !record.uid().equals(uid)));
         }
     }
 
@@ -71,9 +84,8 @@ public final class Promises {
         }
         WitnessedLease seen = new WitnessedLease(record.get());
         Optional<Terms> terms = seen.terms().filter(_ -> seen.wantsWitnesses());
-        if (terms.isPresent() && (known == null || (!known.terms.equals(terms.get())
-                && (record.get().epoch() > known.epoch || seen.version() > known.version)))) {
-            known = new Claim(terms.get());
+        if (terms.isPresent() && (known == null || (!known.terms.equals(terms.get()) && known.precedes(seen)))) {
+            known = new Claim(terms.get(), record.get().uid());
             claims.put(lease, known);
         }
         if (known == null) {
@@ -83,22 +95,27 @@ public final class Promises {
         boolean current = terms.equals(Optional.of(known.terms)) && seen.version() >= known.version
                 && !record.get().isRestored();
         if (current) {
-            known.epoch = record.get().epoch();
+            if (seen.version() > known.version) {
+                known.renewedAt = OptionalLong.of(time.nanos());
+            }
+            known.epoch = Math.max(known.epoch, record.get().epoch());
             known.version = seen.version();
         }
         known.deposed = !current || seen.isForced() || record.get().get(Field.HOLDER).isEmpty()
                 || !record.get().get(Field.SWITCHOVER).isEmpty();
     }
 
-    /** The key with which requests about a Lease are authenticated. */
-    public synchronized Optional<String> key(String lease) {
-        return Optional.ofNullable(claims.get(lease)).map(claim -> claim.terms.key());
+    /** The key with which such requests about a Lease are authenticated. A snapshot has the uid of the present Lease, but not its holder's key. */
+    public synchronized Optional<String> key(Request.Kind kind, String lease) {
+        return Optional.ofNullable(claims.get(lease))
+                .map(claim -> kind == Request.Kind.CHECK ? claim.uid : claim.terms.key()).filter(key -> !key.isEmpty());
     }
 
     /** Responds to an authentic request. Empty if this witness has nothing to say, so that a taker does not mistake that for a promise. */
     public synchronized Optional<Boolean> respond(Request request) {
         Claim claim = claims.get(request.lease());
-        if (claim == null || !claim.terms.key().equals(request.key()) || !request.place().equals(self.place())) {
+        if (claim == null || !key(request.kind(), request.lease()).equals(Optional.of(request.key()))
+                || !request.place().equals(self.place())) {
             return Optional.empty();
         }
         // An earlier version than one seen here is a restored copy, whose list may be out of date.
@@ -109,7 +126,9 @@ public final class Promises {
         return Optional.of(switch (request.kind()) {
             case PING -> ownId;
             case VOUCH -> ownId && vouch(claim, request);
-            case CLEAR -> (ownId || time.since(startedAt).compareTo(claim.terms.lease()) >= 0) && clear(claim, request);
+            case CLEAR -> (ownId || time.since(startedAt).compareTo(claim.terms.lease()) >= 0)
+                    && clear(claim, request.version());
+            case CHECK -> check(claim, request.version(), request.sentAt());
         });
     }
 
@@ -133,11 +152,18 @@ public final class Promises {
         return true;
     }
 
-    private boolean clear(Claim claim, Request request) {
+    /** The version alone does not tell: an earlier holder that releases a restored Lease raises it. */
+    private boolean check(Claim claim, long version, long epoch) {
+        long latest = Math.max(claim.version, claim.promisedVersion);
+        return (version >= latest && epoch >= claim.epoch)
+                || (hasPassed(claim.renewedAt, claim.terms.lease()) && clear(claim, latest));
+    }
+
+    private boolean clear(Claim claim, long version) {
         if (isBound(claim)) {
             return false;
         }
-        claim.cleared = Math.max(claim.cleared, request.version());
+        claim.cleared = Math.max(claim.cleared, version);
         return true;
     }
 

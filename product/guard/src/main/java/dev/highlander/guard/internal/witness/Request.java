@@ -6,7 +6,7 @@ package dev.highlander.guard.internal.witness;
  * @param lease the Lease's namespace and name
  * @param place with {@code id}, the witness as the Lease lists it
  * @param version of the Lease
- * @param sentAt by the sender's monotonic clock, so that a repeated request makes no new promise
+ * @param sentAt by the sender's monotonic clock, so that a repeated request makes no new promise; in a {@code CHECK}, the Lease's epoch
  */
 public record Request(Kind kind, String lease, String key, String place, String id, long version, long sentAt) {
     /** What is asked. */
@@ -16,7 +16,9 @@ public record Request(Kind kind, String lease, String key, String place, String 
         /** For the holder: to clear nobody for one lease. */
         VOUCH,
         /** For a taker: never to vouch for this version or an earlier one. */
-        CLEAR
+        CLEAR,
+        /** For a taker whose Lease may come from a snapshot: whether no holder of a later version or epoch is heard of. Its key is the Lease's uid. */
+        CHECK
     }
 
     @Override

@@ -5,20 +5,29 @@ import dev.highlander.guard.lease.LeaseRecord.Field;
 import dev.highlander.ownership.time.TimeSource;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * A taker's side of the protocol: what it must wait for after a Lease has been unchanged for one lease. Only {@link #obstacle} is thread-safe.
+ * A taker's side of the protocol: what it must wait for after a Lease has been unchanged for one lease. Only {@link #obstacle} and
+ * {@link #holderGone} are thread-safe.
  *
  * <ul>
  * <li>Rule 4: it needs the clearance of one witness that the Lease lists. With none, it waits for the outage tolerance.
  * <li>Rule 5: a clearance counts only for that version.
  * <li>A deleted or restored Lease has lost its list. The wait is the outage tolerance, unless the holder has said that it asks no witness any more.
+ * <li>{@link Evidence} that the holder is gone ends the wait, unless a witness responds and gives no clearance.
+ * <li>A snapshot of etcd looks like the present Lease. A taker that has not followed the Lease since a renewal asks every witness that it names, also if it
+ * is free, and any that hears a later holder vetoes the takeover.
  * </ul>
  */
 public final class Takeover {
+    /** A witness that is gone delays the first start of a new pod by this much. */
+    private static final Duration LONGEST_CHECK = Duration.ofMillis(500);
+
     private final String lease;
     private final Network network;
     private final TimeSource time;
@@ -27,6 +36,10 @@ public final class Takeover {
     /** For how long the last holder that was seen may rely on its lease. */
     private Duration longest = Duration.ZERO;
     private Optional<Wait> wait = Optional.empty();
+    private long observedAt;
+    /** The longest time between two observations since the Lease was known to be no snapshot; empty if it may be one. */
+    private Optional<Duration> longestGap = Optional.empty();
+    private final AtomicReference<Optional<Gone>> gone = new AtomicReference<>(Optional.empty());
     private volatile Obstacle obstacle = Obstacle.NONE;
 
     /** Why a Lease that has been unchanged for one lease cannot be taken. */
@@ -53,6 +66,9 @@ public final class Takeover {
         }
     }
 
+    /** From that reading of the clock on, the holder of that version runs no program. */
+    private record Gone(List<String> version, long at) {}
+
     /** For one version. */
     private final class Wait {
         final List<String> version;
@@ -76,7 +92,8 @@ public final class Takeover {
     /** Takes note of a record that has just been read, and returns it with the duration for which it must be unchanged in any case. */
     public LeaseRecord observe(LeaseRecord record) {
         WitnessedLease seen = new WitnessedLease(record);
-        List<String> version = List.of(record.get(Field.EPOCH), record.get(Field.CLAIM), record.get(Field.RENEWED));
+        List<String> version = version(record);
+        boolean first = wait.isEmpty();
         if (wait.filter(known -> known.version.equals(version)).isEmpty()) {
             wait = Optional.of(new Wait(version));
             obstacle = Obstacle.NONE;
@@ -86,6 +103,15 @@ public final class Takeover {
         if (newer) {
             highestEpoch = record.epoch();
             highestVersion = seen.version();
+        }
+        Duration gap = time.since(observedAt);
+        observedAt = time.nanos();
+        if (record.epoch() < highestEpoch || seen.version() < highestVersion) {
+            longestGap = Optional.empty();
+        } else if (newer && !first && isCurrent(record)) {
+            longestGap = Optional.of(gap);
+        } else {
+            longestGap = longestGap.map(before -> longer(before, gap));
         }
         if (isOver(seen) || (newer && isCurrent(record))) {
             longest = Duration.ZERO;
@@ -98,6 +124,18 @@ public final class Takeover {
     }
 
     /**
+     * Takes note of evidence about the holder that a record names. It counts for that version only, and may be repeated.
+     *
+     * @param after how much longer its program may run; zero if it has stopped
+     */
+    public void holderGone(LeaseRecord record, Duration after) {
+        Gone next = new Gone(version(record), time.nanos() + after.toNanos());
+        gone.updateAndGet(
+                known -> known.filter(before -> before.version.equals(next.version) && before.at - next.at < 0)
+                        .or(() -> Optional.of(next)));
+    }
+
+    /**
      * Asks for a clearance if one is needed. Call it only for the record last observed, once that has been unchanged for its short duration.
      *
      * @param usual the taker's own lease duration
@@ -107,7 +145,7 @@ public final class Takeover {
         WitnessedLease seen = new WitnessedLease(record);
         Wait current = wait.orElseThrow();
         if (isOver(seen) || seen.isForced() || current.cleared) {
-            return proceed();
+            return awaitVeto(record, usual);
         }
         boolean listKnown = isCurrent(record);
         if (!listKnown && current.marked.isEmpty()) {
@@ -115,12 +153,16 @@ public final class Takeover {
         }
         Duration left = longer(longest, current.marked.orElse(Duration.ZERO)).minus(time.since(current.since));
         if (!left.isPositive()) {
-            return proceed();
+            return awaitVeto(record, usual);
         }
+        boolean isGone = gone.get()
+                .filter(known -> known.version.equals(current.version) && time.nanos() - known.at >= 0)
+                .isPresent();
         if (!listKnown || seen.witnesses().isEmpty()) {
             obstacle = Obstacle.LIST_LOST;
-        } else if (time.nanos() - current.askAt >= 0 && ask(seen, current)) {
-            return proceed();
+        } else if ((isGone || time.nanos() - current.askAt >= 0)
+                && (ask(seen, current) || (isGone && obstacle == Obstacle.NO_RESPONSE))) {
+            return awaitVeto(record, usual);
         }
         return left.compareTo(usual.dividedBy(15)) < 0 ? left : usual.dividedBy(15);
     }
@@ -144,6 +186,23 @@ public final class Takeover {
                 && new WitnessedLease(record).version() == highestVersion;
     }
 
+    /** The last step of every takeover: zero unless a witness hears a later holder than the record's; else when to call again. */
+    Duration awaitVeto(LeaseRecord record, Duration usual) throws IOException {
+        if (longestGap.filter(gap -> gap.compareTo(usual) < 0).isEmpty() && !record.uid().isEmpty()) {
+            WitnessedLease seen = new WitnessedLease(record);
+            Map<Witness, Boolean> responses = network.ask(Witness.union(seen.witnesses(), seen.offers()),
+                    new Network.Question(Request.Kind.CHECK, lease, record.uid(), seen.version(), record.epoch()),
+                    Collections.min(List.of(usual.dividedBy(15), LONGEST_CHECK)));
+            if (responses.containsValue(false)) {
+                obstacle = Obstacle.VOUCHED;
+                return usual.dividedBy(15);
+            }
+            longestGap = Optional.of(Duration.ZERO);
+        }
+        obstacle = Obstacle.NONE;
+        return Duration.ZERO;
+    }
+
     /** Whether no holder can be running on witnesses. */
     private boolean isOver(WitnessedLease seen) {
         return seen.record().epoch() >= highestEpoch && !seen.record().isRestored()
@@ -165,9 +224,8 @@ public final class Takeover {
         return current.cleared;
     }
 
-    private Duration proceed() {
-        obstacle = Obstacle.NONE;
-        return Duration.ZERO;
+    private static List<String> version(LeaseRecord record) {
+        return List.of(record.get(Field.EPOCH), record.get(Field.CLAIM), record.get(Field.RENEWED));
     }
 
     private static Duration longer(Duration one, Duration other) {

@@ -18,6 +18,7 @@ import java.util.stream.Stream;
  */
 public record Witness(String name, String place, String id, String host, int port, String node, String zone) {
     private static final int PARTS = 7;
+    private static final String AGENT = "agent-";
     private static final Pattern SEPARATOR = Pattern.compile("[\\s,]");
     private static final Pattern PORT = Pattern.compile("[0-9]{1,5}");
 
@@ -25,6 +26,16 @@ public record Witness(String name, String place, String id, String host, int por
     public Witness {
         name = SEPARATOR.matcher(name).replaceAll("_");
         place = SEPARATOR.matcher(place).replaceAll("_");
+    }
+
+    /** The id for a pod's agent, whose name and place are its pod's name and uid. */
+    public static String agentId(String random) {
+        return AGENT + random;
+    }
+
+    /** Whether it is known to be a pod in the Lease's namespace. */
+    boolean isAgent() {
+        return id.startsWith(AGENT);
     }
 
     /** Reads what {@link #format} wrote, without entries that are malformed. */

@@ -6,10 +6,12 @@ import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.ownership.time.TimeSource;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /** A process of the {@link World}, with its clock, its witness, and its ways to the others. While a request travels, everything else goes on. */
@@ -17,6 +19,8 @@ abstract class Host implements Network {
     final World world;
     final String name;
     final TimeSource time;
+    String node;
+    String bootId;
     boolean noApi;
     /** Hosts reach each other if this is the same. */
     String side = "";
@@ -28,6 +32,7 @@ abstract class Host implements Network {
     Optional<Promises> promises = Optional.empty();
     /** The list in the last write that this host knows to have happened. */
     List<Witness> confirmed = List.of();
+    final Set<Request.Kind> asked = EnumSet.noneOf(Request.Kind.class);
     private boolean busy;
     private boolean wasCleared;
     private long backdated;
@@ -36,6 +41,8 @@ abstract class Host implements Network {
     Host(World world, String name, double rate) {
         this.world = world;
         this.name = name;
+        this.node = name;
+        this.bootId = world.unique();
         this.time = new TimeSource() {
             @Override
             public long nanos() {
@@ -58,9 +65,16 @@ abstract class Host implements Network {
         return true;
     }
 
+    /** The id with which it offers itself. */
+    String newId() {
+        return world.mistake == Mistake.CONTROLLER_COUNTS_AS_NEIGHBOR
+                ? Witness.agentId(world.unique())
+                : world.unique();
+    }
+
     final void restart() {
         backdated = world.mistake == Mistake.RESTARTED_WITNESS_CLEARS_AT_ONCE ? World.LEASE.toNanos() : 0;
-        promises = Optional.of(new Promises(new Witness(name, name, world.unique(), name, 1, name, ""), time))
+        promises = Optional.of(new Promises(new Witness(name, name, newId(), name, 1, node, ""), time))
                 .filter(_ -> isWitness());
         backdated = 0;
         watched = Optional.empty();
@@ -105,16 +119,20 @@ abstract class Host implements Network {
 
     @Override
     public final Map<Witness, Boolean> ask(List<Witness> witnesses, Question question, Duration timeout) {
+        asked.add(question.kind());
         Map<Witness, Boolean> responses = new HashMap<>();
         for (Witness witness : witnesses) {
             delay();
             world.hosts.stream().filter(host -> host.name.equals(witness.host()) && reaches(host)).findFirst()
                     .flatMap(host -> host.promises)
-                    .filter(other -> other.key(World.NAME).equals(Optional.of(question.key())))
+                    .filter(other -> other.key(question.kind(), World.NAME).equals(Optional.of(question.key())))
                     .flatMap(other -> other.respond(planted(question.to(witness), other))).filter(_ -> !isLost())
                     .ifPresent(granted -> responses.put(witness, granted));
         }
-        if (question.kind() != Request.Kind.PING && responses.containsValue(true)) {
+        if (world.mistake == Mistake.EVIDENCE_OVERRULES_A_WITNESS && question.kind() == Request.Kind.CLEAR) {
+            responses.values().removeIf(granted -> !granted);
+        }
+        if (Set.of(Request.Kind.VOUCH, Request.Kind.CLEAR).contains(question.kind()) && responses.containsValue(true)) {
             Optional<Runnable> once = inFlight;
             inFlight = Optional.empty();
             once.ifPresent(Runnable::run);
@@ -183,6 +201,8 @@ abstract class Host implements Network {
     private boolean isTakenForGranted(Witness witness, Request.Kind kind, Map<Witness, Boolean> responses) {
         return switch (kind) {
             case PING -> false;
+            case CHECK -> world.mistake == Mistake.NO_VETO_FOR_THE_OWN_LEASE
+                    || world.mistake == Mistake.NO_VETO_FOR_A_FREE_LEASE;
             case CLEAR -> world.mistake == Mistake.CLEARANCE_OUTLIVES_A_RENEWAL && wasCleared;
             case VOUCH -> world.mistake == Mistake.FORGED_RESPONSE_COUNTS
                     || (world.mistake == Mistake.ONE_WITNESS_IS_ENOUGH && responses.containsValue(true))

@@ -21,12 +21,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
 /** The real agent, with a model of its gate. The program ignores the stop signal, and counts as running for as long as a grant allows it to. */
-final class SimulatedPod extends Host implements Gate, LeaseObject, Holder.Memory {
+final class SimulatedPod extends Host implements Gate, LeaseObject, Holder.Memory, AgentWitnessing.Pods {
     private static final long WARNING = LEASE.toMillis() / 100;
     private static final Set<Field> NEW_FIELDS = EnumSet.range(Field.WITNESS_TERMS, Field.RECORDED_UID);
 
@@ -36,11 +37,16 @@ final class SimulatedPod extends Host implements Gate, LeaseObject, Holder.Memor
     /** Requests to the API server time out, instead of failing at once. */
     boolean hangs;
     boolean outOfService;
+    /** The API server no longer has the pod, whether or not it runs. */
+    boolean removed;
+    /** What the API server shows, whether or not a kubelet has reported it. */
+    boolean failedPhase;
     /** Its watch of the Lease works, so it does not have to wait for its next request to see a change. */
     boolean watches;
     /** Runs between a write and its response. */
     Consumer<LeaseRecord> afterWrite = _ -> {};
     private final Kind kind;
+    private boolean terminated;
     private Optional<Agent> agent = Optional.empty();
     private Optional<AgentWitnessing> witnessing = Optional.empty();
     private String saved = "";
@@ -74,8 +80,62 @@ final class SimulatedPod extends Host implements Gate, LeaseObject, Holder.Memor
     /** The machine has started again: its memory volume is empty. */
     void reboot() {
         saved = "";
+        bootId = world.unique();
         restartGate();
         restart();
+    }
+
+    /** Its kubelet has stopped every container, and the agent has not released the lease. */
+    void terminate() {
+        terminated = true;
+        failedPhase = true;
+        frozen = true;
+        state = State.DONE;
+    }
+
+    /** A restored etcd has the pod again, and its kubelet starts it. */
+    void reappear() {
+        terminated = false;
+        failedPhase = false;
+        removed = false;
+        frozen = false;
+        saved = "";
+        restartGate();
+        restart();
+    }
+
+    @Override
+    String newId() {
+        return Witness.agentId(world.unique());
+    }
+
+    @Override
+    public boolean isOutOfService(String holder, String uid) {
+        return world.pods.stream().anyMatch(pod -> pod.name.equals(holder) && pod.outOfService);
+    }
+
+    @Override
+    public Optional<AgentWitnessing.Location> locate() {
+        boolean anyNode = world.mistake == Mistake.REMOVED_POD_IS_EVIDENCE
+                || world.mistake == Mistake.OTHER_NODES_BOOT_ID_COUNTS;
+        return Optional.of(new AgentWitnessing.Location(anyNode ? world.pods.getFirst().node : node,
+                world.mistake == Mistake.REMOVED_POD_IS_EVIDENCE ? "" : bootId,
+                world.mistake == Mistake.NEIGHBOR_HAS_NO_GRACE_PERIOD ? Duration.ZERO : World.GRACE_PERIOD));
+    }
+
+    @Override
+    public Map<String, String> read(String podName) throws IOException {
+        return request(() -> world.pods.stream().filter(pod -> pod.name.equals(podName) && !pod.removed).findFirst()
+                .map(SimulatedPod::fields).orElse(Map.of()));
+    }
+
+    private Map<String, String> fields() {
+        return Map.of("/metadata/uid", name, "/status/phase", failedPhase ? "Failed" : "Running",
+                "/spec/containers/0/name", "main",
+                terminated || world.mistake == Mistake.PHASE_ALONE_COUNTS
+                        ? "/status/containerStatuses/0/state/terminated/exitCode"
+                        : "/status/containerStatuses/0/restartCount",
+                "0");
     }
 
     @Override
@@ -90,12 +150,11 @@ final class SimulatedPod extends Host implements Gate, LeaseObject, Holder.Memor
                 : Duration.ZERO;
         AgentWitnessing current = new AgentWitnessing(new WitnessSettings("default", "lease", name, LEASE, tolerance),
                 new AgentWitnessing.Ports(remote(world.lease), marker(), this, this, world::unique,
-                        (holder, _) -> world.pods.stream().anyMatch(pod -> pod.name.equals(holder) && pod.outOfService),
-                        log::add),
+                        this, log::add),
                 time);
         witnessing = Optional.of(current).filter(_ -> kind != Kind.RELEASED);
         agent = Optional.of(new Agent(this,
-                new KubernetesGuardLease(this, new LeaseRecord.Candidate(name, name, name, LEASE), "", () -> true,
+                new KubernetesGuardLease(this, new LeaseRecord.Candidate(name, name, node, LEASE), "", () -> true,
                         kind == Kind.RELEASED ? new Witnessing() {} : current, time, world.clock),
                 LEASE, Duration.ZERO, time, new Agent.Listener() {}));
     }
@@ -175,7 +234,7 @@ final class SimulatedPod extends Host implements Gate, LeaseObject, Holder.Memor
         Optional<Grant> mine = grant.filter(given -> given.gate().equals(id));
         mine.filter(given -> given.epoch() == epoch)
                 .ifPresent(given -> deadline = Math.max(deadline, given.deadline()));
-        if (gatePaused) {
+        if (gatePaused || terminated) {
             return;
         }
         clock = now();

@@ -108,6 +108,41 @@ class WitnessSafetyTest {
                 }
                 taker.reboot();
             }
+            case NO_VETO_FOR_THE_OWN_LEASE, NO_VETO_FOR_A_FREE_LEASE -> {
+                taker.terminate();
+                LeaseRecord snapshot = mistake == Mistake.NO_VETO_FOR_A_FREE_LEASE
+                        ? world.record().expired(world.clock.instant())
+                        : world.record();
+                holder.terminate();
+                SimulatedPod successor = world.pod(CURRENT);
+                world.pass(A_WHILE);
+                successor.noApi = true;
+                witness.noApi = true;
+                world.pass(A_WHILE);
+                world.lease.restore(snapshot, snapshot.uid());
+                holder.reappear();
+            }
+            case REMOVED_POD_IS_EVIDENCE, OTHER_NODES_BOOT_ID_COUNTS, PHASE_ALONE_COUNTS -> {
+                world.isolate(holder, witness);
+                holder.removed = mistake == Mistake.REMOVED_POD_IS_EVIDENCE;
+                holder.failedPhase = mistake == Mistake.PHASE_ALONE_COUNTS;
+                taker.reboot();
+            }
+            case NEIGHBOR_HAS_NO_GRACE_PERIOD -> {
+                world.isolate(holder, witness);
+                holder.removed = true;
+                world.podBeside(holder, NO_WITNESSES);
+                world.pass(World.GRACE_PERIOD);
+                holder.terminate();
+            }
+            case CONTROLLER_COUNTS_AS_NEIGHBOR -> {
+                world.isolate(holder, witness);
+                world.podBeside(witness, NO_WITNESSES);
+            }
+            case EVIDENCE_OVERRULES_A_WITNESS -> {
+                holder.noApi = true;
+                world.podBeside(holder, NO_WITNESSES).bootId = "another machine with the same name";
+            }
         }
         world.pass(TOLERANCE.plus(A_WHILE));
     }

@@ -28,6 +28,30 @@ class WitnessServerTest {
     private final Network network = new UdpNetwork();
 
     @Test
+    void aWitnessVetoesASnapshotUntilTheLaterHolderIsSilentAndRefusesItsLowerEpoch() throws IOException {
+        try (WitnessServer server = WitnessServer.bind(InetAddress.getLoopbackAddress(), 0)) {
+            Witness witness = new Witness("name", "place", "id", server.host(), server.port(), "node", "");
+            Promises promises = new Promises(witness, time);
+            promises.observe(World.NAME, Optional.of(new LeaseRecord("9", HELD.fields(), "uid").with(Field.EPOCH, "20")
+                    .with(Field.RENEWED, "2027-01-01T00:00:00Z")));
+            server.start(promises, _ -> {});
+            Question check = new Question(Kind.CHECK, World.NAME, "uid", 1, 0);
+
+            time.pass(World.LEASE);
+            assertThat(network.ask(List.of(witness), new Question(Kind.VOUCH, World.NAME, KEY, 2, 1), TIMEOUT))
+                    .containsEntry(witness, true);
+            promises.observe(World.NAME, Optional.of(new LeaseRecord("3", HELD.fields(), "uid").with(Field.EPOCH, "10")
+                    .with(Field.CLAIM, "old").with(Field.WITNESS_TERMS, new Terms("old", World.LEASE, "k").format())
+                    .with(Field.RENEWED, "2027-01-01T00:01:00Z")));
+            assertThat(promises.key(Kind.VOUCH, World.NAME)).contains(KEY);
+            assertThat(network.ask(List.of(witness), check, TIMEOUT)).containsEntry(witness, false);
+
+            time.pass(World.LEASE);
+            assertThat(network.ask(List.of(witness), check, TIMEOUT)).containsEntry(witness, true);
+        }
+    }
+
+    @Test
     void aPromiseHoldsForOneLeaseAndAReplayDoesNotProlongIt() throws IOException {
         List<IOException> failures = new CopyOnWriteArrayList<>();
         try (WitnessServer server = WitnessServer.bind(InetAddress.getLoopbackAddress(), 0)) {
@@ -57,7 +81,7 @@ class WitnessServerTest {
         Request request = new Request(Kind.VOUCH, World.NAME, KEY, "place", "id", 7, -3);
         byte[] sent = Datagrams.request(request);
         byte[] response = Datagrams.response(sent, KEY, true);
-        assertThat(Datagrams.readRequest(sent, _ -> Optional.of(KEY))).contains(request);
+        assertThat(Datagrams.readRequest(sent, (_, _) -> Optional.of(KEY))).contains(request);
         assertThat(Datagrams.readResponse(response, sent, KEY)).contains(true);
 
         assertThat(Datagrams.readResponse(response, Datagrams.request(request), KEY)).as("a replay").isEmpty();
@@ -73,8 +97,8 @@ class WitnessServerTest {
         for (int i = 0; i < sent.length; i++) {
             byte[] changed = sent.clone();
             changed[i] ^= 1;
-            assertThat(Datagrams.readRequest(changed, _ -> Optional.of(KEY))).isEmpty();
-            assertThat(Datagrams.readRequest(Arrays.copyOf(sent, i), _ -> Optional.of(KEY))).isEmpty();
+            assertThat(Datagrams.readRequest(changed, (_, _) -> Optional.of(KEY))).isEmpty();
+            assertThat(Datagrams.readRequest(Arrays.copyOf(sent, i), (_, _) -> Optional.of(KEY))).isEmpty();
         }
     }
 

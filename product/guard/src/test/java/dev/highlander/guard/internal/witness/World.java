@@ -12,12 +12,13 @@ import java.util.Random;
 import java.util.stream.Stream;
 
 /**
- * One guarded workload in virtual time: pods with the real agent, controllers with the real witness and taker, and an API server. Each host has a node of its
+ * One guarded workload in virtual time: pods with the real agent, controllers with the real witness and taker, and an API server. Most hosts have a node of their
  * own, and their clocks differ by up to 1 %.
  */
 final class World {
     static final Duration LEASE = Duration.ofSeconds(15);
     static final Duration TOLERANCE = Duration.ofMinutes(3);
+    static final Duration GRACE_PERIOD = Duration.ofSeconds(30);
     static final String NAME = "default/lease";
     private static final long TICK_MILLIS = 100;
     private static final List<Double> RATES = List.of(0.995, 1.005, 1.0, 1.003, 0.997);
@@ -43,7 +44,9 @@ final class World {
         NONE, ONE_WITNESS_IS_ENOUGH, DEADLINE_FROM_THE_RESPONSE, NO_LIMIT, OLD_LIST_UNTIL_CONFIRMED,
         WITNESS_FORGETS_A_CLEARANCE, CLEARANCE_OUTLIVES_A_RENEWAL, RESTARTED_WITNESS_CLEARS_AT_ONCE,
         RESTARTED_WITNESS_VOUCHES, OLD_AGENTS_SEE_ONE_LEASE, DELETED_IS_LIKE_NEW, RESTORED_LIST_IS_TRUSTED,
-        FORGED_RESPONSE_COUNTS
+        FORGED_RESPONSE_COUNTS, NO_VETO_FOR_THE_OWN_LEASE, NO_VETO_FOR_A_FREE_LEASE, REMOVED_POD_IS_EVIDENCE,
+        NEIGHBOR_HAS_NO_GRACE_PERIOD, CONTROLLER_COUNTS_AS_NEIGHBOR, EVIDENCE_OVERRULES_A_WITNESS,
+        OTHER_NODES_BOOT_ID_COUNTS, PHASE_ALONE_COUNTS
     }
 
     /** One object of the API server. */
@@ -87,6 +90,15 @@ final class World {
         SimulatedPod pod = add(new SimulatedPod(this, "pod-" + hosts.size(), rate(), kind));
         pods.add(pod);
         pass(pods.size() == 1 ? LEASE.multipliedBy(2) : LEASE);
+        return pod;
+    }
+
+    /** Adds a pod on the node of another host, and does not let it settle. */
+    SimulatedPod podBeside(Host neighbor, SimulatedPod.Kind kind) {
+        SimulatedPod pod = new SimulatedPod(this, "pod-" + hosts.size(), rate(), kind);
+        pod.node = neighbor.node;
+        pod.bootId = neighbor.bootId;
+        pods.add(add(pod));
         return pod;
     }
 
