@@ -2,6 +2,7 @@ package dev.highlander.workloads;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.resources.ConcurrencyPolicy;
 import dev.highlander.resources.CronJobSpec;
 import dev.highlander.resources.Workload;
@@ -11,13 +12,16 @@ import dev.highlander.resources.custom.CustomResources;
 import dev.highlander.resources.custom.WorkloadResource;
 import dev.highlander.workloads.cron.CronState;
 import dev.highlander.workloads.cron.Run;
+import dev.highlander.workloads.guard.GuardedPod;
 import dev.highlander.workloads.guard.Switchover;
 import dev.highlander.workloads.internal.ControllerContext;
 import dev.highlander.workloads.internal.apply.ApiReader;
 import dev.highlander.workloads.internal.cron.Backfill;
 import dev.highlander.workloads.internal.desired.DesiredState;
 import dev.highlander.workloads.internal.desired.DesiredStates;
+import dev.highlander.workloads.internal.desired.LeasePauses;
 import dev.highlander.workloads.internal.desired.Overrides;
+import dev.highlander.workloads.internal.desired.Pause;
 import dev.highlander.workloads.internal.plan.Planner;
 import dev.highlander.workloads.internal.snapshot.Scope;
 import dev.highlander.workloads.render.MarkedObject;
@@ -31,22 +35,27 @@ import java.io.IOException;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneId;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
- * Operator commands for single workloads. Any controller of the tenant accepts them: it changes the desired state, in the custom resource or in a
+ * Operator commands for single workloads, and the pause of the tenant. Any controller of the tenant accepts them: it changes the desired state, in the custom resource or in a
  * ConfigMap for an entry of the config file, and the leader reconciles that.
  *
- * <p>Every method waits for the API server and returns a sentence for the operator. It fails with {@link OrderRefusedException} or
+ * <p>Every command waits for the API server and returns a sentence for the operator. It fails with {@link OrderRefusedException} or
  * {@link KubernetesClientException}.
  */
 public final class WorkloadOrders {
     /** Not the leader's field manager, whose writes the fence checks. */
     private static final PatchContext MERGE = new PatchContext.Builder().withPatchType(PatchType.JSON_MERGE)
             .withFieldManager("highlander-console").build();
+    private static final int MAX_REASON_LENGTH = 200;
+    private static final int MAX_NAMED = 5;
 
     private final ControllerContext context;
     private final KubernetesClient client;
@@ -95,6 +104,66 @@ public final class WorkloadOrders {
         return key + (suspended ? " is resumed" : " was not suspended");
     }
 
+    /** Keeps a declared or injected workload from being moved or replaced; its program runs on. The reason may be empty. */
+    public String pause(WorkloadKey key, String reason) {
+        if (desiredStates.declared(key) instanceof DesiredState.Absent && context.injected.report(key).isEmpty()) {
+            throw new OrderRefusedException("nobody wants " + key);
+        }
+        return key + addPause(Optional.of(key), reason).orElse(
+                " is paused: its program runs on, and it is not failed over, replaced or rolled out until `"
+                        + unpauseCommand(key) + "`; to stop it, suspend it");
+    }
+
+    /** Pauses every present and future workload of the tenant. The reason may be empty. */
+    public String pauseTenant(String reason) {
+        return tenant() + addPause(Optional.empty(), reason).orElse(
+                " is paused: its programs run on, and none is failed over, replaced or rolled out until `highlander unpause --all`");
+    }
+
+    /** Ends a workload's own pause, also one that was written on its Leases. The workload need not exist. */
+    public String unpause(WorkloadKey key) {
+        Overrides.Removal removal = overrides.removePause(Optional.of(key));
+        boolean removed = removal.removed();
+        LeasePauses pauses = new LeasePauses(client);
+        try {
+            for (String lease : pauses.leasesOf(key)) {
+                removed |= LeasePauses.isDirect(pauses.remove(key.namespace(), lease));
+            }
+        } catch (IOException | KubernetesClientException e) {
+            throw new OrderRefusedException(
+                    key + " has no pause in the tenant's ConfigMap now, but one on its Lease may remain: "
+                            + e.getMessage());
+        }
+        if (removal.tenantPaused()) {
+            return key + (removed ? " has no pause of its own any more" : " has no pause of its own")
+                    + ", but stays paused with " + tenant() + " until `highlander unpause --all`";
+        }
+        return key + (removed ? " is unpaused: failovers and changes that have waited go ahead" : " was not paused");
+    }
+
+    /** Ends the tenant's pause; those of single workloads stay. */
+    public String unpauseTenant() {
+        Overrides.Removal removal = overrides.removePause(Optional.empty());
+        List<WorkloadKey> left = removal.pausedWorkloads();
+        String named = left.stream().limit(MAX_NAMED).map(WorkloadKey::toString).collect(Collectors.joining(", "))
+                + (left.size() > MAX_NAMED ? " and " + (left.size() - MAX_NAMED) + " more" : "");
+        return tenant()
+                + (removal.removed()
+                        ? " is unpaused: failovers and changes that have waited go ahead"
+                        : " was not paused")
+                + (left.isEmpty() ? "" : "; still paused by name: " + named);
+    }
+
+    /** The tenant's pause, from memory. */
+    public Optional<Pause> tenantPause() {
+        return overrides.tenantPause();
+    }
+
+    /** The pauses of single workloads, from memory, including those of workloads that no longer exist. */
+    public Map<WorkloadKey, Pause> workloadPauses() {
+        return overrides.workloadPauses();
+    }
+
     /** Replaces a workload's pods. */
     public String restart(WorkloadKey key) {
         Workload workload = declared(key);
@@ -109,6 +178,7 @@ public final class WorkloadOrders {
             throw new OrderRefusedException(
                     key + " is suspended; start it with `highlander resume " + key.name() + "`");
         }
+        refuseRestartIfPaused(key);
         String now = clock.instant().toString();
         if (desiredStates.entry(key).isPresent()) {
             overrides.change(key, override -> new Overrides.Entry(override.suspended(), now));
@@ -174,6 +244,38 @@ public final class WorkloadOrders {
         } catch (Switchover.ImpossibleException | IOException e) {
             throw new OrderRefusedException(key + " cannot switch over: " + e.getMessage());
         }
+    }
+
+    /** Returns the end of a sentence if there is a pause already. */
+    private Optional<String> addPause(Optional<WorkloadKey> key, String reason) {
+        if (reason.codePointCount(0, reason.length()) > MAX_REASON_LENGTH
+                || reason.chars().anyMatch(Character::isISOControl)) {
+            throw new OrderRefusedException("the reason must be one line of at most " + MAX_REASON_LENGTH
+                    + " characters; nothing was paused");
+        }
+        return overrides.addPause(key, clock.instant().truncatedTo(ChronoUnit.SECONDS), reason.strip())
+                .map(pause -> " was paused already" + (pause.since().isEmpty() ? "" : ", since " + pause.since())
+                        + (pause.reason().isEmpty() ? "" : ": " + pause.reason()));
+    }
+
+    private void refuseRestartIfPaused(WorkloadKey key) {
+        Optional<Pause> pause = overrides.storedPause(key);
+        boolean onLease = context.injected.podsOf(key).stream().flatMap(pod -> GuardedPod.lease(pod).stream())
+                .flatMap(lease -> context.leases.latest(key.namespace() + "/" + lease).stream())
+                .anyMatch(seen -> LeasePauses.isDirect(seen.record().get(LeaseRecord.Field.PAUSED)));
+        if (pause.isPresent() || onLease) {
+            throw new OrderRefusedException(key + " is paused, so its pods are not replaced; first run `"
+                    + (pause.filter(Pause::tenant).isPresent() ? "highlander unpause --all" : unpauseCommand(key))
+                    + "`");
+        }
+    }
+
+    private static String unpauseCommand(WorkloadKey key) {
+        return "highlander unpause " + key.namespace() + "/" + key.name();
+    }
+
+    private String tenant() {
+        return "tenant " + context.settings.identity().tenant();
     }
 
     /** The runs of a cron job as the API server has them. A CronJob of its name that is somebody else's does not count. */

@@ -10,17 +10,24 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.controlplane.apiserver.http.Exchange.TrustedUser;
 import dev.highlander.controlplane.client.LocalClients;
 import dev.highlander.ownership.time.SystemTime;
+import dev.highlander.reconcile.informer.Informers;
 import dev.highlander.resources.Workload;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.custom.Phase;
+import dev.highlander.workloads.internal.desired.Overrides;
+import dev.highlander.workloads.internal.desired.Pause;
 import dev.highlander.workloads.render.RenderIdentity;
+import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -86,6 +93,56 @@ class WorkloadOrdersTest {
         await().until(() -> next.synced() && pod().at("/metadata/labels/controller-id").asText().equals("c-2"));
         assertThat(uid()).as("the next owner does not do it again").isEqualTo(anew);
         assertThat(cluster.violations()).isEmpty();
+    }
+
+    @Test
+    void pausesOfAWorkloadAndOfItsTenantEndSeparatelyAndRefuseARestart() {
+        WorkloadOrders orders = start(1, ENTRY).orders();
+        assertThat(orders.pause(KEY, "disk check")).contains("is paused: its program runs on");
+        assertThat(orders.pause(KEY, "other")).contains("was paused already, since 20").endsWith(": disk check");
+        assertThatThrownBy(() -> orders.restart(KEY)).hasMessageEndingWith("`highlander unpause default/p`");
+        assertThat(orders.pauseTenant("")).startsWith("tenant default is paused");
+        await().until(() -> orders.tenantPause().isPresent());
+        assertThatThrownBy(() -> orders.restart(KEY)).hasMessageEndingWith("`highlander unpause --all`");
+        assertThat(orders.unpauseTenant()).endsWith("still paused by name: process default/p");
+
+        orders.pauseTenant("");
+        assertThat(orders.unpause(KEY)).contains("stays paused with tenant default");
+        assertThat(orders.unpauseTenant()).endsWith("go ahead");
+        assertThat(orders.unpause(KEY)).isEqualTo("process default/p was not paused");
+        assertThat(Objects.requireNonNull(cluster.object(MAP)).path("data")).isEmpty();
+    }
+
+    @Test
+    void aPauseNeedsAWorkloadAndAShortReason() {
+        WorkloadOrders orders = start(1, ENTRY).orders();
+        for (String reason : List.of("x".repeat(201), "two\nlines")) {
+            assertThatThrownBy(() -> orders.pause(KEY, reason)).hasMessageContaining("one line of at most 200");
+        }
+        assertThatThrownBy(() -> orders.pause(new WorkloadKey(WorkloadKind.PROCESS, "default", "q"), ""))
+                .isInstanceOf(OrderRefusedException.class);
+        assertThat(cluster.object(MAP)).isNull();
+    }
+
+    @Test
+    void aMalformedEntryIsAPauseThatReachesTheListenersAndSurvivesOtherOrders() {
+        List<WorkloadKey> changed = new CopyOnWriteArrayList<>();
+        AtomicInteger tenantChanges = new AtomicInteger();
+        try (Informers informers = new Informers()) {
+            Overrides overrides = new Overrides(informers, person,
+                    WorkloadSettings.of(new RenderIdentity("c", "test", "default"), "default", true), changed::add);
+            overrides.onTenantPause(tenantChanges::incrementAndGet);
+            person.resource(new ConfigMapBuilder().withNewMetadata().withNamespace("default")
+                    .withName("highlander-interventions-default").endMetadata()
+                    .addToData("paused.process.default.p", "{").addToData("paused", "").build()).create();
+            await().until(() -> changed.contains(KEY) && tenantChanges.get() == 1);
+            assertThat(overrides.pause(KEY).map(Pause::tenant)).contains(true);
+
+            overrides.change(KEY, _ -> new Overrides.Entry(true, ""));
+            assertThat(overrides.removePause(Optional.empty()).removed()).isTrue();
+            await().until(() -> tenantChanges.get() == 2);
+            assertThat(overrides.pause(KEY).map(Pause::tenant)).contains(false);
+        }
     }
 
     @Test

@@ -91,8 +91,12 @@ public final class Overrides {
 
     /** The pause that applies to a workload, from the cache: the tenant's, or else its own. */
     public Optional<Pause> pause(WorkloadKey key) {
-        Map<String, String> data = cached();
-        return pauseAt(data, TENANT_PAUSE).or(() -> pauseAt(data, pauseKey(key)));
+        return pauseOf(cached(), key);
+    }
+
+    /** As {@link #pause}, but from the API server. */
+    public Optional<Pause> storedPause(WorkloadKey key) {
+        return pauseOf(entries(stored()), key);
     }
 
     /** The tenant's pause, from the cache. */
@@ -131,8 +135,16 @@ public final class Overrides {
         return pauses;
     }
 
+    private static Optional<Pause> pauseOf(Map<String, String> data, WorkloadKey key) {
+        return pauseAt(data, TENANT_PAUSE).or(() -> pauseAt(data, pauseKey(key)));
+    }
+
     private static Optional<Pause> pauseAt(Map<String, String> data, String entry) {
         return Optional.ofNullable(data.get(entry)).map(text -> Pause.read(entry.equals(TENANT_PAUSE), text));
+    }
+
+    private @Nullable ConfigMap stored() {
+        return client.configMaps().inNamespace(namespace).withName(name).get();
     }
 
     private Map<String, String> cached() {
@@ -186,7 +198,7 @@ public final class Overrides {
     /** Applies {@code edit} to the entries as the API server has them, and returns them as they were before. */
     private Map<String, String> update(Consumer<Map<String, String>> edit) {
         for (int i = 0; i < MAX_ATTEMPTS; i++) {
-            ConfigMap seen = client.configMaps().inNamespace(namespace).withName(name).get();
+            ConfigMap seen = stored();
             Map<String, String> data = new TreeMap<>(entries(seen));
             edit.accept(data);
             if (data.equals(entries(seen)) || store(seen, data)) {
