@@ -13,6 +13,7 @@ import dev.highlander.app.operate.HistoryCommand;
 import dev.highlander.app.operate.LeaderCommand;
 import dev.highlander.app.operate.LogsCommand;
 import dev.highlander.app.operate.OrderCommand;
+import dev.highlander.app.operate.PauseCommand;
 import dev.highlander.app.operate.PodsCommand;
 import dev.highlander.app.operate.StatusCommand;
 import dev.highlander.app.operate.StepDownCommand;
@@ -42,6 +43,7 @@ import picocli.CommandLine.Spec;
     "  highlander workloads                         lists the workloads and their state",
     "  highlander describe heartbeat                shows why it is down, and whether it ever ran twice",
     "  highlander suspend heartbeat                 stops a workload; see also resume, restart and logs",
+    "  highlander pause --all                       moves and replaces nothing, while programs run on",
     "  highlander lock reports -- ./report.sh       runs a program on one machine at a time",
     "  highlander step-down                         hands leadership over",
     "  highlander raft status                       shows each Raft member's role",
@@ -55,6 +57,7 @@ final class HighlanderCommand implements Runnable {
             StatusCommand.class, WorkloadsCommand.class, DescribeCommand.class, EventsCommand.class, PodsCommand.class,
             LeaderCommand.class, HistoryCommand.class,
             OrderCommand.Suspend.class, OrderCommand.Resume.class, OrderCommand.Restart.class, OrderCommand.Run.class,
+            PauseCommand.Pause.class, PauseCommand.Unpause.class,
             SwitchoverCommand.class, DrillCommand.class, LockCommand.class, InjectCommand.class, UninjectCommand.class,
             LogsCommand.class, StepDownCommand.class,
             EpochCommand.class, RaftCommand.class, ValidateCommand.class, DoctorCommand.class, ShardsCommand.class);

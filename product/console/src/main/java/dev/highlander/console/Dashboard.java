@@ -31,6 +31,7 @@ final class Dashboard {
         summary.put("remaining", controller.leadership().remaining().toMillis());
         summary.put("controller", controller(controller));
         summary.put("ready", source.readiness());
+        source.tenantPause().ifPresent(pause -> summary.put("tenantPause", pause));
         return summary;
     }
 

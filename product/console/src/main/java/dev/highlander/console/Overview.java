@@ -84,7 +84,8 @@ final class Overview {
         BiPredicate<String, String> named = (space, name) -> (namespace.isEmpty() || namespace.equals(space))
                 && contains(space + "/" + name, filter);
         Instant now = clock.instant();
-        List<WorkloadRow> workloads = source.workloads().stream().map(view -> WorkloadRow.of(view, now)).toList();
+        List<WorkloadStatusView> views = source.workloads();
+        List<WorkloadRow> workloads = views.stream().map(view -> WorkloadRow.of(view, now)).toList();
         List<PodView> pods = source.pods();
         Map<String, Object> overview = new LinkedHashMap<>();
         overview.put("counts", Map.of("workloads", workloads.size(), "pods", pods.size(),
@@ -93,6 +94,8 @@ final class Overview {
                 "failedOver", count(workloads, WorkloadRow::failedOver)));
         overview.put("namespaces", workloads.stream().map(row -> row.workload().namespace()).distinct().sorted()
                 .limit(MAX_NAMESPACES).toList());
+        overview.put("orphanedPauses", documents.pausedWorkloads(views).stream().filter(paused -> !paused.exists())
+                .limit(WORKLOADS_PER_PAGE).toList());
         try {
             Predicate<WorkloadRow> chosen = choice(query, "health", HEALTH).and(choice(query, "kind", KINDS))
                     .and(choice(query, "guard", GUARDS));

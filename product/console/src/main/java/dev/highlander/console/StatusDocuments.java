@@ -3,8 +3,10 @@ package dev.highlander.console;
 import dev.highlander.console.model.ConfigurationView;
 import dev.highlander.console.model.ControllerStatus;
 import dev.highlander.console.model.LeadershipChange;
+import dev.highlander.console.model.PauseView;
 import dev.highlander.console.model.PodView;
 import dev.highlander.console.model.StatusSource;
+import dev.highlander.console.model.WorkloadControl;
 import dev.highlander.console.model.WorkloadStatusView;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
@@ -12,10 +14,13 @@ import java.lang.management.MemoryUsage;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** The documents of the status API: the shapes that clients know, filled from the source. */
 final class StatusDocuments {
@@ -50,6 +55,11 @@ final class StatusDocuments {
         if (!outdated.isEmpty()) {
             status.put("outdatedWorkloads", outdated);
         }
+        source.tenantPause().ifPresent(pause -> status.put("tenantPause", pause));
+        List<PausedWorkload> paused = pausedWorkloads(workloads);
+        if (!paused.isEmpty()) {
+            status.put("pausedWorkloads", paused);
+        }
         status.put("readyForTraffic", source.readiness().ready());
         status.put("version", c.version());
         status.put("buildInfo", c.buildInfo());
@@ -67,6 +77,28 @@ final class StatusDocuments {
         status.put("configMismatch", source.configMismatch().orElse(""));
         source.configuration().ifPresent(configuration -> status.put("configuration", configuration(configuration)));
         return status;
+    }
+
+    /** A workload with a pause of its own, which stays if the workload is deleted. */
+    record PausedWorkload(String type, String namespace, String name, boolean exists, Optional<Instant> since,
+            String reason) {}
+
+    /** A pause that was written on a Lease shows only in its workload's status, and there only while the tenant has none. */
+    List<PausedWorkload> pausedWorkloads(List<WorkloadStatusView> workloads) {
+        Map<WorkloadControl.Name, PauseView> pauses = new LinkedHashMap<>(source.workloadPauses());
+        if (source.tenantPause().isEmpty()) {
+            workloads.stream().filter(WorkloadStatusView::paused)
+                    .forEach(workload -> pauses.putIfAbsent(workload.fullName(), new PauseView(Optional.empty(), "")));
+        }
+        if (pauses.isEmpty()) {
+            return List.of();
+        }
+        Set<WorkloadControl.Name> existing = workloads.stream().map(WorkloadStatusView::fullName)
+                .collect(Collectors.toSet());
+        List<PausedWorkload> paused = new ArrayList<>();
+        pauses.forEach((name, pause) -> paused.add(new PausedWorkload(name.kind().type(), name.namespace(), name.name(),
+                existing.contains(name), pause.since(), pause.reason())));
+        return paused;
     }
 
     private static Map<String, Object> configuration(ConfigurationView configuration) {

@@ -17,11 +17,15 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.io.Content;
 import org.eclipse.jetty.server.Response;
@@ -30,7 +34,7 @@ import org.eclipse.jetty.util.Fields;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Orders to single workloads, and their logs. All of it waits for the cluster, so it runs on threads of its own. */
+/** Orders to single workloads or the tenant, and logs. All of it waits for the cluster, so it runs on threads of its own. */
 final class WorkloadRoutes {
     /** Says which pod wrote the log that is answered. */
     static final String POD = "X-Highlander-Pod";
@@ -42,7 +46,8 @@ final class WorkloadRoutes {
     private static final Logger log = LoggerFactory.getLogger(WorkloadRoutes.class);
     private static final String NAME = "([a-z0-9][-a-z0-9.]*(?:/[a-z0-9][-a-z0-9.]*)?)";
     private static final Pattern ORDER = Pattern
-            .compile("/api/workloads/" + NAME + "/(suspend|resume|restart|run|backfill|switchover)");
+            .compile("/api/workloads/" + NAME + "/(suspend|resume|restart|run|backfill|switchover|pause|unpause)");
+    private static final Set<String> TENANT_ORDERS = Set.of("/api/pause", "/api/unpause");
     private static final Pattern DETAIL = Pattern.compile("/api/workloads/" + NAME + "/detail");
     private static final Pattern LOG = Pattern.compile("/api/logs/" + NAME);
     private static final Pattern TIMELINE = Pattern.compile("/api/timeline/" + NAME);
@@ -77,7 +82,7 @@ final class WorkloadRoutes {
     }
 
     static boolean isOrder(String path) {
-        return ORDER.matcher(path).matches();
+        return TENANT_ORDERS.contains(path) || ORDER.matcher(path).matches();
     }
 
     /** The word of the order that a path names: {@code suspend}. */
@@ -131,22 +136,8 @@ final class WorkloadRoutes {
     }
 
     Answer carryOut(String path, Fields query) {
-        String order = order(path).toUpperCase(Locale.ROOT);
         try {
-            WorkloadControl.Name name = find(ORDER, path, query);
-            String said = switch (order) {
-                case "SWITCHOVER" -> control.switchover(name, text(query, "to"));
-                case "BACKFILL" -> control.backfill(name, requiredTime(query, "from"), requiredTime(query, "to"),
-                        flag(query, "force"));
-                default -> control.carryOut(WorkloadControl.Order.valueOf(order), name);
-            };
-            log.info("event=order order={} workload=\"{}\" said=\"{}\"", order, name, said);
-            Map<String, Object> done = new LinkedHashMap<>();
-            done.put("type", name.kind().type());
-            done.put("namespace", name.namespace());
-            done.put("name", name.name());
-            done.put("message", said);
-            return Answer.success(done);
+            return Answer.success(TENANT_ORDERS.contains(path) ? orderTenant(path, query) : orderWorkload(path, query));
         } catch (Unanswerable e) {
             return e.answer();
         } catch (RefusedException e) {
@@ -155,6 +146,46 @@ final class WorkloadRoutes {
             log.error("event=order-failed path=\"{}\"", path, e);
             return Answer.error(500, "this could not be carried out; the log says why");
         }
+    }
+
+    private Map<String, Object> orderTenant(String path, Fields query) {
+        if (query.get("namespace") != null || query.get("kind") != null) {
+            throw new Unanswerable(400, path + " covers the whole tenant, so it takes neither namespace nor kind");
+        }
+        String order = order(path).toUpperCase(Locale.ROOT);
+        String tenant = source.controller().tenant();
+        String said = pauseOrUnpause(order, Optional.empty(), query);
+        log.info("event=order order={} tenant={} said=\"{}\"", order, tenant, said);
+        return Map.of("tenant", tenant, "message", said);
+    }
+
+    private Map<String, Object> orderWorkload(String path, Fields query) {
+        String order = order(path).toUpperCase(Locale.ROOT);
+        WorkloadControl.Name name = order.equals("UNPAUSE") ? findOrPaused(path, query) : find(ORDER, path, query);
+        String said = switch (order) {
+            case "SWITCHOVER" -> control.switchover(name, text(query, "to"));
+            case "BACKFILL" -> control.backfill(name, requiredTime(query, "from"), requiredTime(query, "to"),
+                    flag(query, "force"));
+            case "PAUSE", "UNPAUSE" -> pauseOrUnpause(order, Optional.of(name), query);
+            default -> control.carryOut(WorkloadControl.Order.valueOf(order), name);
+        };
+        log.info("event=order order={} workload=\"{}\" said=\"{}\"", order, name, said);
+        Map<String, Object> done = new LinkedHashMap<>();
+        done.put("type", name.kind().type());
+        done.put("namespace", name.namespace());
+        done.put("name", name.name());
+        done.put("message", said);
+        return done;
+    }
+
+    /** Agents see only their Lease, and it is the leader that writes a pause there. */
+    private String pauseOrUnpause(String order, Optional<WorkloadControl.Name> workload, Fields query) {
+        String said = order.equals("PAUSE")
+                ? control.pause(workload, Objects.requireNonNullElse(query.getValue("reason"), ""))
+                : control.unpause(workload);
+        return source.controller().leadership().currentLeader().isEmpty()
+                ? said + ". No controller leads, and standbys learn of this only when one does"
+                : said;
     }
 
     /**
@@ -193,7 +224,7 @@ final class WorkloadRoutes {
     /** Says where or of which kind there is one of that name, if there is. */
     private String unknown(String name) {
         String others = source.workloads(name).stream()
-                .map(w -> new WorkloadControl.Name(w.kind(), w.namespace(), w.name()).toString())
+                .map(w -> w.fullName().toString())
                 .collect(Collectors.joining(", "));
         return others.isEmpty() ? "no workload is called " + name : "no such workload; there is " + others;
     }
@@ -252,15 +283,24 @@ final class WorkloadRoutes {
     }
 
     private WorkloadControl.Name find(Pattern pattern, String path, Fields query) {
-        return name(status(pattern, path, query));
+        return status(pattern, path, query).fullName();
     }
 
-    private static WorkloadControl.Name name(WorkloadStatusView workload) {
-        return new WorkloadControl.Name(workload.kind(), workload.namespace(), workload.name());
+    /** A pause outlives its workload. */
+    private WorkloadControl.Name findOrPaused(String path, Fields query) {
+        return choose(ORDER, path, query,
+                name -> Stream.concat(source.workloads(name).stream().map(WorkloadStatusView::fullName),
+                        source.workloadPauses().keySet().stream()).distinct().toList(),
+                Function.identity());
     }
 
-    /** The one workload of that name, kind and namespace, of which a request may leave out what is clear without. */
     private WorkloadStatusView status(Pattern pattern, String path, Fields query) {
+        return choose(pattern, path, query, source::workloads, WorkloadStatusView::fullName);
+    }
+
+    /** The one candidate of that name, kind and namespace, of which a request may leave out what is clear without. */
+    private <T> T choose(Pattern pattern, String path, Fields query, Function<String, List<T>> candidates,
+            Function<T, WorkloadControl.Name> fullName) {
         Matcher matcher = pattern.matcher(path);
         if (!matcher.matches()) {
             throw new IllegalArgumentException(path);
@@ -272,16 +312,18 @@ final class WorkloadRoutes {
                         .collect(Collectors.joining(", ")),
                 text -> Arrays.stream(WorkloadStatusView.Kind.values()).filter(it -> it.type().equals(text))
                         .findFirst());
-        List<WorkloadStatusView> found = source.workloads(name.substring(name.indexOf('/') + 1)).stream()
-                .filter(w -> w.name().equals(name) || (w.namespace() + "/" + w.name()).equals(name))
-                .filter(w -> namespace.isEmpty() || namespace.get().equals(w.namespace()))
-                .filter(w -> kind.isEmpty() || kind.get() == w.kind()).toList();
+        Predicate<WorkloadControl.Name> meant = w -> (w.name().equals(name)
+                || (w.namespace() + "/" + w.name()).equals(name))
+                && (namespace.isEmpty() || namespace.get().equals(w.namespace()))
+                && (kind.isEmpty() || kind.get() == w.kind());
+        List<T> found = candidates.apply(name.substring(name.indexOf('/') + 1)).stream()
+                .filter(candidate -> meant.test(fullName.apply(candidate))).toList();
         if (found.isEmpty()) {
             throw new Unanswerable(404, unknown(name));
         }
         if (found.size() > 1) {
             throw new Unanswerable(400, found.size() + " workloads are called " + name + ": "
-                    + found.stream().map(w -> name(w).toString()).collect(Collectors.joining(", "))
+                    + found.stream().map(w -> fullName.apply(w).toString()).collect(Collectors.joining(", "))
                     + "; say which, by namespace or kind");
         }
         return found.getFirst();

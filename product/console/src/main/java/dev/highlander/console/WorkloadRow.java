@@ -3,7 +3,6 @@ package dev.highlander.console;
 import dev.highlander.console.model.WorkloadStatusView;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.format.DateTimeParseException;
 import java.util.Map;
 import java.util.Set;
 
@@ -15,19 +14,10 @@ import java.util.Set;
 record WorkloadRow(WorkloadStatusView workload, boolean changedHands) {
     private static final Duration RECENT = Duration.ofHours(1);
     private static final Set<String> FAILED_PHASES = Set.of("Failed", "Refused", "Stalled");
-    private static final Set<String> PLANNED_CAUSES = Set.of("released", "switchover");
 
     static WorkloadRow of(WorkloadStatusView workload, Instant now) {
-        return new WorkloadRow(workload, workload.details().get("lastFailoverTime") instanceof String time
-                && !time.isEmpty() && isRecent(time, now));
-    }
-
-    private static boolean isRecent(String time, Instant now) {
-        try {
-            return Instant.parse(time).plus(RECENT).isAfter(now);
-        } catch (DateTimeParseException _) {
-            return false; // somebody has edited the status
-        }
+        return new WorkloadRow(workload, workload.guard().flatMap(guard -> guard.lastFailover().at())
+                .filter(at -> at.isAfter(now.minus(RECENT))).isPresent());
     }
 
     boolean healthy() {
@@ -40,11 +30,11 @@ record WorkloadRow(WorkloadStatusView workload, boolean changedHands) {
     }
 
     boolean guarded() {
-        return Boolean.TRUE.equals(workload.details().get("guarded"));
+        return workload.guard().isPresent();
     }
 
     boolean hasStandby() {
-        return workload.details().get("standbys") instanceof Number standbys && standbys.intValue() > 0;
+        return workload.guard().filter(guard -> guard.standbys() > 0).isPresent();
     }
 
     boolean injected() {
@@ -53,7 +43,7 @@ record WorkloadRow(WorkloadStatusView workload, boolean changedHands) {
 
     /** Whether it has changed hands within the last hour, although nobody asked for that. */
     boolean failedOver() {
-        return changedHands && !PLANNED_CAUSES.contains(String.valueOf(workload.details().get("lastFailoverCause")));
+        return changedHands && workload.guard().filter(guard -> !guard.lastFailover().planned()).isPresent();
     }
 
     /** The lowest comes first. */

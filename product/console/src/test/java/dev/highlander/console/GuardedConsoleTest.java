@@ -102,6 +102,19 @@ class GuardedConsoleTest {
         assertThat(source.orders).isEmpty();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"/api/pause", "/api/unpause", "/api/workloads/heartbeat/pause",
+        "/api/workloads/heartbeat/unpause"})
+    void aPauseNeedsTheOperatorsTokenAndTheIntent(String path) throws Exception {
+        String intent = path.substring(path.lastIndexOf('/') + 1);
+        assertThat(send("POST", path, "", "X-Highlander-Intent", intent).statusCode()).isEqualTo(401);
+        assertThat(send("POST", path, READS, "X-Highlander-Intent", intent).statusCode()).isEqualTo(403);
+        assertThat(send("POST", path, OPERATES).statusCode()).isEqualTo(403);
+        assertThat(send("GET", path, OPERATES).statusCode()).isEqualTo(404);
+        assertThat(send("GET", "/status", READS).body()).doesNotContain("tenantPause", "pausedWorkloads");
+        assertThat(send("POST", path, OPERATES, "X-Highlander-Intent", intent).statusCode()).isEqualTo(200);
+    }
+
     @Test
     void whoMayOperateTellsWorkloads() throws Exception {
         for (String order : List.of("suspend", "resume", "restart", "run")) {

@@ -9,6 +9,9 @@ import dev.highlander.console.access.Access;
 import dev.highlander.console.access.Role;
 import dev.highlander.console.access.TokenFile;
 import dev.highlander.console.metrics.HighlanderMetrics;
+import dev.highlander.console.model.PauseView;
+import dev.highlander.console.model.WorkloadControl;
+import dev.highlander.console.model.WorkloadStatusView;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -96,6 +99,26 @@ class PagesTest {
         browser.find("#clear").click();
         browser.find("#guard").sendKeys("Failed over");
         eventually(() -> assertThat(browser.texts(NAMES)).containsExactly("billing/id-generator"));
+    }
+
+    @Test
+    void pausesAreShownAndEndedWithTheirButtons() {
+        source.workloadPauses.put(new WorkloadControl.Name(WorkloadStatusView.Kind.PROCESS, "default", "gone"),
+                new PauseView(Optional.empty(), ""));
+        open("/");
+        browser.find("button[data-post='/api/pause']").click();
+        browser.find("#confirm-yes").click();
+        shows("#paused", "Tenant team-a is paused since");
+        shows("tr[data-key$=heartbeat]", "Paused", "Unpause");
+        shows("#summary", "default/gone no longer exists");
+        audit();
+        browser.find("#summary .cause button").click();
+        browser.find("#confirm-yes").click();
+        eventually(() -> assertThat(source.workloadPauses).isEmpty());
+
+        open("/workloads/process/default/heartbeat");
+        shows("#pause", "nothing is moved");
+        assertThat(browser.texts("#status .aside button")).containsExactly("Suspend", "Unpause");
     }
 
     @Test

@@ -5,6 +5,7 @@ import dev.highlander.console.model.ControllersView;
 import dev.highlander.console.model.EventView;
 import dev.highlander.console.model.LeaderControl;
 import dev.highlander.console.model.LeadershipChange;
+import dev.highlander.console.model.PauseView;
 import dev.highlander.console.model.PodView;
 import dev.highlander.console.model.Readiness;
 import dev.highlander.console.model.RefusedException;
@@ -19,11 +20,13 @@ import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -42,6 +45,8 @@ class SampleSource implements StatusSource, LeaderControl, WorkloadControl {
     /** What was asked of workloads. */
     final List<String> orders = new CopyOnWriteArrayList<>();
     volatile ShardsView shards;
+    volatile Optional<PauseView> tenantPause = Optional.empty();
+    final Map<Name, PauseView> workloadPauses = new ConcurrentHashMap<>();
     private final AtomicInteger restarts = new AtomicInteger(3);
 
     SampleSource(Instant now) {
@@ -65,6 +70,29 @@ class SampleSource implements StatusSource, LeaderControl, WorkloadControl {
         }
         orders.add(order + " " + workload);
         return workload + " is told";
+    }
+
+    @Override
+    public String pause(Optional<Name> workload, String reason) {
+        PauseView pause = new PauseView(Optional.of(now), reason);
+        workload.ifPresentOrElse(name -> workloadPauses.put(name, pause), () -> tenantPause = Optional.of(pause));
+        return "paused";
+    }
+
+    @Override
+    public String unpause(Optional<Name> workload) {
+        workload.ifPresentOrElse(workloadPauses::remove, () -> tenantPause = Optional.empty());
+        return "unpaused";
+    }
+
+    @Override
+    public Optional<PauseView> tenantPause() {
+        return tenantPause;
+    }
+
+    @Override
+    public Map<Name, PauseView> workloadPauses() {
+        return workloadPauses;
     }
 
     @Override
@@ -120,10 +148,14 @@ class SampleSource implements StatusSource, LeaderControl, WorkloadControl {
     private WorkloadStatusView workload(Kind kind, String namespace, String name, boolean active, boolean healthy,
             String phase,
             int restarted, long secondsAgo, String error) {
+        Map<String, Object> details = new HashMap<>(
+                Map.of("podPhase", active ? "Running" : "", "podIP", "10.0.0.7", "hostIP", "127.0.0.1"));
+        if (tenantPause.isPresent() || workloadPauses.containsKey(new Name(kind, namespace, name))) {
+            details.putAll(Map.of("paused", true, "pauseMessage", "nothing is moved"));
+        }
         return new WorkloadStatusView(kind, namespace, name, active, healthy, phase, restarted,
                 Optional.of(now.minusSeconds(secondsAgo)),
-                error, "config.yaml:3:5",
-                Map.of("podPhase", active ? "Running" : "", "podIP", "10.0.0.7", "hostIP", "127.0.0.1"));
+                error, "config.yaml:3:5", details);
     }
 
     @Override

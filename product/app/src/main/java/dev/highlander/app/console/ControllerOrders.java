@@ -44,6 +44,20 @@ public final class ControllerOrders implements WorkloadControl {
     }
 
     @Override
+    public String pause(Optional<Name> workload, String reason) {
+        return refusing(() -> workload.isPresent()
+                ? workloads.orders().pause(key(workload.get()), reason)
+                : workloads.orders().pauseTenant(reason));
+    }
+
+    @Override
+    public String unpause(Optional<Name> workload) {
+        return refusing(() -> workload.isPresent()
+                ? workloads.orders().unpause(key(workload.get()))
+                : workloads.orders().unpauseTenant());
+    }
+
+    @Override
     public Log log(Name workload, LogPart part) {
         return refusing(() -> {
             WorkloadLogs.Log log = workloads.logs().open(key(workload), new WorkloadLogs.Part(part.pod(),

@@ -5,6 +5,9 @@ import static java.util.Objects.requireNonNullElse;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.console.model.EventView;
+import dev.highlander.console.model.GuardView;
+import dev.highlander.console.model.PauseView;
+import dev.highlander.console.model.WorkloadControl;
 import dev.highlander.console.model.WorkloadDetail;
 import dev.highlander.console.model.WorkloadStatusView;
 import dev.highlander.resources.ConcurrencyPolicy;
@@ -24,6 +27,7 @@ import dev.highlander.workloads.cron.CronState;
 import dev.highlander.workloads.cron.Run;
 import dev.highlander.workloads.guard.Switchover;
 import dev.highlander.workloads.history.Tenure;
+import dev.highlander.workloads.internal.desired.Pause;
 import dev.highlander.workloads.internal.injected.InjectedWorkload;
 import dev.highlander.workloads.render.Marks;
 import dev.highlander.workloads.report.PodFacts;
@@ -93,7 +97,13 @@ public final class WorkloadDetails {
         WorkloadStatus status = report.status();
         return new WorkloadStatusView(kind(report.key().kind()), report.key().namespace(), report.key().name(),
                 status.active(), status.healthy(), status.phase().name(), status.restarts(),
-                Timestamps.parse(status.lastTransitionTime()), status.lastError(), report.origin(), report.details());
+                Timestamps.parse(status.lastTransitionTime()), status.lastError(), report.origin(), report.details(),
+                guard(report));
+    }
+
+    /** A pause in the console's terms. */
+    public static PauseView view(Pause pause) {
+        return new PauseView(Timestamps.parse(pause.since()), pause.reason());
     }
 
     /** An event of that time in the console's terms. */
@@ -104,6 +114,19 @@ public final class WorkloadDetails {
                 requireNonNullElse(about.getKind(), "") + " " + place + requireNonNullElse(about.getName(), ""),
                 requireNonNullElse(event.getMessage(), ""), Math.max(1, requireNonNullElse(event.getCount(), 1)),
                 isOwn(event));
+    }
+
+    /** A workload's key in the console's terms. */
+    public static WorkloadControl.Name name(WorkloadKey key) {
+        return new WorkloadControl.Name(kind(key.kind()), key.namespace(), key.name());
+    }
+
+    /** The status alone cannot tell a workload without a guard from one whose lease nobody has taken yet. */
+    private static Optional<GuardView> guard(WorkloadReport report) {
+        return Optional.of(report.status().guard()).filter(_ -> Boolean.TRUE.equals(report.details().get("guarded")))
+                .map(guard -> new GuardView(guard.holder(), guard.epoch(), guard.standbys(),
+                        GuardView.Protection.of(guard.protection()), GuardView.Failover.of(guard.lastFailoverTime(),
+                                guard.lastFailoverCause(), guard.lastFailoverGapMillis())));
     }
 
     /** The controller's events about a process of the config file are on its pod. Jobs and ReplicaSets report each pod that they create. */

@@ -9,12 +9,14 @@ import dev.highlander.console.model.ControllersView;
 import dev.highlander.console.model.EventView;
 import dev.highlander.console.model.LeaderControl;
 import dev.highlander.console.model.LeadershipChange;
+import dev.highlander.console.model.PauseView;
 import dev.highlander.console.model.PodView;
 import dev.highlander.console.model.RaftView;
 import dev.highlander.console.model.Readiness;
 import dev.highlander.console.model.ShardsView;
 import dev.highlander.console.model.StatusSource;
 import dev.highlander.console.model.StoreView;
+import dev.highlander.console.model.WorkloadControl;
 import dev.highlander.console.model.WorkloadDetail;
 import dev.highlander.console.model.WorkloadStatusView;
 import dev.highlander.ownership.ElectorStatus;
@@ -31,7 +33,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.format.DateTimeParseException;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
@@ -203,6 +207,19 @@ public final class ControllerView implements StatusSource, LeaderControl {
     }
 
     @Override
+    public Optional<PauseView> tenantPause() {
+        return controller.workloads().orders().tenantPause().map(WorkloadDetails::view);
+    }
+
+    @Override
+    public Map<WorkloadControl.Name, PauseView> workloadPauses() {
+        Map<WorkloadControl.Name, PauseView> pauses = new LinkedHashMap<>();
+        controller.workloads().orders().workloadPauses()
+                .forEach((key, pause) -> pauses.put(WorkloadDetails.name(key), WorkloadDetails.view(pause)));
+        return pauses;
+    }
+
+    @Override
     public List<PodView> pods() {
         return controller.workloads().pods().stream().map(ControllerView::view).toList();
     }
@@ -249,7 +266,8 @@ public final class ControllerView implements StatusSource, LeaderControl {
     private static WorkloadStatusView unknown(WorkloadStatusView last, String why) {
         return new WorkloadStatusView(last.kind(), last.namespace(), last.name(), false, false, Phase.Unknown.name(),
                 last.restarts(),
-                last.lastTransition(), "the status is not kept up: " + why, last.origin(), last.details());
+                last.lastTransition(), "the status is not kept up: " + why, last.origin(), last.details(),
+                last.guard());
     }
 
     private static PodView view(Pod pod) {

@@ -109,6 +109,10 @@ public final class DrillCommand implements Callable<Integer> {
         Map.Entry<String, List<Pod>> guarded = find(client, where);
         FailoverDrill drill = new FailoverDrill(client, where, guarded.getKey(), time);
         LeaseRecord lease = drill.held().orElseThrow(() -> new IOException("no pod holds the lease at the moment"));
+        if (!lease.get(Field.PAUSED).isEmpty()) {
+            throw new IOException(name + " is paused, so no standby would take over, and nothing was stopped; first run"
+                    + " `highlander unpause " + (lease.get(Field.PAUSED).equals("tenant") ? "--all" : name) + "`");
+        }
         String holder = lease.get(Field.HOLDER);
         List<String> standbys = guarded.getValue().stream().filter(Switchover::isAtGate)
                 .map(pod -> pod.getMetadata().getName()).filter(pod -> !pod.equals(holder)).sorted().toList();

@@ -39,6 +39,9 @@ final class Description {
         if (detail.has("lastError") && !cause.path("message").asText().contains(text(detail, "lastError"))) {
             field("Last error", text(detail, "lastError"));
         }
+        if (detail.at("/details/paused").asBoolean()) {
+            field("Paused", detail.at("/details/pauseMessage").asText("yes"));
+        }
         field("Restarts", text(detail, "restarts"));
         outdatedPods(detail).ifPresent(text -> field("Old gate", text));
         if (detail.path("details").has("protection")) {

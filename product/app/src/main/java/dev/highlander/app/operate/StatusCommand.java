@@ -81,6 +81,14 @@ public final class StatusCommand extends ConsoleCommand {
         line("cluster", status.path("clusterName").asText()
                 + (status.path("clusterHealth").asBoolean() ? ", reachable" : ", unreachable"));
         line("workloads", workloads(status));
+        if (status.has("tenantPause")) {
+            line("paused", "the whole tenant" + pause(status.path("tenantPause")));
+        }
+        for (JsonNode paused : status.path("pausedWorkloads")) {
+            line("paused", paused.path("type").asText() + " " + paused.path("namespace").asText() + "/"
+                    + paused.path("name").asText() + (paused.path("exists").asBoolean() ? "" : " (no longer exists)")
+                    + pause(paused));
+        }
         status.path("outdatedWorkloads").valueStream().flatMap(workload -> Description.outdatedPods(workload).stream())
                 .forEach(text -> line("old gate", text));
         JsonNode configuration = status.path("configuration");
@@ -99,6 +107,12 @@ public final class StatusCommand extends ConsoleCommand {
         out().printf("%-15s%s%n", what, Printable.line(text));
     }
 
+    private static String pause(JsonNode pause) {
+        String reason = pause.path("reason").asText();
+        return (pause.hasNonNull("since") ? ", since " + Ages.local(pause.path("since").asText()) : "")
+                + (reason.isEmpty() ? "" : ": " + reason);
+    }
+
     private static String leader(JsonNode status) {
         String leader = status.path("currentLeader").asText();
         return leader.isEmpty() ? "nobody" : leader;
@@ -113,6 +127,10 @@ public final class StatusCommand extends ConsoleCommand {
                 active += workload.path("active").asBoolean() ? 1 : 0;
             }
         }
-        return all + ", " + active + " active";
+        int paused = status.has("tenantPause")
+                ? all
+                : (int) status.path("pausedWorkloads").valueStream().filter(each -> each.path("exists").asBoolean())
+                        .count();
+        return all + ", " + active + " active" + (paused == 0 ? "" : ", " + paused + " paused");
     }
 }

@@ -101,6 +101,10 @@ public final class WorkloadsCommand extends ConsoleCommand {
         }
     }
 
+    private static String phase(JsonNode workload) {
+        return workload.path("phase").asText() + (workload.at("/details/paused").asBoolean() ? ",Paused" : "");
+    }
+
     private List<String> head() {
         return output.form == OutputOptions.Form.wide ? Stream.concat(HEAD.stream(), WIDE.stream()).toList() : HEAD;
     }
@@ -108,7 +112,7 @@ public final class WorkloadsCommand extends ConsoleCommand {
     private List<String> row(JsonNode workload) {
         List<String> cells = new ArrayList<>(List.of(workload.path("namespace").asText(),
                 workload.path("name").asText(), workload.path("type").asText(),
-                workload.has(Changes.DELETED) ? "Deleted" : workload.path("phase").asText(),
+                workload.has(Changes.DELETED) ? "Deleted" : phase(workload),
                 workload.path("healthy").asBoolean() ? "yes" : "no", workload.path("restarts").asText(),
                 Ages.since(workload.path("lastTransition").asText(), clock.instant())));
         if (output.form == OutputOptions.Form.wide) {

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.highlander.app.Configuration;
+import dev.highlander.app.Main;
 import dev.highlander.app.UserError;
 import dev.highlander.app.lifecycle.Closing;
+import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.ownership.time.SystemTime;
 import dev.highlander.resources.config.LoadedConfig;
 import dev.highlander.resources.custom.CustomResources;
@@ -15,9 +17,12 @@ import dev.highlander.resources.custom.WorkloadResource;
 import dev.highlander.testkit.ManualTime;
 import dev.highlander.testkit.TestCluster;
 import io.fabric8.kubernetes.api.model.Event;
+import io.fabric8.kubernetes.api.model.coordination.v1.LeaseBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -28,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -76,6 +82,43 @@ class ConfiguredControllersTest {
 
         Files.writeString(folder.resolve("b.yaml"), "workloads: {}");
         await().atMost(TIMEOUT).until(() -> pods().isEmpty());
+    }
+
+    @Test
+    void pausesAreShownAndOneThatOutlivesItsWorkloadCanBeRemoved() throws Exception {
+        Definitions.install(client, CustomResources.GROUP);
+        RunningController controller = start("a", ONE);
+        await().atMost(TIMEOUT).until(() -> pods().size() == 1);
+        assertThat(run(controller, "pause", "--all", "--reason", "etcd & disks")).contains("tenant default is paused");
+        assertThat(run(controller, "pause", "p")).contains("process default/p is paused");
+        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(run(controller, "status"))
+                .contains("the whole tenant, since", ": etcd & disks", "process default/p, since", "1 paused"));
+        String gauge = "k8_highlander_workload_paused{name=\"p\",namespace=\"default\",type=\"process\"} 1.0";
+        assertThat(get(controller, "metrics")).contains("k8_highlander_tenant_paused 1.0", gauge);
+        assertThat(run(controller, "unpause", "--all")).contains("still paused by name: process default/p");
+
+        Files.writeString(folder.resolve("a.yaml"), "workloads: {}");
+        await().atMost(TIMEOUT).until(() -> run(controller, "status").contains("default/p (no longer exists)"));
+        assertThat(get(controller, "metrics")).contains("k8_highlander_tenant_paused 0.0", gauge);
+        assertThat(run(controller, "unpause", "p")).contains("is unpaused");
+        await().atMost(TIMEOUT).until(() -> !run(controller, "status").contains("paused"));
+    }
+
+    @Test
+    void anUnpauseClearsOnlyTheWorkloadsOwnLease() throws Exception {
+        Definitions.install(client, CustomResources.GROUP);
+        RunningController controller = start("a", ONE);
+        await().atMost(TIMEOUT).until(() -> pods().size() == 1);
+        String paused = LeaseRecord.Field.PAUSED.annotation();
+        for (String name : List.of("guard.process.p", "guard.process.p.0")) {
+            client.resource(new LeaseBuilder().withNewMetadata().withNamespace("default").withName(name)
+                    .addToLabels(LeaseRecord.LABEL, "true").addToAnnotations(paused, "true").endMetadata().build())
+                    .create();
+        }
+        assertThat(run(controller, "unpause", "p")).contains("is unpaused");
+        assertThat(client.leases().inNamespace("default").list().getItems())
+                .filteredOn(lease -> lease.getMetadata().getAnnotations().containsKey(paused))
+                .extracting(lease -> lease.getMetadata().getName()).containsExactly("guard.process.p.0");
     }
 
     @Test
@@ -162,5 +205,13 @@ class ConfiguredControllersTest {
         try (InputStream body = URI.create(controller.consoleUrl() + path).toURL().openStream()) {
             return new String(body.readAllBytes(), StandardCharsets.UTF_8);
         }
+    }
+
+    private static String run(RunningController controller, String... command) {
+        StringWriter output = new StringWriter();
+        int _ = Main.commandLine().setOut(new PrintWriter(output, true)).setErr(new PrintWriter(output, true))
+                .execute(Stream.concat(Stream.of(command), Stream.of("--url", String.valueOf(controller.consoleUrl())))
+                        .toArray(String[]::new));
+        return output.toString();
     }
 }

@@ -34,6 +34,17 @@ class DescriptionTest {
                 .doesNotContain("Pulled");
     }
 
+    @Test
+    void aPauseIsShownWithItsMessage() {
+        ObjectNode detail = JsonNodeFactory.instance.objectNode();
+        detail.putObject("spec");
+        detail.putObject("details").put("paused", true).put("pauseMessage", "disk check");
+        StringWriter out = new StringWriter();
+        new Description(new PrintWriter(out, true)).print(detail);
+
+        assertThat(out.toString()).containsPattern("Paused: +disk check");
+    }
+
     private static EventView event(String component, String reason, int second) {
         return WorkloadDetails.view(new EventBuilder().withReason(reason).withNewSource(component, "")
                 .withNewInvolvedObject().withKind("Pod").withNamespace("default").withName("p-pod").endInvolvedObject()

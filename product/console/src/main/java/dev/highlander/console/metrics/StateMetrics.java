@@ -3,11 +3,13 @@ package dev.highlander.console.metrics;
 import dev.highlander.console.model.ControllerStatus;
 import dev.highlander.console.model.RaftView;
 import dev.highlander.console.model.StatusSource;
+import dev.highlander.console.model.WorkloadControl;
 import dev.highlander.console.model.WorkloadStatusView;
 import dev.highlander.console.model.WorkloadStatusView.Kind;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.lang.management.ManagementFactory;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +37,8 @@ public final class StateMetrics {
         controller(registry, source, "controller_state", "Whether the controller is normal (1) or degraded (0).",
                 c -> c.state() == ControllerStatus.State.Normal ? 1 : 0);
         workloads(registry, source);
+        new GuardMetrics(registry, () -> distinct(source.workloads())).register();
+        pauses(registry, source);
         configuration(registry, source);
         raft(registry, source);
         clusters(registry, source);
@@ -46,55 +50,21 @@ public final class StateMetrics {
                 () -> ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed());
     }
 
-    /** A gauge of each guarded workload, from a number in its details. */
-    private static void guard(PrometheusRegistry registry, StatusSource source, String name, String help, String detail,
-            double unit) {
-        GaugeWithCallback.builder().name(HighlanderMetrics.PREFIX + name).help(help)
-                .labelNames("type", "name", "namespace")
-                .callback(gauge -> distinct(source.workloads()).forEach(workload -> {
-                    if (workload.details().get(detail) instanceof Number value) {
-                        gauge.call(value.doubleValue() * unit, workload.kind().type(), workload.name(),
-                                workload.namespace());
-                    }
-                })).register(registry);
-    }
-
-    /** A gauge of each guarded workload that has a holder and wants witnesses: whether its protection is one of these. */
-    private static void protection(PrometheusRegistry registry, StatusSource source, String name, String help,
-            Set<String> states) {
-        GaugeWithCallback.builder().name(HighlanderMetrics.PREFIX + name).help(help)
-                .labelNames("type", "name", "namespace")
-                .callback(gauge -> distinct(source.workloads()).forEach(workload -> {
-                    if (workload.details().get("protection") instanceof String state && !state.equals("Off")) {
-                        gauge.call(states.contains(state) ? 1 : 0, workload.kind().type(), workload.name(),
-                                workload.namespace());
-                    }
-                })).register(registry);
+    private static void pauses(PrometheusRegistry registry, StatusSource source) {
+        plain(registry, "tenant_paused", "Whether the whole tenant is paused.",
+                () -> source.tenantPause().isPresent() ? 1 : 0);
+        GaugeWithCallback.builder().name(HighlanderMetrics.PREFIX + "workload_paused")
+                .help("Whether a workload is paused, by name or with its tenant. A pause that outlives its workload counts too.")
+                .labelNames("type", "name", "namespace").callback(gauge -> {
+                    Map<WorkloadControl.Name, Boolean> paused = new HashMap<>();
+                    source.workloads().forEach(workload -> paused.put(workload.fullName(), workload.paused()));
+                    source.workloadPauses().keySet().forEach(name -> paused.put(name, true));
+                    paused.forEach((name, value) -> gauge.call(value ? 1 : 0, name.kind().type(), name.name(),
+                            name.namespace()));
+                }).register(registry);
     }
 
     private static void workloads(PrometheusRegistry registry, StatusSource source) {
-        protection(registry, source, "guard_protected",
-                "Whether witnesses would keep a guarded workload running through an outage of the API server.",
-                Set.of("Protected", "OnWitnesses"));
-        protection(registry, source, "guard_on_witnesses",
-                "Whether a guarded workload runs on its witnesses, because its lease cannot be renewed.",
-                Set.of("OnWitnesses"));
-        protection(registry, source, "guard_awaiting_witnesses",
-                "Whether a guarded workload's failover waits for the outage tolerance, because no witness clears it.",
-                Set.of("AwaitingWitnesses"));
-        guard(registry, source, "guard_epoch", "The epoch of a guarded workload's present or last holder.", "epoch", 1);
-        guard(registry, source, "guard_standbys", "Standby pods of a guarded workload.", "standbys", 1);
-        guard(registry, source, "guard_last_gap_seconds",
-                "For how long a guarded workload's lease had no live holder when it last changed hands.",
-                "lastFailoverGapMillis", 0.001);
-        GaugeWithCallback.builder().name(HighlanderMetrics.PREFIX + "guard_holder")
-                .help("1 for the pod that holds a guarded workload's lease.")
-                .labelNames("type", "name", "namespace", "holder")
-                .callback(gauge -> distinct(source.workloads()).forEach(workload -> {
-                    if (workload.details().get("holder") instanceof String holder && !holder.isEmpty()) {
-                        gauge.call(1, workload.kind().type(), workload.name(), workload.namespace(), holder);
-                    }
-                })).register(registry);
         GaugeWithCallback.builder().name(HighlanderMetrics.PREFIX + "workload_status")
                 .help("Whether a workload is active.")
                 .labelNames("type", "name", "namespace").callback(gauge -> distinct(source.workloads()).forEach(

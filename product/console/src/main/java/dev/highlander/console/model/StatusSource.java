@@ -1,6 +1,7 @@
 package dev.highlander.console.model;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -20,6 +21,16 @@ public interface StatusSource {
     /** Those of them with one name, in any namespace. */
     default List<WorkloadStatusView> workloads(String name) {
         return workloads().stream().filter(workload -> workload.name().equals(name)).toList();
+    }
+
+    /** The pause of the whole tenant. */
+    default Optional<PauseView> tenantPause() {
+        return Optional.empty();
+    }
+
+    /** The pauses that were requested for single workloads, including workloads that no longer exist. */
+    default Map<WorkloadControl.Name, PauseView> workloadPauses() {
+        return Map.of();
     }
 
     /** Every pod of this tenant. */

@@ -4,7 +4,7 @@ import java.io.InputStream;
 import java.time.Instant;
 import java.util.Optional;
 
-/** What the console may be asked to do about single workloads. May wait for the cluster: it is called on threads of its own. */
+/** What the console may be asked to do about workloads. May wait for the cluster: it is called on threads of its own. */
 public interface WorkloadControl {
     /** What can be asked of a workload. */
     enum Order {
@@ -54,6 +54,29 @@ public interface WorkloadControl {
      */
     default String backfill(Name workload, Instant from, Instant to, boolean force) {
         throw new RefusedException(workload + " cannot be backfilled by this controller");
+    }
+
+    /**
+     * Keeps a workload from being moved or replaced, while its program runs on.
+     *
+     * @param workload empty for the whole tenant
+     * @param reason may be empty
+     * @return what comes of it, in a sentence
+     * @throws RefusedException as {@link #carryOut}
+     */
+    default String pause(Optional<Name> workload, String reason) {
+        throw new RefusedException("this controller cannot pause");
+    }
+
+    /**
+     * Ends a pause.
+     *
+     * @param workload empty for the whole tenant; it need not exist any more
+     * @return what comes of it, in a sentence
+     * @throws RefusedException if a pause may remain; the message says where
+     */
+    default String unpause(Optional<Name> workload) {
+        throw new RefusedException("this controller cannot pause");
     }
 
     /**

@@ -1,5 +1,6 @@
 package dev.highlander.console.model;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -16,13 +17,33 @@ import java.util.Optional;
  * @param lastError what last went wrong; empty if nothing did
  * @param origin who wants it: a place in a file or a custom resource
  * @param details what only its kind has: {@code podPhase}, {@code podIP} and the like
+ * @param guard absent if it has none; JSON has the same in {@code details}
  */
 public record WorkloadStatusView(Kind kind, String namespace, String name, boolean active, boolean healthy,
         String phase, int restarts,
-        Optional<Instant> lastTransition, String lastError, String origin, Map<String, Object> details) {
+        Optional<Instant> lastTransition, String lastError, String origin, Map<String, Object> details,
+        @JsonIgnore Optional<GuardView> guard) {
 
     public WorkloadStatusView {
         details = Collections.unmodifiableMap(new LinkedHashMap<>(details)); // in the order given
+    }
+
+    /** With the guard that the details describe, if they do. */
+    public WorkloadStatusView(Kind kind, String namespace, String name, boolean active, boolean healthy, String phase,
+            int restarts, Optional<Instant> lastTransition, String lastError, String origin,
+            Map<String, Object> details) {
+        this(kind, namespace, name, active, healthy, phase, restarts, lastTransition, lastError, origin, details,
+                GuardView.ofDetails(details));
+    }
+
+    /** Its kind, namespace and name. */
+    public WorkloadControl.Name fullName() {
+        return new WorkloadControl.Name(kind, namespace, name);
+    }
+
+    /** Whether a pause applies to it: its own or the tenant's. */
+    public boolean paused() {
+        return Boolean.TRUE.equals(details.get("paused"));
     }
 
     /** The kinds by the names of the status API. */

@@ -21,16 +21,33 @@ const describe = (w) => `${kindOf(w)} ${w.namespace}/${w.name}`;
 /** The actions that apply to a workload in its present state. */
 export function workloadActions(w) {
   const act = (action, label, effect) => button({ label, title: `${label} ${describe(w)}`, effect, path: workloadPath(w, action) });
+  const pause = w.details?.paused ? unpause(w)
+    : act('pause', 'Pause', 'It keeps running, but is not failed over, replaced or rolled out until it is unpaused.');
   // Its object is Helm's or kubectl's to change.
-  if (w.details?.injected) return h('span', { class: 'acts' }, w.details.standbys > 0 ? switchover(w) : '');
+  if (w.details?.injected) return h('span', { class: 'acts' }, w.details.standbys > 0 ? switchover(w) : '', pause);
   const cron = w.type === 'cronjob';
   const suspended = w.phase === 'Suspended' || w.details?.suspend;
   return h('span', { class: 'acts' },
     w.details?.standbys > 0 && !suspended ? switchover(w) : '',
     cron ? act('run', 'Run', 'A run starts now, outside the schedule.') : '',
-    cron || suspended ? '' : act('restart', 'Restart', 'Its pods are replaced. It is down until the new ones have started.'),
+    cron || suspended || w.details?.paused ? '' : act('restart', 'Restart', 'Its pods are replaced. It is down until the new ones have started.'),
     suspended ? act('resume', 'Resume', cron ? 'Runs start on schedule again.' : 'It starts again.')
-      : act('suspend', 'Suspend', cron ? 'No scheduled run starts until it is resumed.' : 'It stops until it is resumed.'));
+      : act('suspend', 'Suspend', cron ? 'No scheduled run starts until it is resumed.' : 'It stops until it is resumed.'),
+    pause);
+}
+
+const UNPAUSE = 'Failovers and changes that have waited go ahead.';
+
+/** Ends the pause of a workload, which need not exist any more. */
+export function unpause(w) {
+  return button({ label: 'Unpause', title: `Unpause ${describe(w)}`, effect: `${UNPAUSE} A pause of the tenant still applies.`, path: workloadPath(w, 'unpause') });
+}
+
+/** Pauses the tenant, or ends its pause. */
+export function tenantPauseAction(tenant, paused) {
+  return paused ? button({ label: 'Unpause tenant', title: `Unpause tenant ${tenant}`, effect: `${UNPAUSE} Workloads that were paused by name stay paused.`, path: '/api/unpause' })
+    : button({ label: 'Pause tenant', title: `Pause tenant ${tenant}`, path: '/api/pause',
+      effect: 'All programs keep running, but none is failed over, replaced or rolled out until the tenant is unpaused.' });
 }
 
 /** Moves a guarded workload to the standby in this pod, or to any. */

@@ -14,7 +14,7 @@ const NO_FILTER = Object.fromEntries(['filter', ...MENUS].map((name) => [name, '
 
 const WORKLOAD_COLUMNS = [
   { title: 'Name', sort: 'name', cell: (w) => [h('a', { class: 'open', href: workloadAddress(w) }, fullName(w)), lastError(w)] },
-  { title: 'State', sort: 'state', style: 'badge', cell: workloadState },
+  { title: 'State', sort: 'state', style: 'badge', cell: (w) => [workloadState(w), w.details.paused ? [' ', badge('care', 'Paused')] : ''] },
   { title: 'Kind', sort: 'kind', cell: (w) => [kindOf(w), w.details.injected ? h('span', { class: 'note' }, ' injected') : ''] },
   { title: 'Guard', style: 'full', cell: guard },
   { title: 'Restarts', sort: '-restarts', style: 'num', cell: (w) => String(w.restarts) },
@@ -59,12 +59,12 @@ async function load() {
   }
 }
 
-function draw({ counts, namespaces, workloads, pods, events }, summary) {
+function draw({ counts, namespaces, workloads, pods, events, orphanedPauses }, summary) {
   const named = query.get('filter') || query.get('namespace');
   const filtered = Object.keys(NO_FILTER).some((name) => query.get(name));
   const unhealthy = counts.workloads - counts.healthy;
   document.title = `Workloads${unhealthy ? ` (${unhealthy} unhealthy)` : ''} · ${summary.controller.id} · Highlander`;
-  children($('summary'), [healthCard(counts, summary, query)]);
+  children($('summary'), [healthCard(counts, summary, query, orphanedPauses)]);
   children($('namespace'), [h('option', { value: '' }, 'All namespaces'),
     ...[...new Set([...namespaces, query.get('namespace')].filter(Boolean))].map((name) => h('option', { value: name, 'data-key': name }, name))]);
   for (const name of MENUS) if ($(name).value !== (query.get(name) ?? '')) $(name).value = query.get(name) ?? '';

@@ -1,5 +1,6 @@
 // The card that opens the overview: how the workloads stand, with counts that filter them, and who leads.
 
+import { tenantPauseAction, unpause } from './actions.js';
 import { h } from './view.js';
 
 const number = (n) => n.toLocaleString('en');
@@ -12,7 +13,7 @@ function headline({ workloads, healthy }) {
 }
 
 /** query: the address's parameters, which tell the counts that are chosen. */
-export function healthCard(counts, { controller: c, ready }, query) {
+export function healthCard(counts, { controller: c, ready, tenantPause }, query, orphanedPauses) {
   const unhealthy = counts.workloads - counts.healthy;
   const count = (label, n, tone, name, value) => h('button', { class: `count ${n ? tone : ''}`, type: 'button', 'data-name': name, 'data-value': value,
     'aria-pressed': String(query.get(name) === value) }, h('b', {}, number(n)), ' ', label);
@@ -27,6 +28,9 @@ export function healthCard(counts, { controller: c, ready }, query) {
       count('unhealthy', unhealthy, 'care', 'health', 'unhealthy'),
       count('failed', counts.failed, 'bad', 'health', 'failed'),
       count('guarded', counts.guarded, '', 'guard', 'guarded'),
-      count('failed over in the last hour', counts.failedOver, 'care', 'guard', 'failed-over')),
+      count('failed over in the last hour', counts.failedOver, 'care', 'guard', 'failed-over'),
+      tenantPauseAction(c.tenant, tenantPause)),
+    orphanedPauses.map((w) => h('p', { class: 'cause care' },
+      `The ${w.type} ${w.namespace}/${w.name} no longer exists. Its pause would apply to a new one of that name. `, unpause(w))),
     problems ? h('p', { class: 'trouble', role: 'alert' }, problems) : '');
 }

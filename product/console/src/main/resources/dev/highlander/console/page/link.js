@@ -74,7 +74,7 @@ export async function refresh() {
     if (mine !== round) return;
     signedIn = true;
     loadedAt = performance.now();
-    drawFrame(summary.controller);
+    drawFrame(summary);
     page.draw(data, summary);
     ages();
     $('main').removeAttribute('aria-busy');
@@ -95,15 +95,18 @@ function setClock(summary) {
   return summary;
 }
 
-function drawFrame(controller) {
+function drawFrame({ controller, tenantPause }) {
   $('login').hidden = $('lost').hidden = true;
   $('main').hidden = $('raw').hidden = false;
   $('main').classList.remove('stale');
   $('leave').hidden = !session.guarded;
   showLink('live', 'live');
   children($('where'), [h('span', {}, h('b', {}, controller.id)), h('span', {}, `tenant ${controller.tenant}`), h('span', {}, `cluster ${controller.cluster}`)]);
+  setText('paused', tenantPause ? `Tenant ${controller.tenant} is paused${pauseNote(tenantPause)}. Programs run on, but nothing is failed over, replaced or rolled out.` : '');
   setText('foot', `Highlander ${controller.version}`);
 }
+
+const pauseNote = ({ since, reason }) => `${since ? ` since ${new Date(since).toLocaleString()}` : ''}${reason ? ` (${reason})` : ''}`;
 
 function showFailure(error) {
   showLink('gone', error.status === 0 ? 'no connection' : 'error');
@@ -126,7 +129,7 @@ export function setText(id, text) {
 function askForToken() {
   signedIn = false;
   $('confirm').close();
-  $('main').hidden = $('raw').hidden = $('leave').hidden = $('lost').hidden = true;
+  $('main').hidden = $('raw').hidden = $('leave').hidden = $('lost').hidden = $('paused').hidden = true;
   showLink('', 'signed out');
   $('where').replaceChildren();
   document.title = 'Sign in · Highlander';

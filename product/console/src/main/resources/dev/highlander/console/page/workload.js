@@ -70,6 +70,7 @@ function status(w) {
     h('p', { class: `cause ${workloadTone(w)}`, id: 'cause', role: 'status' }, workloadState(w), ' ',
       w.cause.reason && w.cause.reason !== w.phase ? h('b', {}, w.cause.reason, w.cause.message ? ': ' : '') : '',
       w.cause.message || (w.healthy && HEALTHY[w.phase]) || ''),
+    w.details.paused ? h('p', { class: 'cause care', id: 'pause' }, badge('care', 'Paused'), ' ', w.details.pauseMessage ?? '') : '',
     w.lastError && !w.cause.message.includes(w.lastError) ? h('p', { class: 'error past' }, `Last error: ${w.lastError}`) : '',
     w.details.outdatedPods ? h('p', { class: 'cause care' }, `The gate of version 0.2.0 is still in ${w.details.outdatedPods.join(', ')}: ${w.details.remedy}.`) : '',
     w.details.protectionMessage && w.details.protectionMessage !== w.cause.message

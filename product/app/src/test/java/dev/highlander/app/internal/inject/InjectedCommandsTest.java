@@ -152,6 +152,35 @@ class InjectedCommandsTest {
         assertThat(pod(STANDBY).isMarkedForDeletion()).isFalse();
     }
 
+    @Test
+    void aPauseIsWrittenOnTheLeaseAndRefusesADrill() throws IOException {
+        LeaseRecord held = lease.read().orElseThrow();
+        assertThat(run("pause web").output).contains("service default/web is paused on its Lease");
+        assertThat(lease.read().orElseThrow().fields()).isEqualTo(held.with(Field.PAUSED, "true").fields());
+        assertThat(run("pause web").output).contains("was paused already");
+
+        Result drill = run("drill web --yes");
+        assertThat(drill.output).contains("web is paused", "`highlander unpause web`");
+        assertThat(drill.code).isEqualTo(1);
+        assertThat(log).isEmpty();
+
+        assertThat(run("unpause web").output).contains("is unpaused");
+        assertThat(lease.read().orElseThrow().fields()).isEqualTo(held.fields());
+        for (String command : List.of("pause", "pause wbe", "pause web --all", "pause --all -n default",
+                "pause --all")) {
+            assertThat(run(command).code).as(command).isEqualTo(2);
+        }
+    }
+
+    @Test
+    void aControllersPauseIsNotEndedWithoutIt() throws IOException {
+        assertThat(lease.write(lease.read().orElseThrow().with(Field.PAUSED, "tenant"))).isPresent();
+        Result unpause = run("unpause web");
+        assertThat(unpause.output).contains("a controller keeps the tenant's pause");
+        assertThat(unpause.code).isEqualTo(1);
+        assertThat(lease.read().orElseThrow().get(Field.PAUSED)).isEqualTo("tenant");
+    }
+
     private Result run(String command) throws IOException {
         StringWriter output = new StringWriter();
         int code = Main.commandLine().setOut(new PrintWriter(output, true)).setErr(new PrintWriter(output, true))
