@@ -113,6 +113,35 @@ groups:
         annotations:
           summary: "{{ $labels.type }} {{ $labels.name }} is not tried any more ({{ $labels.error_type }})"
           description: It has failed too often, or cannot be run as it is written. Change it, or delete its pod to have it tried again.
+      - alert: HighlanderGuardVacant
+        # Without the instance, so that a change of leader does not restart the two minutes.
+        expr: >-
+          max by (job, tenant, type, namespace, name)
+          (k8_highlander_guard_vacant == 1 and on (job, instance) k8_highlander_is_leader == 1)
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.type }} {{ $labels.namespace }}/{{ $labels.name }} runs nowhere"
+          description: No pod has held its lease for two minutes. `highlander describe` says why, and whether it is paused.
+      - alert: HighlanderTenantPaused
+        expr: max by (job, tenant) (k8_highlander_tenant_paused) == 1
+        for: 4h
+        labels:
+          severity: warning
+        annotations:
+          summary: Tenant {{ $labels.tenant }} has been paused for four hours
+          description: Nothing fails over or is rolled out. `highlander status` shows the reason; `highlander unpause --all` ends the pause.
+      - alert: HighlanderWorkloadPaused
+        expr: >-
+          max by (job, tenant, type, namespace, name)
+          (k8_highlander_workload_paused == 1 unless on (job, instance) k8_highlander_tenant_paused == 1)
+        for: 4h
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.type }} {{ $labels.namespace }}/{{ $labels.name }} has been paused for four hours"
+          description: It does not fail over and is not rolled out. `highlander status` shows the reason; `highlander unpause` ends the pause.
       - alert: HighlanderGuardFailover
         expr: >-
           increase(k8_highlander_guard_failovers_total{cause=~"expired|vanished|renewal-failed"}[10m]) > 0

@@ -35,3 +35,36 @@ tests:
         alertname: HighlanderCronRunLost
         exp_alerts: [{exp_labels: {severity: warning, job: h, tenant: default, instance: a, type: cronjob, name: c, error_type: missed-schedule}, exp_annotations: {summary: "Cron job c has lost a run (missed-schedule)", description: "Its events say which time was missed, or why the run failed."}}]
       - {eval_time: 20m, alertname: HighlanderCronRunLost, exp_alerts: []}
+  # The leader changes after three minutes. "brief" fails over within 90 s, and only a standby takes "stale" for vacant.
+  - interval: 30s
+    input_series:
+      - {series: 'k8_highlander_is_leader{job="h",tenant="t",instance="a"}', values: '1x5 0x20'}
+      - {series: 'k8_highlander_is_leader{job="h",tenant="t",instance="b"}', values: '0x5 1x20'}
+      - {series: 'k8_highlander_guard_vacant{job="h",tenant="t",instance="a",type="service",name="down",namespace="n"}', values: '0x3 1x10 0x10'}
+      - {series: 'k8_highlander_guard_vacant{job="h",tenant="t",instance="b",type="service",name="down",namespace="n"}', values: '0x3 1x10 0x10'}
+      - {series: 'k8_highlander_guard_vacant{job="h",tenant="t",instance="b",type="service",name="brief",namespace="n"}', values: '0x5 1x2 0x20'}
+      - {series: 'k8_highlander_guard_vacant{job="h",tenant="t",instance="a",type="service",name="stale",namespace="n"}', values: '0x5 1x20'}
+    alert_rule_test:
+      - {eval_time: 3m30s, alertname: HighlanderGuardVacant, exp_alerts: []}
+      - eval_time: 4m
+        alertname: HighlanderGuardVacant
+        exp_alerts: [{exp_labels: {severity: critical, job: h, tenant: t, type: service, name: down, namespace: n}, exp_annotations: {summary: "service n/down runs nowhere", description: "No pod has held its lease for two minutes. `highlander describe` says why, and whether it is paused."}}]
+      - {eval_time: 9m, alertname: HighlanderGuardVacant, exp_alerts: []}
+  # A tenant's pause raises one alert, and none for each of its workloads.
+  - interval: 1m
+    input_series:
+      - {series: 'k8_highlander_tenant_paused{job="h",tenant="t",instance="a"}', values: '1x250 0x10'}
+      - {series: 'k8_highlander_workload_paused{job="h",tenant="t",instance="a",type="process",name="p",namespace="n"}', values: '1x250 0x10'}
+      - {series: 'k8_highlander_tenant_paused{job="h",tenant="u",instance="b"}', values: '0x260'}
+      - {series: 'k8_highlander_workload_paused{job="h",tenant="u",instance="b",type="process",name="q",namespace="n"}', values: '1x250 0x10'}
+    alert_rule_test:
+      - {eval_time: 3h59m, alertname: HighlanderTenantPaused, exp_alerts: []}
+      - {eval_time: 3h59m, alertname: HighlanderWorkloadPaused, exp_alerts: []}
+      - eval_time: 4h
+        alertname: HighlanderTenantPaused
+        exp_alerts: [{exp_labels: {severity: warning, job: h, tenant: t}, exp_annotations: {summary: "Tenant t has been paused for four hours", description: "Nothing fails over or is rolled out. `highlander status` shows the reason; `highlander unpause --all` ends the pause."}}]
+      - eval_time: 4h
+        alertname: HighlanderWorkloadPaused
+        exp_alerts: [{exp_labels: {severity: warning, job: h, tenant: u, type: process, name: q, namespace: n}, exp_annotations: {summary: "process n/q has been paused for four hours", description: "It does not fail over and is not rolled out. `highlander status` shows the reason; `highlander unpause` ends the pause."}}]
+      - {eval_time: 4h15m, alertname: HighlanderTenantPaused, exp_alerts: []}
+      - {eval_time: 4h15m, alertname: HighlanderWorkloadPaused, exp_alerts: []}
