@@ -259,7 +259,7 @@ public final class WorkloadController implements AutoCloseable {
 
     /** Operator commands, which a standby accepts too. */
     public WorkloadOrders orders() {
-        return new WorkloadOrders(context);
+        return new WorkloadOrders(context.client, context.desired, context.overrides, context.snapshots, context.records, context.injectedReports, context.leases, context::podsOf, context.settings.identity().tenant(), context.clock);
     }
 
     /** The logs of workloads. */

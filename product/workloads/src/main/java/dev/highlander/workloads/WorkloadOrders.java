@@ -13,18 +13,22 @@ import dev.highlander.resources.custom.WorkloadResource;
 import dev.highlander.workloads.cron.CronState;
 import dev.highlander.workloads.cron.Run;
 import dev.highlander.workloads.guard.GuardedPod;
+import dev.highlander.workloads.guard.LeaseWatch;
 import dev.highlander.workloads.guard.Switchover;
-import dev.highlander.workloads.internal.ControllerContext;
 import dev.highlander.workloads.internal.apply.ApiReader;
+import dev.highlander.workloads.internal.apply.RecordStore;
 import dev.highlander.workloads.internal.cron.Backfill;
 import dev.highlander.workloads.internal.desired.DesiredState;
 import dev.highlander.workloads.internal.desired.DesiredStates;
 import dev.highlander.workloads.internal.desired.LeasePauses;
 import dev.highlander.workloads.internal.desired.Overrides;
 import dev.highlander.workloads.internal.desired.Pause;
+import dev.highlander.workloads.internal.injected.InjectedReports;
+import dev.highlander.workloads.internal.observe.SnapshotReader;
 import dev.highlander.workloads.internal.plan.Planner;
 import dev.highlander.workloads.internal.snapshot.Scope;
 import dev.highlander.workloads.render.MarkedObject;
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -41,6 +45,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
@@ -57,18 +62,30 @@ public final class WorkloadOrders {
     private static final int MAX_REASON_LENGTH = 200;
     private static final int MAX_NAMED = 5;
 
-    private final ControllerContext context;
+    private final SnapshotReader snapshots;
+    private final RecordStore records;
+    private final InjectedReports injected;
+    private final LeaseWatch leases;
+    private final Function<WorkloadKey, List<Pod>> pods;
+    private final String tenant;
     private final KubernetesClient client;
     private final DesiredStates desiredStates;
     private final Overrides overrides;
     private final InstantSource clock;
 
-    WorkloadOrders(ControllerContext context) {
-        this.context = context;
-        this.client = context.client;
-        this.desiredStates = context.desired;
-        this.overrides = context.overrides;
-        this.clock = context.clock;
+    WorkloadOrders(KubernetesClient client, DesiredStates desiredStates, Overrides overrides, SnapshotReader snapshots,
+            RecordStore records, InjectedReports injected, LeaseWatch leases, Function<WorkloadKey, List<Pod>> pods, String tenant,
+            InstantSource clock) {
+        this.client = client;
+        this.desiredStates = desiredStates;
+        this.overrides = overrides;
+        this.snapshots = snapshots;
+        this.records = records;
+        this.injected = injected;
+        this.leases = leases;
+        this.pods = pods;
+        this.tenant = tenant;
+        this.clock = clock;
     }
 
     /** Stops a workload; its volumes stay. */
@@ -106,7 +123,7 @@ public final class WorkloadOrders {
 
     /** Keeps a declared or injected workload from being moved or replaced; its program runs on. The reason may be empty. */
     public String pause(WorkloadKey key, String reason) {
-        if (desiredStates.declared(key) instanceof DesiredState.Absent && context.injected.report(key).isEmpty()) {
+        if (desiredStates.declared(key) instanceof DesiredState.Absent && injected.of(key).isEmpty()) {
             throw new OrderRefusedException("nobody wants " + key);
         }
         return key + addPause(Optional.of(key), reason).orElse(
@@ -240,7 +257,7 @@ public final class WorkloadOrders {
     */
     public String switchover(WorkloadKey key, Optional<String> successor) {
         try {
-            return key + ": " + Switchover.request(client, context.podsOf(key), successor);
+            return key + ": " + Switchover.request(client, pods.apply(key), successor);
         } catch (Switchover.ImpossibleException | IOException e) {
             throw new OrderRefusedException(key + " cannot switch over: " + e.getMessage());
         }
@@ -260,8 +277,8 @@ public final class WorkloadOrders {
 
     private void refuseRestartIfPaused(WorkloadKey key) {
         Optional<Pause> pause = overrides.storedPause(key);
-        boolean onLease = context.injected.podsOf(key).stream().flatMap(pod -> GuardedPod.lease(pod).stream())
-                .flatMap(lease -> context.leases.latest(key.namespace() + "/" + lease).stream())
+        boolean onLease = pods.apply(key).stream().flatMap(pod -> GuardedPod.lease(pod).stream())
+                .flatMap(lease -> leases.latest(key.namespace() + "/" + lease).stream())
                 .anyMatch(seen -> LeasePauses.isDirect(seen.record().get(LeaseRecord.Field.PAUSED)));
         if (pause.isPresent() || onLease) {
             throw new OrderRefusedException(key + " is paused, so its pods are not replaced; first run `"
@@ -275,7 +292,7 @@ public final class WorkloadOrders {
     }
 
     private String tenant() {
-        return "tenant " + context.settings.identity().tenant();
+        return "tenant " + tenant;
     }
 
     /** The runs of a cron job as the API server has them. A CronJob of its name that is somebody else's does not count. */
@@ -284,7 +301,7 @@ public final class WorkloadOrders {
             throw new OrderRefusedException(key
                     + " is no cron job, so it has no runs; restart it with `highlander restart " + key.name() + "`");
         }
-        Scope scope = context.snapshots.scope(key, OptionalLong.empty());
+        Scope scope = snapshots.scope(key, OptionalLong.empty());
         ApiReader reader = new ApiReader(client);
         CronJob cron = reader.get(CronJob.class, key.namespace(), key.name())
                 .orElseThrow(() -> new OrderRefusedException(
@@ -293,7 +310,7 @@ public final class WorkloadOrders {
             throw new OrderRefusedException(key + " cannot run: " + Planner.clashMessage(new MarkedObject(cron)));
         }
         return new CronState(cron, reader.list(Job.class, scope).stream().map(Run::new).toList(), List.of(),
-                context.records.history(key), Set.of(),
+                records.history(key), Set.of(),
                 clock.instant(), ZoneId.systemDefault());
     }
 
@@ -302,7 +319,7 @@ public final class WorkloadOrders {
             case DesiredState.Present(Workload workload) -> workload;
             case DesiredState.Invalid invalid ->
                 throw new OrderRefusedException(key + " can't be run as it is written: " + invalid.message());
-            case DesiredState.Absent _ -> throw new OrderRefusedException(context.injectedReports.of(key)
+            case DesiredState.Absent _ -> throw new OrderRefusedException(injected.of(key)
                     .map(report -> key + " is an " + report.origin() + "; change it with kubectl or Helm")
                     .orElse("nobody wants " + key));
         };

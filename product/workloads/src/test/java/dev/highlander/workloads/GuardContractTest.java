@@ -51,7 +51,7 @@ class GuardContractTest {
 
     GuardContractTest(Source source) throws Exception {
         if (source == Source.DECLARED) {
-            cluster.apply(WorkloadKind.SERVICE, "web", "{image: web, command: [web], args: [web], guard: {leaseDuration: 1m}}");
+            cluster.apply(WorkloadKind.SERVICE, "web", "image: web, command: [web], args: [web], replicas: 1, ports: [{name: web, containerPort: 80, servicePort: 80}], guard: {leaseDuration: 1m}");
         } else {
             cluster.client.resource(InjectedWorkloadsTest.injected("web", Map.of(), LEASE)).create();
         }
@@ -116,7 +116,7 @@ class GuardContractTest {
     void aPauseKeepsThePodOfAnExpiredLeaseUntilItEnds(boolean tenant, String reason, String onLease) throws Exception {
         hold(Map.of());
         ConfigMap pause = cluster.client.resource(new ConfigMapBuilder().withNewMetadata().withNamespace("default")
-                .withName("highlander-interventions-" + KubernetesFence.suffix("test")).endMetadata()
+                .withName("highlander-interventions-" + KubernetesFence.suffix("default")).endMetadata()
                 .addToData(tenant ? "paused" : "paused.service.default.web", "{}").build()).create();
         await().until(() -> record().get(Field.PAUSED).equals(onLease));
         assertThat(reason(Condition.PAUSED)).isEqualTo(reason);

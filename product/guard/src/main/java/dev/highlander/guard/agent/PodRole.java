@@ -28,6 +28,7 @@ final class PodRole {
     private static final Duration SETTLED = Duration.ofSeconds(1);
     private static final String CANARY = "this revision has not served yet, so the rollout keeps the previous one; see the log of the container "
             + "highlander-guard";
+    private static final String NO_HOLDER = "the program runs nowhere that is known, and the failover waits for the outage tolerance; see the log of the container highlander-guard";
     private static final String RESTARTING = "the program is being restarted";
 
     private final OwnPod pod;
@@ -196,8 +197,13 @@ final class PodRole {
         }
     }
 
-    /** Does what else is due, after the pod has been read; {@code claimWaits} is whether any of its gates waits for the lease. */
-    void update(boolean claimWaits) throws IOException {
+    /**
+     * Does what else is due, after the pod has been read.
+     *
+     * @param claimWaits whether any of its gates waits for the lease
+     * @param awaitsTolerance whether no pod can take the lease before the outage tolerance has passed
+     */
+    void update(boolean claimWaits, boolean awaitsTolerance) throws IOException {
         Optional<Tenure> held = tenure;
         Progress progress = progress();
         PodView own = pod.view();
@@ -217,7 +223,7 @@ final class PodRole {
         if (policy.isProven() && !files.isProven()) {
             files.setProven();
         }
-        unready = own.isInStandbyObject()
+        unready = awaitsTolerance && held.isEmpty() ? Optional.of(NO_HOLDER) : own.isInStandbyObject()
                 ? standby.whyUnready(policy.isProven())
                 : Optional.of(CANARY).filter(_ -> policy.isCanary());
         reportReadiness();

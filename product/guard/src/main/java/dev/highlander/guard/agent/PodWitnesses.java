@@ -13,7 +13,6 @@ import dev.highlander.guard.lease.Json;
 import dev.highlander.guard.lease.KubernetesApi;
 import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.guard.lease.RemoteLeaseObject;
-import dev.highlander.guard.lease.Witnessing;
 import dev.highlander.ownership.time.TimeSource;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -52,7 +51,7 @@ final class PodWitnesses implements AgentWitnessing.Pods {
                 : listen(environment.getOrDefault(Variable.POD_IP.name(), ""), time, log);
     }
 
-    Witnessing protocol() {
+    AgentWitnessing protocol() {
         return protocol;
     }
 

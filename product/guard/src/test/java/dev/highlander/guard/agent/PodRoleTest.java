@@ -42,11 +42,13 @@ class PodRoleTest implements KubernetesApi, LeaseObject, Gate, TimeSource {
     private Runnable beforeWrite = () -> {};
     private Duration now = Duration.ZERO;
     private PodRole role;
+    private ProbeFiles files;
 
     @BeforeEach
     void start(@TempDir Path folder) throws IOException {
+        files = new ProbeFiles(folder, folder);
         role = new PodRole(Map.of("GUARD_LABELS_HOLDER", "true"), ownPod, new PodRole.Apis(this, this), this, this,
-                new ProbeFiles(folder, folder), new InboundCheck((_, _) -> true), this, _ -> {});
+                files, new InboundCheck((_, _) -> true), this, _ -> {});
     }
 
     @ParameterizedTest
@@ -153,6 +155,15 @@ class PodRoleTest implements KubernetesApi, LeaseObject, Gate, TimeSource {
         assertThat(asksWithin(Duration.ofSeconds(5))).isTrue();
     }
 
+    @Test
+    void aPodIsNotReadyWhileTheFailoverWaitsForTheOutageTolerance() throws IOException {
+        boolean _ = ownPod.abandoned(false);
+        role.update(true, true);
+        assertThat(files.unready()).hasValueSatisfying(why -> assertThat(why).contains("outage tolerance"));
+        role.update(true, false);
+        assertThat(files.unready()).isEmpty();
+    }
+
     private void holderTurnsUnready() throws IOException {
         assertThat(asksWithin(Duration.ofMinutes(1))).isFalse();
         holder.containersReady = "False";
@@ -162,7 +173,7 @@ class PodRoleTest implements KubernetesApi, LeaseObject, Gate, TimeSource {
         for (Duration end = now.plus(span); now.compareTo(end) < 0; now = now.plusSeconds(5)) {
             boolean _ = ownPod.abandoned(false);
             try {
-                role.update(true);
+                role.update(true, false);
             } catch (RejectedException e) {
                 assertThat(rejectsLabels).as("%s", e).isTrue();
             }

@@ -83,7 +83,7 @@ record LeaderComponents(WorkloadReconciler declared, InjectedReconciler injected
                         new KubernetesFence(context.client, settings.namespace(), settings.identity().tenant()), context.time),
                 context.predecessors,
                 new Bookkeeper(leader.api(), context.cache, context.desired, context.records, new ExitRecorder(context.client), status),
-                new GuardSetUp(new GuardProvisioner(leader, context.cache, context.records, context.guards, context.time),
+                new GuardSetUp(new GuardProvisioner(leader, context.cache, context.records, context.guards, context.watchedLeases, context.time),
                         new ImageConfigs(leader, owners, context.registries, architectures, context.time),
                         new SidecarImages(leader, owners, context.registries, architectures)),
                 guards,

@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -163,21 +164,15 @@ public final class InformerCache {
                 .ofNullable(Objects.requireNonNull(objects.get(name.type())).get(name.namespace() + "/" + name.name()));
     }
 
-    /** Whether the cache has reached the resource version of a response. */
-    public boolean hasSeen(HasMetadata response) {
-        Informer<? extends HasMetadata> informer = switch (response) {
+    /** The resource version that the cache has reached for objects of this kind; empty if versions are opaque. */
+    OptionalLong revisionFor(HasMetadata object) {
+        Informer<? extends HasMetadata> informer = switch (object) {
             case Pod _ -> pods;
             case WorkloadRecord _ -> records;
             case WorkloadResource resource -> informer(resource.workloadKind());
-            default -> objects.get(response.getClass());
+            default -> objects.get(object.getClass());
         };
-        String revision = informer == null ? null : informer.revision();
-        try {
-            return revision == null
-                    || Long.parseLong(revision) >= Long.parseLong(response.getMetadata().getResourceVersion());
-        } catch (NumberFormatException e) {
-            return true; // opaque versions: trust the cache
-        }
+        return PendingWrites.number(informer == null ? null : informer.revision());
     }
 
     /** A workload's Deployment, StatefulSet, CronJob and Service. */

@@ -5,16 +5,22 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** Overlays the informer cache with the responses to our writes until it has caught up, so that nothing is written twice. Thread-safe. */
 public final class PendingWrites {
+    private static final Pattern NUMBER = Pattern.compile("[0-9]{1,18}");
+
     private final InformerCache cache;
     private final Map<WorkloadKey, Map<String, Write>> writes;
 
-    private record Write(HasMetadata object, boolean deleted) {}
+    /** {@code cached} is the revision that the cache had reached at the time. */
+    private record Write(HasMetadata object, boolean deleted, OptionalLong cached) {}
 
     public PendingWrites(InformerCache cache, WorkloadMemory memory) {
         this.cache = cache;
@@ -22,11 +28,11 @@ public final class PendingWrites {
     }
 
     public void written(WorkloadKey key, HasMetadata response) {
-        put(key, new Write(response, false));
+        put(key, new Write(response, false, cache.revisionFor(response)));
     }
 
     public void deleted(WorkloadKey key, HasMetadata object) {
-        put(key, new Write(object, true));
+        put(key, new Write(object, true, cache.revisionFor(object)));
     }
 
     /** The objects that {@code read} finds in the cache, with the writes that it does not show yet. */
@@ -36,7 +42,7 @@ public final class PendingWrites {
             return read.get();
         }
         // Before the read: a revision that the cache has reached by now is then in the result.
-        pending.values().removeIf(write -> !write.deleted && cache.hasSeen(write.object));
+        pending.values().removeIf(write -> isUndone(write) || (!write.deleted && hasSeen(write.object)));
         List<Write> unseen = List.copyOf(pending.values());
         List<T> objects = new ArrayList<>(read.get());
         for (Write write : unseen) {
@@ -46,7 +52,7 @@ public final class PendingWrites {
                 continue;
             }
             String uid = write.object.getMetadata().getUid();
-            if (!objects.removeIf(object -> object.getMetadata().getUid().equals(uid)) && cache.hasSeen(write.object)) {
+            if (!objects.removeIf(object -> object.getMetadata().getUid().equals(uid)) && hasSeen(write.object)) {
                 pending.remove(name(write.object), write);
             }
         }
@@ -56,6 +62,21 @@ public final class PendingWrites {
     /** The workloads for which something was written. */
     public Set<WorkloadKey> keys() {
         return writes.keySet();
+    }
+
+    /** A resource version as a number; empty if it is none. */
+    static OptionalLong number(@Nullable String version) {
+        return version != null && NUMBER.matcher(version).matches() ? OptionalLong.of(Long.parseLong(version)) : OptionalLong.empty();
+    }
+
+    /** With opaque versions, the cache is trusted. */
+    private boolean hasSeen(HasMetadata response) {
+        return cache.revisionFor(response).orElse(Long.MAX_VALUE) >= number(response.getMetadata().getResourceVersion()).orElse(0);
+    }
+
+    /** The cache's revision goes back only when it has listed a restored etcd, which may never have had the write. */
+    private boolean isUndone(Write write) {
+        return cache.revisionFor(write.object).orElse(Long.MAX_VALUE) < write.cached.orElse(0);
     }
 
     private void put(WorkloadKey key, Write write) {

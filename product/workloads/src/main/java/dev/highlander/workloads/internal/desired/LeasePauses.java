@@ -12,14 +12,14 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
 /** Pauses that are written directly on a workload's Leases, which needs no controller. */
 public final class LeasePauses {
     /** The values with which the leader mirrors {@link Overrides}. */
-    private static final Set<String> MIRRORED = Set.of("tenant", "workload");
+    private static final String TENANT = "tenant";
+    private static final String WORKLOAD = "workload";
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final int MAX_ATTEMPTS = 10;
 
@@ -31,7 +31,12 @@ public final class LeasePauses {
 
     /** Whether a value of {@link Field#PAUSED} is a pause that the leader leaves alone. */
     public static boolean isDirect(String value) {
-        return !value.isEmpty() && !MIRRORED.contains(value);
+        return !value.isEmpty() && !value.equals(TENANT) && !value.equals(WORKLOAD);
+    }
+
+    /** The value of {@link Field#PAUSED} with which the leader mirrors a stored pause. */
+    public static String mirror(Pause pause) {
+        return pause.tenant() ? TENANT : WORKLOAD;
     }
 
     /** The names of a declared or injected workload's Leases, as the API server has them. */

@@ -5,11 +5,11 @@ import dev.highlander.guard.internal.witness.WitnessedLease;
 import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.guard.lease.LeaseRecord.Field;
 import dev.highlander.resources.WorkloadKind;
+import dev.highlander.workloads.internal.desired.LeasePauses;
 import dev.highlander.workloads.internal.desired.Pause;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -19,9 +19,6 @@ import java.util.Optional;
  * @param obstacle why it is {@link State#AWAITING_WITNESSES}
  */
 public record LeaseView(State state, LeaseRecord record, Obstacle obstacle) {
-    private static final String TENANT_PAUSE = "tenant";
-    private static final String WORKLOAD_PAUSE = "workload";
-
     /** In the order in which a lost holder's Lease passes through them. */
     public enum State {
         MISSING,
@@ -118,13 +115,6 @@ public record LeaseView(State state, LeaseRecord record, Obstacle obstacle) {
                 .map(work -> new GuardReport.Completion(work, record.get(Field.PREVIOUS_HOLDER)));
     }
 
-    /** The boot id of the holder's node when it got the lease; empty if its agent writes none. */
-    public Optional<String> bootId() {
-        String prefix = record.get(Field.CLAIM) + ",";
-        return Optional.of(record.get(Field.BOOT_ID)).filter(text -> text.startsWith(prefix))
-                .map(text -> text.substring(prefix.length())).filter(id -> !id.isEmpty());
-    }
-
     public boolean isAskedToHandOver() {
         return !record.get(Field.SWITCHOVER).isEmpty();
     }
@@ -136,7 +126,7 @@ public record LeaseView(State state, LeaseRecord record, Obstacle obstacle) {
 
     /** Whether somebody other than the leader has paused the workload on its Lease, as the CLI does without a controller. */
     public boolean isPausedDirectly() {
-        return !List.of("", TENANT_PAUSE, WORKLOAD_PAUSE).contains(record.get(Field.PAUSED));
+        return LeasePauses.isDirect(record.get(Field.PAUSED));
     }
 
     public WitnessedLease witnessed() {
@@ -145,7 +135,7 @@ public record LeaseView(State state, LeaseRecord record, Obstacle obstacle) {
 
     /** The record that tells the agents of a stored pause, or of its end; empty if this one does. */
     public Optional<LeaseRecord> showing(Optional<Pause> pause) {
-        String value = pause.map(it -> it.tenant() ? TENANT_PAUSE : WORKLOAD_PAUSE).orElse("");
+        String value = pause.map(LeasePauses::mirror).orElse("");
         return isPausedDirectly() || value.equals(record.get(Field.PAUSED))
                 ? Optional.empty()
                 : Optional.of(record.with(Field.PAUSED, value));

@@ -44,7 +44,8 @@ public final class WatchedLeases {
         return watch.apply(lease);
     }
 
-    boolean isVouching(String lease) {
+    /** Whether a holder runs on this controller's promise, although its Lease may be missing from a restored etcd. */
+    public boolean isVouching(String lease) {
         return witness.filter(promises -> promises.isVouching(lease)).isPresent();
     }
 }

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  * <li>A missing Lease gets a placeholder, which has to be waited out.
  * <li>A pause is written on the Leases, where the agents see it.
  * <li>A lease whose holder has stopped is freed, so that a new pod need not wait it out again. If it has witnesses, that takes a clearance, the outage
- * tolerance, or {@link Evidence}.
+ * tolerance, or {@link HolderEvidence}.
  * <li>{@link LostPods} are removed, so that they are replaced, and their volumes are detached if the driver fences.
  * <li>New pods are let through their scheduling gate.
  * <li>The {@link Rollouts} that add or remove an injected guard are finished.
@@ -56,7 +56,7 @@ public final class GuardPlanner {
         }
         return switch (view.state()) {
             case EXPIRED -> Optional.of(new WriteLease(lease.name(), view.expired(snapshot.now()), Purpose.EXPIRE));
-            case AWAITING_WITNESSES -> Evidence.of(snapshot, lease)
+            case AWAITING_WITNESSES -> HolderEvidence.of(snapshot, lease)
                     .map(evidence -> new GuardAction.FreeLease(lease.name(), view.expired(snapshot.now()), evidence));
             case MISSING, HELD, SILENT, VOUCHED, FREE -> Optional.empty();
         };

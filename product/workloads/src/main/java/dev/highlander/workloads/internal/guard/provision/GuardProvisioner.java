@@ -16,6 +16,7 @@ import dev.highlander.workloads.internal.cache.InformerCache;
 import dev.highlander.workloads.internal.cache.ObjectName;
 import dev.highlander.workloads.internal.desired.Rendering;
 import dev.highlander.workloads.internal.guard.model.GuardCache;
+import dev.highlander.workloads.internal.guard.observe.WatchedLeases;
 import dev.highlander.workloads.internal.plan.Plan;
 import dev.highlander.workloads.internal.plan.Planner;
 import dev.highlander.workloads.internal.plan.Removal;
@@ -45,6 +46,7 @@ public final class GuardProvisioner {
     private final InformerCache cache;
     private final RecordStore records;
     private final GuardCache guards;
+    private final WatchedLeases leases;
     private final TimeSource time;
     private final ApiWriter api;
     private final Map<WorkloadKey, Written> written;
@@ -53,7 +55,8 @@ public final class GuardProvisioner {
 
     private record Written(List<HasMetadata> rights, long at) {}
 
-    public GuardProvisioner(LeaderApi leader, InformerCache cache, RecordStore records, GuardCache guards, TimeSource time) {
+    public GuardProvisioner(LeaderApi leader, InformerCache cache, RecordStore records, GuardCache guards, WatchedLeases leases, TimeSource time) {
+        this.leases = leases;
         this.cache = cache;
         this.records = records;
         this.guards = guards;
@@ -155,7 +158,8 @@ public final class GuardProvisioner {
         for (String name : GuardRights.leases(settings, ordinals(snapshot))) {
             Optional<LeaseRecord> old = leader.reader().lease(namespace, name);
             Optional<LeaseRecord> next = update.apply(old);
-            if (!next.equals(old) && !api.writeLease(namespace, name, next.orElseThrow())) {
+            boolean holderLives = old.isEmpty() && leases.isVouching(namespace + "/" + name);
+            if (!holderLives && !next.equals(old) && !api.writeLease(namespace, name, next.orElseThrow())) {
                 throw new KubernetesClientException("Lease " + name + " has just changed", 409, null);
             }
         }

@@ -2,6 +2,7 @@ package dev.highlander.workloads.internal.guard.plan;
 
 import static java.util.Objects.requireNonNullElse;
 
+import dev.highlander.guard.internal.witness.Evidence;
 import dev.highlander.guard.internal.witness.Takeover;
 import dev.highlander.workloads.guard.internal.PodContainers;
 import dev.highlander.workloads.internal.guard.model.GuardSnapshot;
@@ -21,8 +22,8 @@ import java.util.stream.Stream;
  * What shows that a holder is gone when none of its witnesses responds. A pod or a node that is missing from the API server shows nothing: it may be
  * running behind a partition. A witness that still vouches overrules all evidence, as the Lease is then not {@link LeaseView.State#AWAITING_WITNESSES}.
  */
-final class Evidence {
-    private Evidence() {}
+final class HolderEvidence {
+    private HolderEvidence() {}
 
     /** The evidence, in words. */
     static Optional<String> of(GuardSnapshot snapshot, ObservedLease lease) {
@@ -56,15 +57,13 @@ final class Evidence {
                         && !"ContainerStatusUnknown".equals(container.getState().getTerminated().getReason()));
     }
 
-    /** The same Node has reported another boot id since the last renewal. A pod in a sandbox has a kernel of its own, whose id says nothing. */
+    /** The same Node has reported another boot id since the last renewal. */
     private static boolean hasRebooted(NodeView view, ObservedLease lease, LeaseView.Holder holder) {
         Node node = view.node().filter(_ -> view.isReady()).orElse(null);
-        if (node == null || node.getStatus().getNodeInfo() == null
-                || lease.pods().stream().anyMatch(pod -> pod.getSpec().getRuntimeClassName() != null)) {
+        if (node == null || node.getStatus().getNodeInfo() == null) {
             return false;
         }
-        String reported = requireNonNullElse(node.getStatus().getNodeInfo().getBootID(), "");
-        return !reported.isEmpty() && lease.view().bootId().filter(id -> !id.equals(reported)).isPresent()
+        return Evidence.hasRebooted(lease.view().record(), view.name(), requireNonNullElse(node.getStatus().getNodeInfo().getBootID(), ""))
                 && Timestamps.orEpoch(node.getMetadata().getCreationTimestamp()).isBefore(holder.acquired())
                 && Timestamps.orEpoch(view.readiness().orElseThrow().getLastHeartbeatTime()).isAfter(holder.renewed());
     }
