@@ -172,7 +172,8 @@ public final class WorkloadController implements AutoCloseable {
 
     /** Reconciles some workloads again, because they have just come to this leader. No effect on a standby. */
     public void recheck(Predicate<WorkloadKey> some) {
-        term.ifPresent(leader -> Stream.concat(context.allKeys(), context.injected.keys()).filter(some).distinct().forEach(leader.queue()::enqueue));
+        term.ifPresent(leader -> Stream.concat(context.allKeys(), context.injected.keys()).filter(some).distinct()
+                .forEach(leader.queue()::enqueue));
     }
 
     /** Every desired workload, whichever controller reconciles it. */
@@ -259,7 +260,9 @@ public final class WorkloadController implements AutoCloseable {
 
     /** Operator commands, which a standby accepts too. */
     public WorkloadOrders orders() {
-        return new WorkloadOrders(context.client, context.desired, context.overrides, context.snapshots, context.records, context.injectedReports, context.leases, context::podsOf, context.settings.identity().tenant(), context.clock);
+        return new WorkloadOrders(context.client, context.desired, context.overrides, context.snapshots,
+                context.records, context.injectedReports, context.leases, context::podsOf,
+                context.settings.identity().tenant(), context.clock);
     }
 
     /** The logs of workloads. */

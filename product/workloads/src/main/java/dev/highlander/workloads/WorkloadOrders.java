@@ -74,7 +74,8 @@ public final class WorkloadOrders {
     private final InstantSource clock;
 
     WorkloadOrders(KubernetesClient client, DesiredStates desiredStates, Overrides overrides, SnapshotReader snapshots,
-            RecordStore records, InjectedReports injected, LeaseWatch leases, Function<WorkloadKey, List<Pod>> pods, String tenant,
+            RecordStore records, InjectedReports injected, LeaseWatch leases, Function<WorkloadKey, List<Pod>> pods,
+            String tenant,
             InstantSource clock) {
         this.client = client;
         this.desiredStates = desiredStates;

@@ -51,7 +51,8 @@ class GuardContractTest {
 
     GuardContractTest(Source source) throws Exception {
         if (source == Source.DECLARED) {
-            cluster.apply(WorkloadKind.SERVICE, "web", "image: web, command: [web], args: [web], replicas: 1, ports: [{name: web, containerPort: 80, servicePort: 80}], guard: {leaseDuration: 1m}");
+            cluster.apply(WorkloadKind.SERVICE, "web",
+                    "image: web, command: [web], args: [web], replicas: 1, ports: [{name: web, containerPort: 80, servicePort: 80}], guard: {leaseDuration: 1m}");
         } else {
             cluster.client.resource(InjectedWorkloadsTest.injected("web", Map.of(), LEASE)).create();
         }
@@ -75,7 +76,8 @@ class GuardContractTest {
         renew(Map.of());
         cluster.until("it is healthy", () -> status().healthy());
         assertThat(status().guard().holder()).isEqualTo(pod.getMetadata().getName());
-        assertThat(report().details()).containsEntry("holder", pod.getMetadata().getName()).containsEntry("epoch", epoch());
+        assertThat(report().details()).containsEntry("holder", pod.getMetadata().getName()).containsEntry("epoch",
+                epoch());
 
         cluster.pass(LEASE.multipliedBy(3).dividedBy(4));
         await().until(() -> reason(Condition.READY).equals("WaitingForLease"));
@@ -192,7 +194,8 @@ class GuardContractTest {
 
     private void addNode(String name, boolean cordoned) {
         cluster.client.resource(new NodeBuilder().withNewMetadata().withName(name).endMetadata().withNewSpec()
-                .withUnschedulable(cordoned).endSpec().withNewStatus().addNewCondition().withType("Ready").withStatus("True")
+                .withUnschedulable(cordoned).endSpec().withNewStatus().addNewCondition().withType("Ready")
+                .withStatus("True")
                 .endCondition().endStatus().build()).create();
     }
 

@@ -61,7 +61,8 @@ record InjectedInCluster(KubernetesClient client, InstantSource clock) {
 
     /** What a console would send as the workload's detail. Its timeline has what the Lease still shows. */
     JsonNode detail(InjectedWorkload workload) {
-        Optional<LeaseRecord> lease = new ApiReader(client).lease(workload.key().namespace(), InjectedWorkload.leaseName(workload.key()));
+        Optional<LeaseRecord> lease = new ApiReader(client).lease(workload.key().namespace(),
+                InjectedWorkload.leaseName(workload.key()));
         Instant now = clock.instant();
         WorkloadReport report = workload.report(lease.map(record -> LeaseView.at(record, now)), now);
         WorkloadStatusView view = WorkloadDetails.view(report);

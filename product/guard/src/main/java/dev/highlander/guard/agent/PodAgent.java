@@ -315,7 +315,8 @@ public final class PodAgent implements Agent.Listener {
             agent.retire();
             throw new IOException("the pod was deleted; its program is stopped and not started again");
         }
-        role.update(gates.current().filter(claim -> claim.state() == GateStatus.State.WAITING).isPresent(), witnesses.protocol().awaitsTolerance());
+        role.update(gates.current().filter(claim -> claim.state() == GateStatus.State.WAITING).isPresent(),
+                witnesses.protocol().awaitsTolerance());
         AgentStartup.reached();
         if (!warmedUp) {
             warmedUp = true;

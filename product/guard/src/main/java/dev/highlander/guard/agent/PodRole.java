@@ -223,9 +223,11 @@ final class PodRole {
         if (policy.isProven() && !files.isProven()) {
             files.setProven();
         }
-        unready = awaitsTolerance && held.isEmpty() ? Optional.of(NO_HOLDER) : own.isInStandbyObject()
-                ? standby.whyUnready(policy.isProven())
-                : Optional.of(CANARY).filter(_ -> policy.isCanary());
+        unready = awaitsTolerance && held.isEmpty()
+                ? Optional.of(NO_HOLDER)
+                : own.isInStandbyObject()
+                        ? standby.whyUnready(policy.isProven())
+                        : Optional.of(CANARY).filter(_ -> policy.isCanary());
         reportReadiness();
     }
 

@@ -121,7 +121,8 @@ final class TakeOverPolicy {
         deferringSince = OptionalLong.empty();
         if (holder.sameRevision && holder.serves) {
             proven = true;
-            revisionStart = revisionStart.or(() -> Optional.of(Collections.min(List.of(holder.heldFor, LONGEST_START))));
+            revisionStart = revisionStart
+                    .or(() -> Optional.of(Collections.min(List.of(holder.heldFor, LONGEST_START))));
         }
         canary = !proven && (canary || holder.outdated);
         Duration unchanged = time.since(holderUnchangedSince);
@@ -200,7 +201,8 @@ final class TakeOverPolicy {
             return Optional.of(backedOff(UNREADY_TIMEOUT, holder.probes.limit));
         }
         return proven && !holder.sameRevision
-                ? Optional.of(backedOff(CANARY_START_TIMEOUT.plus(revisionStart.orElse(LONGEST_START).multipliedBy(2)), holder.probes.limit))
+                ? Optional.of(backedOff(CANARY_START_TIMEOUT.plus(revisionStart.orElse(LONGEST_START).multipliedBy(2)),
+                        holder.probes.limit))
                 : Optional.empty();
     }
 

@@ -256,7 +256,9 @@ public final class KubernetesGuardLease implements GuardLease {
     /** Replaces a deleted or restored record by one that lasts for one lease, so that nobody waits for witnesses whom this holder no longer asks. */
     private boolean settle(LeaseRecord found) throws IOException {
         LeaseRecord plain = observer.placeholder(me.duration(), clock.instant());
-        return write(new LeaseRecord(found.version(), plain.with(Field.SETTLED, plain.get(Field.RENEWED)).with(Field.PAUSED, found.get(Field.PAUSED)).fields()))
+        return write(new LeaseRecord(found.version(),
+                plain.with(Field.SETTLED, plain.get(Field.RENEWED)).with(Field.PAUSED, found.get(Field.PAUSED))
+                        .fields()))
                 .isPresent();
     }
 

@@ -94,7 +94,8 @@ class TakeOverPolicyTest implements TimeSource {
     @CsvSource({"5, 55", "200, 445", "86400, 1845"})
     void aStandbyThatHasNeverRunAllowsACanaryTwiceTheStartThatItHasSeen(int readyAfter, int allowed) {
         assertThat(policy.observe(
-                new Holder(new Start(1, 0), true, true, true, false, READINESS, Duration.ofSeconds(readyAfter)), situation))
+                new Holder(new Start(1, 0), true, true, true, false, READINESS, Duration.ofSeconds(readyAfter)),
+                situation))
                 .isEqualTo(Request.NONE);
         assertThat(secondsUntilRequest(starting(2, false, READINESS))).isEqualTo(allowed);
     }

@@ -69,7 +69,8 @@ record Bookkeeper(ApiWriter api, InformerCache cache, DesiredStates desired, Rec
             WorkloadResource released = api.claim(resource, false);
             log.info("workload removed workload=\"{}\"", key);
             if (resource.getFinalizers().size() > 1) {
-                status.writeInactive(snapshot.with(released), Phase.Stopping, Reason.Gone, "another finalizer holds it");
+                status.writeInactive(snapshot.with(released), Phase.Stopping, Reason.Gone,
+                        "another finalizer holds it");
             }
         }
     }

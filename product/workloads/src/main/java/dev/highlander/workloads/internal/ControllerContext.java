@@ -94,7 +94,8 @@ public final class ControllerContext implements AutoCloseable {
         watchedLeases = new WatchedLeases(leases::latest, time);
         statuses = new StatusCache(memory);
         metrics = new MetricsRecorder(time, listener);
-        snapshots = new SnapshotReader(settings.identity(), cache, pending, desired, overrides, renderings, predecessors, records, tracker, guards, statuses, clock);
+        snapshots = new SnapshotReader(settings.identity(), cache, pending, desired, overrides, renderings,
+                predecessors, records, tracker, guards, statuses, clock);
         reports = new WorkloadReports(snapshots, statuses, watchedLeases);
         injected = new InjectedWorkloads(client, settings, desired, overrides, holders, listener);
         injectedReports = new InjectedReports(injected, guards, watchedLeases, holders, clock);
@@ -107,7 +108,8 @@ public final class ControllerContext implements AutoCloseable {
 
     /** Whether a workload is declared, or has left an object, a pod, a record or a custom resource behind. */
     boolean isOwn(WorkloadKey key) {
-        return desired.isDeclared(key) || desired.resource(key).isPresent() || cache.objectsOf(key).findAny().isPresent()
+        return desired.isDeclared(key) || desired.resource(key).isPresent()
+                || cache.objectsOf(key).findAny().isPresent()
                 || !cache.podsOf(key).isEmpty() || records.record(key).isPresent();
     }
 

@@ -45,7 +45,8 @@ import java.util.function.Consumer;
 record LeaderComponents(WorkloadReconciler declared, InjectedReconciler injected, GuardReconciler guards,
         TimelineWriter timelines) {
     /** {@code requeue} puts a workload into the term's queue. */
-    static LeaderComponents of(ControllerContext context, Authority authority, Events events, Consumer<WorkloadKey> requeue) {
+    static LeaderComponents of(ControllerContext context, Authority authority, Events events,
+            Consumer<WorkloadKey> requeue) {
         LeaderApi leader = new LeaderApi(new ApiWriter(context.client, authority, context.settings),
                 new ApiReader(context.client), new EventRecorder(events), new WorkloadMemory());
         PodPlacement placement = new PodPlacement(context.guards, context.settings.guard().architectures());
@@ -61,35 +62,45 @@ record LeaderComponents(WorkloadReconciler declared, InjectedReconciler injected
             context.memory.forget(key);
             leader.memory().forget(key);
         };
-        InjectedReconciler injected = new InjectedReconciler(context.injected, guards, rollouts, leader.events(), key -> {
-            rolloutMemory.forget(key);
-            if (!context.isOwn(key)) {
-                forget.accept(key);
-            }
-        });
+        InjectedReconciler injected = new InjectedReconciler(context.injected, guards, rollouts, leader.events(),
+                key -> {
+                    rolloutMemory.forget(key);
+                    if (!context.isOwn(key)) {
+                        forget.accept(key);
+                    }
+                });
         return new LeaderComponents(declared(context, leader, guards, placement, forget), injected, guards,
-                new TimelineWriter(leader.api(), authority, context.cache, context.leases, context.holders, context.timelines,
+                new TimelineWriter(leader.api(), authority, context.cache, context.leases, context.holders,
+                        context.timelines,
                         context.injected, context.desired, context.time));
     }
 
     private static WorkloadReconciler declared(ControllerContext context, LeaderApi leader, GuardReconciler guards,
             PodPlacement placement, Consumer<WorkloadKey> forget) {
         WorkloadSettings settings = context.settings;
-        StatusWriter status = new StatusWriter(leader, context.cache, context.statuses, context.metrics, context.listener);
+        StatusWriter status = new StatusWriter(leader, context.cache, context.statuses, context.metrics,
+                context.listener);
         GuardOwners owners = new GuardOwners(context.cache, context.records);
         List<String> architectures = settings.guard().architectures();
         return new WorkloadReconciler(leader.api(), context.snapshots, new ConfigMapDigests(leader, context.time),
                 new Restores(leader, context.cache,
-                        new KubernetesFence(context.client, settings.namespace(), settings.identity().tenant()), context.time),
+                        new KubernetesFence(context.client, settings.namespace(), settings.identity().tenant()),
+                        context.time),
                 context.predecessors,
-                new Bookkeeper(leader.api(), context.cache, context.desired, context.records, new ExitRecorder(context.client), status),
-                new GuardSetUp(new GuardProvisioner(leader, context.cache, context.records, context.guards, context.watchedLeases, context.time),
+                new Bookkeeper(leader.api(), context.cache, context.desired, context.records,
+                        new ExitRecorder(context.client), status),
+                new GuardSetUp(
+                        new GuardProvisioner(leader, context.cache, context.records, context.guards,
+                                context.watchedLeases, context.time),
                         new ImageConfigs(leader, owners, context.registries, architectures, context.time),
                         new SidecarImages(leader, owners, context.registries, architectures)),
                 guards,
-                new PlanExecutor(leader, context.pending, context.tracker, context.records, placement, context.metrics, context.listener),
-                Map.of(WorkloadKind.CRON_JOB, new CronSupervisor(leader, context.cache, context.records, context.listener, context.clock),
-                        WorkloadKind.SERVICE, new ServiceSupervisor(leader), WorkloadKind.PERSISTENT, new PersistentSupervisor(leader)),
+                new PlanExecutor(leader, context.pending, context.tracker, context.records, placement, context.metrics,
+                        context.listener),
+                Map.of(WorkloadKind.CRON_JOB,
+                        new CronSupervisor(leader, context.cache, context.records, context.listener, context.clock),
+                        WorkloadKind.SERVICE, new ServiceSupervisor(leader), WorkloadKind.PERSISTENT,
+                        new PersistentSupervisor(leader)),
                 status, context.metrics, forget);
     }
 }

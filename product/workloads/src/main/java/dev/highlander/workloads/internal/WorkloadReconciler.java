@@ -100,7 +100,8 @@ record WorkloadReconciler(ApiWriter api, SnapshotReader snapshots, ConfigMapDige
             forget.accept(snapshot.key());
             return planned.requeueAfter();
         }
-        GuardReconciler.Applied applied = guardStep(() -> guards.apply(guard, snapshot.subject(), snapshot.previous().guard()));
+        GuardReconciler.Applied applied = guardStep(
+                () -> guards.apply(guard, snapshot.subject(), snapshot.previous().guard()));
         Plan plan = applyToObjects(snapshot, ReplacementCheck.apply(snapshot, planned, api));
         Supervision supervision = plan.changesObjects() ? Supervision.NONE : supervise(snapshot, plan);
         status.write(snapshot, KindStrategies.of(snapshot.key()).status(snapshot, plan,

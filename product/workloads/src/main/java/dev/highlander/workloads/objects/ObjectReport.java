@@ -40,7 +40,8 @@ public final class ObjectReport {
             case Decision.Blocked blocked -> Plan.of(Phase.Pending, Cause.named(blocked.reason()), blocked.message());
             case Decision.Leave leave -> Plan.of(Phase.Pending, Reason.Superseded, leave.message());
             case Decision.Await await ->
-                Plan.of(await.stopping() ? Phase.Stopping : Phase.Replacing, Cause.named(await.reason()), await.message());
+                Plan.of(await.stopping() ? Phase.Stopping : Phase.Replacing, Cause.named(await.reason()),
+                        await.message());
             case Decision.Gone _ -> Plan.GONE;
         };
         return seen.main().map(main -> main instanceof CronJob cron

@@ -72,7 +72,8 @@ public final class ProcessRules {
                     ? new Step.Gone()
                     : plan.requeueAfter().filter(_ -> !resyncOnly).<Step>map(Step.Wait::new).orElseGet(Step.Rest::new);
         };
-        return new Verdict(step, plan.phase().orElseThrow(), step instanceof Step.Create ? "Creating" : plan.reason().name(),
+        return new Verdict(step, plan.phase().orElseThrow(),
+                step instanceof Step.Create ? "Creating" : plan.reason().name(),
                 plan.message());
     }
 }

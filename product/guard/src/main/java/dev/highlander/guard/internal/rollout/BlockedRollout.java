@@ -80,7 +80,8 @@ public final class BlockedRollout {
         Finding finding = find();
         for (Blocker set : finding.blockers) {
             String _ = api.send("PATCH", path(namespace) + "replicasets/" + set.name + "/scale", Json.write(
-                    Map.of("spec", Map.of("replicas", 0), "metadata", Map.of("resourceVersion", set.version)))).succeeded();
+                    Map.of("spec", Map.of("replicas", 0), "metadata", Map.of("resourceVersion", set.version))))
+                    .succeeded();
         }
         return finding.result;
     }
@@ -105,7 +106,8 @@ public final class BlockedRollout {
                 continue;
             }
             if (list.containsKey(set + TEMPLATE_LABEL) != isGuarded()) {
-                blockers.add(new Blocker(list.getOrDefault(set + "/metadata/name", ""), list.getOrDefault(set + "/metadata/resourceVersion", "")));
+                blockers.add(new Blocker(list.getOrDefault(set + "/metadata/name", ""),
+                        list.getOrDefault(set + "/metadata/resourceVersion", "")));
             } else {
                 wanted += replicas;
                 created += number(list, set + "/status/replicas");

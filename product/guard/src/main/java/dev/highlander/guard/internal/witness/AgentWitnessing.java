@@ -191,7 +191,8 @@ public final class AgentWitnessing implements Witnessing {
 
     /** Whether nobody is known to run the program, and a takeover has to wait for the outage tolerance. Thread-safe. */
     public boolean awaitsTolerance() {
-        return takeover.obstacle() == Takeover.Obstacle.NO_RESPONSE || takeover.obstacle() == Takeover.Obstacle.LIST_LOST;
+        return takeover.obstacle() == Takeover.Obstacle.NO_RESPONSE
+                || takeover.obstacle() == Takeover.Obstacle.LIST_LOST;
     }
 
     private void maintain(WitnessedLease lease, Optional<Witness> self) throws IOException {
@@ -205,7 +206,8 @@ public final class AgentWitnessing implements Witnessing {
         }
         // A holder that is cut off from the API server runs on, unless Kubernetes no longer sends it traffic.
         boolean move = takeover.obstacle() == Takeover.Obstacle.VOUCHED && record.get(Field.SWITCHOVER).isEmpty()
-                && record.get(Field.PAUSED).isEmpty() && ports.pods.isOutOfService(record.get(Field.HOLDER), record.get(Field.POD_UID));
+                && record.get(Field.PAUSED).isEmpty()
+                && ports.pods.isOutOfService(record.get(Field.HOLDER), record.get(Field.POD_UID));
         Optional<LeaseRecord> next = move
                 ? Optional.of(record.with(Field.SWITCHOVER, LeaseRecord.ANYBODY))
                 : self.flatMap(lease::offering);

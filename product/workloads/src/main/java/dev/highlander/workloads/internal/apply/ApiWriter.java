@@ -310,7 +310,8 @@ public final class ApiWriter {
         ObjectNode patch = JSON.objectNode();
         patch.putObject("metadata").put("resourceVersion", version);
         patch.putObject("spec").put("replicas", 0);
-        write(() -> requests.patch(new ObjectName(ReplicaSet.class, namespace, name).path() + "/scale", patch.toString()));
+        write(() -> requests.patch(new ObjectName(ReplicaSet.class, namespace, name).path() + "/scale",
+                patch.toString()));
     }
 
     /** Throws a {@link StaleEpochException} if an object carries a newer epoch than ours. */

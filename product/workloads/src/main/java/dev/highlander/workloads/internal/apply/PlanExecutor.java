@@ -43,7 +43,8 @@ public final class PlanExecutor {
     /** Objects that were deleted to be recreated, kept for the labels and annotations that others had put on them. */
     private final Map<WorkloadKey, Map<ObjectName, HasMetadata>> recreating;
 
-    public PlanExecutor(LeaderApi leader, PendingWrites pending, Tracker tracker, RecordStore records, PodPlacement placement, MetricsRecorder metrics, WorkloadListener listener) {
+    public PlanExecutor(LeaderApi leader, PendingWrites pending, Tracker tracker, RecordStore records,
+            PodPlacement placement, MetricsRecorder metrics, WorkloadListener listener) {
         this.pending = pending;
         this.tracker = tracker;
         this.records = records;

@@ -66,12 +66,15 @@ public final class PendingWrites {
 
     /** A resource version as a number; empty if it is none. */
     static OptionalLong number(@Nullable String version) {
-        return version != null && NUMBER.matcher(version).matches() ? OptionalLong.of(Long.parseLong(version)) : OptionalLong.empty();
+        return version != null && NUMBER.matcher(version).matches()
+                ? OptionalLong.of(Long.parseLong(version))
+                : OptionalLong.empty();
     }
 
     /** With opaque versions, the cache is trusted. */
     private boolean hasSeen(HasMetadata response) {
-        return cache.revisionFor(response).orElse(Long.MAX_VALUE) >= number(response.getMetadata().getResourceVersion()).orElse(0);
+        return cache.revisionFor(response).orElse(Long.MAX_VALUE) >= number(response.getMetadata().getResourceVersion())
+                .orElse(0);
     }
 
     /** The cache's revision goes back only when it has listed a restored etcd, which may never have had the write. */

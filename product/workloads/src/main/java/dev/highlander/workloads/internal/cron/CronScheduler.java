@@ -34,7 +34,8 @@ import java.util.List;
 import java.util.Optional;
 
 /** Applies what {@link CronRules} decide. The cache only tells that there is work; every write rests on Jobs and pods read from the API server. */
-record CronScheduler(Snapshot snapshot, LeaderApi leader, InformerCache cache, RecordStore records, WorkloadListener listener, InstantSource clock) {
+record CronScheduler(Snapshot snapshot, LeaderApi leader, InformerCache cache, RecordStore records,
+        WorkloadListener listener, InstantSource clock) {
     /** Timers follow the monotonic clock, so a step of the wall clock delays a run by at most this. */
     private static final Duration LONGEST_SLEEP = Duration.ofMinutes(1);
     /** No event tells that a run has become overdue or stuck. */
@@ -59,7 +60,8 @@ record CronScheduler(Snapshot snapshot, LeaderApi leader, InformerCache cache, R
                 .parse(leader.api().dryRun(Run.manual(state.cron())).getMetadata().getCreationTimestamp())
                 .orElse(cursor);
         if (!cursor.isAfter(serverTime.plus(CronRules.MAX_CLOCK_SKEW))) {
-            return new Supervision(Optional.of(Reason.ClockSkew.fault("the clock of controller " + snapshot.scope().controllerId()
+            return new Supervision(
+                    Optional.of(Reason.ClockSkew.fault("the clock of controller " + snapshot.scope().controllerId()
                             + " is behind the API server's, so no run starts before it shows " + cursor
                             + "; set it, or run `highlander step-down`")),
                     Optional.empty());

@@ -74,7 +74,8 @@ public final class CronStrategy implements KindStrategy {
         } else if (!CronState.isScheduledByLeader(cron) && !running
                 && Timestamps.orEpoch(status.getLastSuccessfulTime()).isBefore(Timestamps.orEpoch(last))) {
             String error = ObjectStatus.podError(pods, pod -> new PodFacts(pod).lastError());
-            finding = finding.with(Reason.LastRunFailed.fault("the run of " + last + " did not succeed" + (error.isEmpty() ? "" : ": " + error)));
+            finding = finding.with(Reason.LastRunFailed
+                    .fault("the run of " + last + " did not succeed" + (error.isEmpty() ? "" : ": " + error)));
         }
         return new ObjectStatus(finding, Figures.ofRuns(status.getActive().size(), last));
     }

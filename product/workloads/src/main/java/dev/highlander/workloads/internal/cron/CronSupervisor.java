@@ -47,7 +47,8 @@ public final class CronSupervisor implements KindSupervisor {
     @Override
     public Supervision supervise(Snapshot snapshot, HasMetadata main) {
         Supervision runs = CronStrategy.state(snapshot)
-                .map(new CronScheduler(snapshot, leader, cache, records, listener, clock)::run).orElse(Supervision.NONE);
+                .map(new CronScheduler(snapshot, leader, cache, records, listener, clock)::run)
+                .orElse(Supervision.NONE);
         return new Supervision(
                 runs.fault().or(() -> admission.run(snapshot.key(), main, () -> dryRunPod(main, leader.api()))),
                 runs.requeueAfter());

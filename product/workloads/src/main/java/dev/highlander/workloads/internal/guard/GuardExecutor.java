@@ -43,7 +43,8 @@ public record GuardExecutor(ApiWriter api, EventRecorder events, PodPlacement pl
                     throw e;
                 }
                 faults.add(action instanceof GuardAction.Detach
-                        ? Reason.DetachFailed.fault("its volume cannot be detached from the lost node: " + ApiErrors.message(e))
+                        ? Reason.DetachFailed
+                                .fault("its volume cannot be detached from the lost node: " + ApiErrors.message(e))
                         : Reason.WriteFailed.fault(ApiErrors.message(e)));
             }
         }
@@ -60,7 +61,8 @@ public record GuardExecutor(ApiWriter api, EventRecorder events, PodPlacement pl
             }
             case GuardAction.FreeLease(String name, LeaseRecord record, String evidence) -> {
                 if (api.writeLease(key.namespace(), name, record)) {
-                    events.warning(subject, Reason.HolderGone, "freed Lease " + name + " without a witness: " + evidence);
+                    events.warning(subject, Reason.HolderGone,
+                            "freed Lease " + name + " without a witness: " + evidence);
                 }
             }
             case GuardAction.OpenGate(Pod cached) -> {
@@ -83,8 +85,9 @@ public record GuardExecutor(ApiWriter api, EventRecorder events, PodPlacement pl
             case GuardAction.RemoveMarker(Pod marker) -> api.forceDeleteGuarded(marker);
             case GuardAction.Detach(String claim, VolumeView.Attachment attachment) -> {
                 api.deleteAttachment(attachment.path(), attachment.uid());
-                events.warning(subject, Reason.VolumeDetached, "deleted the VolumeAttachment of claim " + claim + " on node "
-                        + attachment.node() + ": the lease has expired there, and the node is not ready");
+                events.warning(subject, Reason.VolumeDetached,
+                        "deleted the VolumeAttachment of claim " + claim + " on node "
+                                + attachment.node() + ": the lease has expired there, and the node is not ready");
             }
             case GuardAction.Scale(HasMetadata object, int replicas) -> {
                 api.scale(object, replicas, StandbyScaler.MANAGER);
@@ -98,7 +101,8 @@ public record GuardExecutor(ApiWriter api, EventRecorder events, PodPlacement pl
             }
             case GuardAction.StopReplicaSet(BlockedRollout.Blocker set) -> {
                 api.stopReplicaSet(key.namespace(), set.name(), set.version());
-                log.info("stopping the old pod, which blocks the rollout workload=\"{}\" replicaSet={}", key, set.name());
+                log.info("stopping the old pod, which blocks the rollout workload=\"{}\" replicaSet={}", key,
+                        set.name());
             }
             case GuardAction.Reschedule(Pod pod) -> api.delete(pod);
         }

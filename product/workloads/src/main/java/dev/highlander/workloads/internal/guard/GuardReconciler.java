@@ -91,12 +91,15 @@ public final class GuardReconciler implements LeaseWatch.Listener {
         }
         if (rejection.isPresent()) {
             cache.put(planned.snapshot, planned.report.with(rejection.get()));
-            return new Applied(rejection, plan.requeueAfter().map(GuardReconciler::bounded).or(() -> Optional.of(Plan.RESYNC)));
+            return new Applied(rejection,
+                    plan.requeueAfter().map(GuardReconciler::bounded).or(() -> Optional.of(Plan.RESYNC)));
         }
         // The watch reports a write to a Lease too, but nothing depends on it.
         boolean wroteLease = plan.actions().stream()
-                .anyMatch(action -> action instanceof GuardAction.WriteLease || action instanceof GuardAction.FreeLease);
-        return new Applied(rejection, wroteLease ? Optional.of(SHORTEST_DELAY) : plan.requeueAfter().map(GuardReconciler::bounded));
+                .anyMatch(
+                        action -> action instanceof GuardAction.WriteLease || action instanceof GuardAction.FreeLease);
+        return new Applied(rejection,
+                wroteLease ? Optional.of(SHORTEST_DELAY) : plan.requeueAfter().map(GuardReconciler::bounded));
     }
 
     @Override
@@ -113,6 +116,8 @@ public final class GuardReconciler implements LeaseWatch.Listener {
     }
 
     private static Duration bounded(Duration delay) {
-        return delay.compareTo(SHORTEST_DELAY) < 0 ? SHORTEST_DELAY : delay.compareTo(LONGEST_DELAY) > 0 ? LONGEST_DELAY : delay;
+        return delay.compareTo(SHORTEST_DELAY) < 0
+                ? SHORTEST_DELAY
+                : delay.compareTo(LONGEST_DELAY) > 0 ? LONGEST_DELAY : delay;
     }
 }

@@ -27,7 +27,8 @@ public final class InjectedReconciler {
     private final Map<WorkloadKey, String> faults = new ConcurrentHashMap<>();
 
     /** Calls {@code forget} with each workload that has vanished, once nothing is left to do for it. */
-    public InjectedReconciler(InjectedWorkloads workloads, GuardReconciler guards, RolloutReader rollouts, EventRecorder events,
+    public InjectedReconciler(InjectedWorkloads workloads, GuardReconciler guards, RolloutReader rollouts,
+            EventRecorder events,
             Consumer<WorkloadKey> forget) {
         this.workloads = workloads;
         this.guards = guards;

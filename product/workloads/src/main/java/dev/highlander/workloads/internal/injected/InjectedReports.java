@@ -14,7 +14,8 @@ import java.time.InstantSource;
 import java.util.Optional;
 
 /** Reports injected workloads to the console, from memory, on the leader and on standbys. Their status is stored nowhere. Thread-safe. */
-public record InjectedReports(InjectedWorkloads workloads, GuardCache guards, WatchedLeases leases, HolderHistory holders,
+public record InjectedReports(InjectedWorkloads workloads, GuardCache guards, WatchedLeases leases,
+        HolderHistory holders,
         InstantSource clock) {
     public Optional<WorkloadReport> of(WorkloadKey key) {
         return workloads.get(key).map(this::report);

@@ -95,7 +95,8 @@ public record InjectedWorkload(WorkloadKey key, Optional<HasMetadata> object, Li
 
     /** The workload as the guard sees it. */
     public GuardTarget target(List<Pod> markers, String tenant, Optional<Pause> pause) {
-        return new GuardTarget(key, pods, Optional.of(new GuardTarget.Injected(object, isGuarded(), markers, tenant)), pause,
+        return new GuardTarget(key, pods, Optional.of(new GuardTarget.Injected(object, isGuarded(), markers, tenant)),
+                pause,
                 () -> object.filter(GuardTarget::namesNode).isPresent());
     }
 
@@ -103,7 +104,8 @@ public record InjectedWorkload(WorkloadKey key, Optional<HasMetadata> object, Li
     public WorkloadReport report(Optional<LeaseView> lease, Instant now) {
         GuardTarget target = target(List.of(), "", Optional.empty());
         List<ObservedLease> leases = new ArrayList<>();
-        target.podsByLease().forEach((name, its) -> lease.ifPresent(view -> leases.add(new ObservedLease(name, its, view))));
+        target.podsByLease()
+                .forEach((name, its) -> lease.ifPresent(view -> leases.add(new ObservedLease(name, its, view))));
         GuardSnapshot snapshot = new GuardSnapshot(target, leases, now);
         return report(GuardReports.of(snapshot), snapshot, WorkloadStatus.UNKNOWN);
     }
@@ -112,13 +114,15 @@ public record InjectedWorkload(WorkloadKey key, Optional<HasMetadata> object, Li
     WorkloadReport report(GuardReport guard, GuardSnapshot seen, WorkloadStatus previous) {
         String name = guard.status().holder();
         Optional<PodFacts> holder = live().filter(pod -> pod.pod().getMetadata().getName().equals(name)).findFirst();
-        Finding shown = finding(holder, seen.leases().stream().flatMap(lease -> lease.view().liveHolder().stream()).findFirst()
-                .map(found -> found.acquired().truncatedTo(ChronoUnit.SECONDS).toString()));
+        Finding shown = finding(holder,
+                seen.leases().stream().flatMap(lease -> lease.view().liveHolder().stream()).findFirst()
+                        .map(found -> found.acquired().truncatedTo(ChronoUnit.SECONDS).toString()));
         Finding finding = guard.fault().filter(_ -> shown.phase() == Phase.Running || shown.phase() == Phase.Pending)
                 .map(shown::with).orElse(shown);
         int restarts = pods.stream().mapToInt(pod -> new PodFacts(pod).restartsInPlace()).sum();
         WorkloadStatus status = new GuardedStatus(key.kind(), pods, guard, previous, seen.now()).addTo(
-                finding.status(Figures.ofReplicas(restarts, replicas(), (int) live().filter(PodFacts::ready).count(), ""), 0,
+                finding.status(
+                        Figures.ofReplicas(restarts, replicas(), (int) live().filter(PodFacts::ready).count(), ""), 0,
                         previous, seen.now()),
                 GuardCoverage.ofInjected(pods, object, name));
         Map<String, Object> details = new LinkedHashMap<>();
@@ -128,7 +132,8 @@ public record InjectedWorkload(WorkloadKey key, Optional<HasMetadata> object, Li
         details.put("guarded", true);
         details.putAll(GuardedStatus.leaseDetails(status.guard()));
         details.putAll(GuardedStatus.details(status));
-        return new WorkloadReport(key, "injected " + kindOf(key) + " " + key.namespace() + "/" + key.name(), status, details);
+        return new WorkloadReport(key, "injected " + kindOf(key) + " " + key.namespace() + "/" + key.name(), status,
+                details);
     }
 
     public WorkloadInspection inspection(WorkloadReport report, HolderHistory.Known holders) {
@@ -139,8 +144,9 @@ public record InjectedWorkload(WorkloadKey key, Optional<HasMetadata> object, Li
     /** What its object and its pods suggest; {@code since} is when the holder got the lease. */
     private Finding finding(Optional<PodFacts> holder, Optional<String> since) {
         if (object.isEmpty() && standby.isPresent() && !live().allMatch(PodFacts::ending)) {
-            return unhealthy(Phase.Stalled, Reason.GuardedPodsRemain, "it is gone or has no guard, and its standbys remain;"
-                    + " inject it again, or delete Deployment " + standby.get().getMetadata().getName(),
+            return unhealthy(Phase.Stalled, Reason.GuardedPodsRemain,
+                    "it is gone or has no guard, and its standbys remain;"
+                            + " inject it again, or delete Deployment " + standby.get().getMetadata().getName(),
                     holder.isPresent());
         }
         if (!isGuarded()) {

@@ -54,7 +54,8 @@ public final class InjectedWorkloads implements AutoCloseable {
     private volatile boolean started;
 
     /** Starts the informers. */
-    public InjectedWorkloads(KubernetesClient client, WorkloadSettings settings, DesiredStates desired, Overrides overrides,
+    public InjectedWorkloads(KubernetesClient client, WorkloadSettings settings, DesiredStates desired,
+            Overrides overrides,
             HolderHistory holders, WorkloadListener listener) {
         this.client = client;
         this.settings = settings;
@@ -134,7 +135,8 @@ public final class InjectedWorkloads implements AutoCloseable {
     private InjectedWorkload cached(WorkloadKey key) {
         List<HasMetadata> owners = objects.stream()
                 .<HasMetadata>flatMap(informer -> informer.byIndex(BY_KEY, key.toString()).stream()).toList();
-        return new InjectedWorkload(key, owners.stream().filter(object -> !InjectedWorkload.isStandby(object)).findFirst(),
+        return new InjectedWorkload(key,
+                owners.stream().filter(object -> !InjectedWorkload.isStandby(object)).findFirst(),
                 pods.byIndex(BY_KEY, key.toString()).stream().filter(pod -> !LostNodeMarkers.isMarker(pod)).toList(),
                 owners.stream().filter(InjectedWorkload::isStandby).findFirst());
     }

@@ -59,7 +59,9 @@ public final class SnapshotReader {
     private final StatusCache statuses;
     private final InstantSource clock;
 
-    public SnapshotReader(RenderIdentity identity, InformerCache cache, PendingWrites pending, DesiredStates desiredStates, Overrides overrides, RenderCache renderings, Predecessors predecessors, RecordStore records, Tracker tracker, GuardCache guards, StatusCache statuses, InstantSource clock) {
+    public SnapshotReader(RenderIdentity identity, InformerCache cache, PendingWrites pending,
+            DesiredStates desiredStates, Overrides overrides, RenderCache renderings, Predecessors predecessors,
+            RecordStore records, Tracker tracker, GuardCache guards, StatusCache statuses, InstantSource clock) {
         this.identity = identity;
         this.cache = cache;
         this.pending = pending;

@@ -86,7 +86,8 @@ public final class PersistentSupervisor implements KindSupervisor {
             return differs && isDisposable(claim, snapshot) ? replace(snapshot, claim, pod) : Optional.empty();
         }
         if (otherClass) {
-            return Optional.of(Reason.StorageClassDiffers.fault(name + " has storageClassName " + claim.getSpec().getStorageClassName() + ", not " + storageClass
+            return Optional.of(Reason.StorageClassDiffers.fault(
+                    name + " has storageClassName " + claim.getSpec().getStorageClassName() + ", not " + storageClass
                             + "; move its data and delete it, or set the class back"));
         }
         Quantity capacity = Optional.ofNullable(claim.getStatus()).map(status -> status.getCapacity())

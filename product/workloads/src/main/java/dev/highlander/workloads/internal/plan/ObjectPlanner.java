@@ -81,12 +81,14 @@ public final class ObjectPlanner {
                         : obstacle.get();
             }
             if (object.isMarkedForDeletion()) {
-                return Plan.of(Phase.Replacing, Reason.Ending, "waits until the old " + Planner.name(object) + " is gone")
+                return Plan
+                        .of(Phase.Replacing, Reason.Ending, "waits until the old " + Planner.name(object) + " is gone")
                         .requeue(Plan.RESYNC);
             }
             if (scope.isLeader()) {
                 update(object, wanted,
-                        Tracker.version(object).equals(writtenVersions.get(String.valueOf(object.getMetadata().getUid()))))
+                        Tracker.version(object)
+                                .equals(writtenVersions.get(String.valueOf(object.getMetadata().getUid()))))
                         .or(() -> Optional.of(new Action.Adopt(object, wanted.fingerprint()))
                                 .filter(_ -> scope.needsAdoption(object, ownerUid)))
                         .ifPresent(actions::add);

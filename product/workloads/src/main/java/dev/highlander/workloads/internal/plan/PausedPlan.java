@@ -22,21 +22,23 @@ final class PausedPlan {
         }
         List<Action> rest = plan.actions().stream().filter(action -> !disturbs(action)).toList();
         // One write for each object: the next reconciliation fences what the rest leaves.
-        return Plan.of(Phase.Pending, Reason.Paused, "its pods would be changed or replaced, but it is paused; `highlander unpause` ends that")
+        return Plan
+                .of(Phase.Pending, Reason.Paused,
+                        "its pods would be changed or replaced, but it is paused; `highlander unpause` ends that")
                 .about(plan.subject()).requeue(Plan.RESYNC)
                 .with(rest.isEmpty() ? Planner.fence(snapshot.scope(), snapshot.observed().objects()) : rest);
     }
 
     private static boolean disturbs(Action action) {
         return switch (action) {
-            case Action.Update _, Action.Recreate _, Action.ForceDelete _ -> true;
+            case Action.Update _,Action.Recreate _,Action.ForceDelete _ -> true;
             case Action.RecordConfig config -> config.restart();
             case Action.Stop stop -> switch (stop.reason()) {
                 case CHANGED, CONFIG_CHANGED -> true;
                 case UNWANTED -> !(stop.object() instanceof Pod pod && new PodFacts(pod).finished());
                 case FAILED, INTERRUPTED, COMPLETED, SUSPENDED -> false;
             };
-            case Action.Create _, Action.Adopt _, Action.Fence _, Action.Orphan _, Action.RemoveLegacyFinalizer _ -> false;
+            case Action.Create _,Action.Adopt _,Action.Fence _,Action.Orphan _,Action.RemoveLegacyFinalizer _ -> false;
         };
     }
 }

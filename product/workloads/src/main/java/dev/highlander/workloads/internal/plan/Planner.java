@@ -104,7 +104,8 @@ public final class Planner {
     }
 
     public static Plan awaitPredecessor(String predecessor) {
-        return Plan.of(Phase.Replacing, Reason.Moving, "waits until it has left " + predecessor).requeue(PREDECESSOR_POLL);
+        return Plan.of(Phase.Replacing, Reason.Moving, "waits until it has left " + predecessor)
+                .requeue(PREDECESSOR_POLL);
     }
 
     /** A terminating pod goes by itself, unless the Go controller's finalizer holds it. */

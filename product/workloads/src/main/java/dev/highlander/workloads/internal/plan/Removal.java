@@ -41,7 +41,8 @@ public final class Removal {
                                 .isPresent())
                 .map(Action.Orphan::new).toList();
         if (!orphans.isEmpty()) {
-            return Plan.of(Phase.Stopping, Reason.Orphaning, "its pods are left running").with(orphans).requeue(Plan.SOON);
+            return Plan.of(Phase.Stopping, Reason.Orphaning, "its pods are left running").with(orphans)
+                    .requeue(Plan.SOON);
         }
         return objects.stream().anyMatch(Removal::isOrphaned)
                 ? Planner.remove(scope,

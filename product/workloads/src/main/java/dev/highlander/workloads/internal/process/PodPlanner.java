@@ -106,7 +106,8 @@ public record PodPlanner(Scope scope, ProcessSpec spec, String ownerUid, String 
         Phase phase = phaseOf(pod);
         if (scope.needsAdoption(pod.pod(), ownerUid)) {
             // Whether a failure is final is decided after the adoption.
-            return Plan.of(phase == Phase.Failed ? Phase.BackingOff : phase, Reason.Adopting, "a new leader takes it over")
+            return Plan
+                    .of(phase == Phase.Failed ? Phase.BackingOff : phase, Reason.Adopting, "a new leader takes it over")
                     .with(new Action.Adopt(pod.pod(), fingerprint));
         }
         Optional<Action.RecordConfig> config = ObjectPlanner.recordConfig(pod.pod(), configDigest)
@@ -125,7 +126,8 @@ public record PodPlanner(Scope scope, ProcessSpec spec, String ownerUid, String 
             return stopAfter((pod.lastRun().isPresent() ? Duration.ZERO : REJECTED_DELAY).minus(timers.finishedFor()),
                     Plan.of(Phase.Replacing, Reason.Interrupted,
                             "its pod was evicted, preempted or shut down, or has lost its lease"),
-                    new Action.Stop(pod.pod(), Action.StopReason.INTERRUPTED, Snapshot.PodTimers.afterInterruption(pod.pod())));
+                    new Action.Stop(pod.pod(), Action.StopReason.INTERRUPTED,
+                            Snapshot.PodTimers.afterInterruption(pod.pod())));
         }
         if (pod.finished() && (!pod.completed() || spec.restartPolicy() == RestartPolicy.Always)) {
             return failed(pod, timers.finishedFor());
@@ -172,7 +174,8 @@ public record PodPlanner(Scope scope, ProcessSpec spec, String ownerUid, String 
         Duration delay = BACKOFF.delay(counters.failures(), 0).minus(pod.lastRun().orElse(Duration.ZERO))
                 .minus(finishedFor);
         return stopAfter(delay, delay.isPositive()
-                ? Plan.of(Phase.BackingOff, Reason.BackOff, "next try after failure " + counters.failures() + " in a row")
+                ? Plan.of(Phase.BackingOff, Reason.BackOff,
+                        "next try after failure " + counters.failures() + " in a row")
                 : Plan.of(Phase.BackingOff, Reason.Restarting, ""),
                 new Action.Stop(pod.pod(), Action.StopReason.FAILED, counters));
     }

@@ -77,7 +77,8 @@ public final class ProcessStrategy implements KindStrategy {
                 .filter(it -> plan.is(Phase.Pending) && plan.message().isEmpty() && !Switchover.isAtGate(it)
                         && new PodFacts(it).lastError().isEmpty())
                 .flatMap(snapshot.observed().warning())
-                .map(cause -> plan.reporting(Phase.Pending, new Cause.Quoted(cause.reason()), cause.message())).orElse(plan);
+                .map(cause -> plan.reporting(Phase.Pending, new Cause.Quoted(cause.reason()), cause.message()))
+                .orElse(plan);
         return ProcessStatus.of(explained, pod, snapshot.observed().podError(), fault, snapshot.generation(),
                 snapshot.previous(), snapshot.now());
     }

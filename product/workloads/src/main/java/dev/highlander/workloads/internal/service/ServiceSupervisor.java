@@ -42,7 +42,8 @@ public record ServiceSupervisor(LeaderApi leader) implements KindSupervisor {
         Optional<Pod> next = pods.stream().filter(
                 pod -> SchedulingGate.isWaiting(pod) && PodTemplates.program(pod).equals(PodTemplates.program(main)))
                 .min(Comparator.comparing(pod -> pod.getMetadata().getName()));
-        if (next.isEmpty() || (snapshot.paused() && !alive.isEmpty()) || !alive.stream().allMatch(pod -> isLost(pod, snapshot.now(), leader.reader()))) {
+        if (next.isEmpty() || (snapshot.paused() && !alive.isEmpty())
+                || !alive.stream().allMatch(pod -> isLost(pod, snapshot.now(), leader.reader()))) {
             return new Supervision(Optional.empty(), Optional.of(Plan.RESYNC));
         }
         leader.api().openGate(next.get());

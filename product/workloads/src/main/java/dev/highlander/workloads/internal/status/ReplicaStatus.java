@@ -83,7 +83,8 @@ public final class ReplicaStatus {
     private static Finding scaledToZero(Progress progress, List<PodFacts> pods, boolean suspended) {
         boolean active = pods.stream().anyMatch(PodFacts::running);
         boolean stopped = progress.seen() && pods.stream().allMatch(PodFacts::ended);
-        return new Finding(stopped ? Phase.Suspended : Phase.Stopping, (suspended ? Reason.Suspended : Reason.NoReplicas).name(),
+        return new Finding(stopped ? Phase.Suspended : Phase.Stopping,
+                (suspended ? Reason.Suspended : Reason.NoReplicas).name(),
                 stopped ? "" : "its pods end", active,
                 active, stopped, "", Optional.empty());
     }

@@ -26,16 +26,20 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Publishes statuses. It writes a custom resource only if its status has changed, and warns once of each new problem. */
-public record StatusWriter(LeaderApi leader, InformerCache cache, StatusCache statuses, MetricsRecorder metrics, WorkloadListener listener) {
+public record StatusWriter(LeaderApi leader, InformerCache cache, StatusCache statuses, MetricsRecorder metrics,
+        WorkloadListener listener) {
     private static final Map<Phase, String> ALARMS = Map.of(Phase.Failed, "restart-limit", Phase.Stalled,
             "readiness-timeout", Phase.Refused, "refused");
-    private static final Set<Cause> TRANSIENT = Set.of(Reason.Adopting, Reason.Creating, Reason.Restarting, Reason.NotReady, Reason.WaitingForLease, Reason.Restoring);
+    private static final Set<Cause> TRANSIENT = Set.of(Reason.Adopting, Reason.Creating, Reason.Restarting,
+            Reason.NotReady, Reason.WaitingForLease, Reason.Restoring);
 
     public void write(Snapshot snapshot, WorkloadStatus derived) {
         WorkloadStatus before = snapshot.previous();
         GuardReport guard = snapshot.tracked().guard();
         GuardCoverage coverage = GuardCoverage.of(snapshot, guard.status().holder());
-        WorkloadStatus status = statuses.put(snapshot.key(), new GuardedStatus(snapshot.key().kind(), snapshot.observed().pods(), guard, before, snapshot.now()).addTo(derived, coverage));
+        WorkloadStatus status = statuses.put(snapshot.key(),
+                new GuardedStatus(snapshot.key().kind(), snapshot.observed().pods(), guard, before, snapshot.now())
+                        .addTo(derived, coverage));
         List<String> warnings = coverage.warningsSince(before.guard());
         if (!warnings.isEmpty()) {
             leader.events().warning(snapshot, Reason.GuardLimited, String.join(". ", warnings));
@@ -46,11 +50,13 @@ public record StatusWriter(LeaderApi leader, InformerCache cache, StatusCache st
         String alarm = ALARMS.get(status.phase());
         if (alarm == null) {
             problem(status).filter(now -> problem(before).filter(then -> then.reason().equals(now.reason())).isEmpty())
-                    .ifPresent(condition -> leader.events().warning(snapshot, Cause.named(condition.reason()), status.lastError()));
+                    .ifPresent(condition -> leader.events().warning(snapshot, Cause.named(condition.reason()),
+                            status.lastError()));
         } else if (status.phase() != before.phase()) {
             listener.broke(snapshot.key(), alarm);
             status.condition(status.phase() == Phase.Refused ? Condition.ACCEPTED : Condition.HEALTHY)
-                    .ifPresent(condition -> leader.events().warning(snapshot, Cause.named(condition.reason()), condition.message()));
+                    .ifPresent(condition -> leader.events().warning(snapshot, Cause.named(condition.reason()),
+                            condition.message()));
         }
         snapshot.resource().filter(_ -> snapshot.shadowedBy().isEmpty()).ifPresent(resource -> store(resource, status));
     }

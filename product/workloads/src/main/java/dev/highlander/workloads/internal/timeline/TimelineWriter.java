@@ -66,7 +66,9 @@ public final class TimelineWriter implements LeaseWatch.Listener, AutoCloseable 
     private final Thread starter;
 
     /** Does nothing before {@link #start}. */
-    public TimelineWriter(ApiWriter api, Authority authority, InformerCache cache, LeaseWatch leases, HolderHistory holders, TimelineRecords timelines, InjectedWorkloads injected, DesiredStates desired, TimeSource time) {
+    public TimelineWriter(ApiWriter api, Authority authority, InformerCache cache, LeaseWatch leases,
+            HolderHistory holders, TimelineRecords timelines, InjectedWorkloads injected, DesiredStates desired,
+            TimeSource time) {
         this.leases = leases;
         this.holders = holders;
         this.timelines = timelines;

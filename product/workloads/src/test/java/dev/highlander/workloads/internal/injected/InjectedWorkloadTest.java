@@ -50,7 +50,8 @@ class InjectedWorkloadTest {
         Deployment web = new DeploymentBuilder().withNewMetadata().withName("web").withNamespace("default")
                 .endMetadata().withNewSpec().withTemplate(PodTemplates.of(POD).orElseThrow()).endSpec().build();
         WorkloadStatus status = new InjectedWorkload(InjectedWorkload.keyOf(web).orElseThrow(), Optional.of(web),
-                List.of(pod), Optional.empty()).report(Optional.of(LeaseView.of(lease, Duration.ofMinutes(1), false)), Instant.EPOCH)
+                List.of(pod), Optional.empty())
+                .report(Optional.of(LeaseView.of(lease, Duration.ofMinutes(1), false)), Instant.EPOCH)
                 .status();
         return status.phase() + " " + status.condition(Condition.HEALTHY).orElseThrow().reason()
                 + (status.active() ? " active" : "");

@@ -16,12 +16,14 @@ import java.util.Optional;
  * @param fault why something could not be read
  * @param pollAfter when to read again what is not watched
  */
-public record GuardSnapshot(GuardTarget target, List<ObservedLease> leases, Nodes nodes, Map<String, VolumeView> volumes,
+public record GuardSnapshot(GuardTarget target, List<ObservedLease> leases, Nodes nodes,
+        Map<String, VolumeView> volumes,
         RolloutView rollout, List<String> egressPolicies, Optional<Fault> fault, Optional<Duration> pollAfter,
         Instant now) {
     /** Of the Leases alone, as a standby and the CLI have it. */
     public GuardSnapshot(GuardTarget target, List<ObservedLease> leases, Instant now) {
-        this(target, leases, Nodes.NONE, Map.of(), RolloutView.NONE, List.of(), Optional.empty(), Optional.empty(), now);
+        this(target, leases, Nodes.NONE, Map.of(), RolloutView.NONE, List.of(), Optional.empty(), Optional.empty(),
+                now);
     }
 
     /** The pause that somebody has set on a Lease. */

@@ -99,7 +99,8 @@ public record LeaseView(State state, LeaseRecord record, Obstacle obstacle) {
     }
 
     public Optional<Loss> loss() {
-        return Optional.of(new Loss(record.get(Field.LOST_POD_UID), record.get(Field.LOST_NODE), record.time(Field.LOST_AT)))
+        return Optional
+                .of(new Loss(record.get(Field.LOST_POD_UID), record.get(Field.LOST_NODE), record.time(Field.LOST_AT)))
                 .filter(loss -> !loss.uid.isEmpty() || !loss.node.isEmpty());
     }
 
@@ -107,7 +108,8 @@ public record LeaseView(State state, LeaseRecord record, Obstacle obstacle) {
     public Optional<Handover> handover() {
         return holder().filter(_ -> !record.get(Field.CAUSE).isEmpty())
                 .map(holder -> new Handover(FailoverCause.of(record.get(Field.CAUSE)), record.get(Field.ACQUIRED),
-                        record.get(Field.PREVIOUS_HOLDER), holder.pod, Duration.ofMillis(record.number(Field.GAP_MILLIS))));
+                        record.get(Field.PREVIOUS_HOLDER), holder.pod,
+                        Duration.ofMillis(record.number(Field.GAP_MILLIS))));
     }
 
     public Optional<GuardReport.Completion> completion() {

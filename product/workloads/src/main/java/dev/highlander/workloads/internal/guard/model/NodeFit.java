@@ -32,7 +32,8 @@ public final class NodeFit {
         }
         PodSpec spec = pod.getSpec();
         return node.getMetadata().getLabels().entrySet().containsAll(spec.getNodeSelector().entrySet())
-                && view.taints().stream().allMatch(taint -> "PreferNoSchedule".equals(taint.getEffect()) || tolerates(pod, taint))
+                && view.taints().stream()
+                        .allMatch(taint -> "PreferNoSchedule".equals(taint.getEffect()) || tolerates(pod, taint))
                 && matches(node, Optional.ofNullable(spec.getAffinity()).map(Affinity::getNodeAffinity)
                         .map(affinity -> affinity.getRequiredDuringSchedulingIgnoredDuringExecution()));
     }
@@ -42,7 +43,8 @@ public final class NodeFit {
         Map<String, Quantity> allocatable = view.node().map(Node::getStatus).map(status -> status.getAllocatable())
                 .orElse(Map.of());
         return view.pods().filter(bound -> RESOURCES.stream().filter(allocatable::containsKey)
-                .allMatch(resource -> Stream.concat(Stream.of(pod), bound.stream().filter(other -> !new PodFacts(other).ended()))
+                .allMatch(resource -> Stream
+                        .concat(Stream.of(pod), bound.stream().filter(other -> !new PodFacts(other).ended()))
                         .map(each -> PodUsage.of(each, resource)).reduce(BigDecimal.ZERO, BigDecimal::add)
                         .compareTo(allocatable.get(resource).getNumericalAmount()) <= 0))
                 .isPresent();
@@ -55,9 +57,13 @@ public final class NodeFit {
     }
 
     public static boolean tolerates(Pod pod, Taint taint) {
-        return pod.getSpec().getTolerations().stream().anyMatch(toleration -> isEmptyOr(toleration.getEffect(), taint.getEffect())
-                && isEmptyOr(toleration.getKey(), taint.getKey()) && ("Exists".equals(toleration.getOperator())
-                        || requireNonNullElse(toleration.getValue(), "").equals(requireNonNullElse(taint.getValue(), ""))));
+        return pod
+                .getSpec().getTolerations().stream().anyMatch(
+                        toleration -> isEmptyOr(toleration.getEffect(), taint.getEffect())
+                                && isEmptyOr(toleration.getKey(), taint.getKey())
+                                && ("Exists".equals(toleration.getOperator())
+                                        || requireNonNullElse(toleration.getValue(), "")
+                                                .equals(requireNonNullElse(taint.getValue(), ""))));
     }
 
     private static boolean isEmptyOr(@Nullable String text, String expected) {
@@ -68,7 +74,8 @@ public final class NodeFit {
         return selector.map(required -> required.getNodeSelectorTerms().stream()
                 .anyMatch(term -> term.getMatchExpressions().stream()
                         .allMatch(rule -> matches(rule, node.getMetadata().getLabels().get(rule.getKey())))
-                        && term.getMatchFields().stream().allMatch(rule -> matches(rule, node.getMetadata().getName()))))
+                        && term.getMatchFields().stream()
+                                .allMatch(rule -> matches(rule, node.getMetadata().getName()))))
                 .orElse(true);
     }
 

@@ -38,7 +38,8 @@ final class EgressReader {
             return List.of();
         }
         Vacancy known = vacancies.computeIfAbsent(key, _ -> new Vacancy(time.nanos(), List.of()));
-        if (time.since(known.checkedAt).compareTo(known.policies.isEmpty() ? leases.getFirst().duration() : MAX_AGE) >= 0) {
+        if (time.since(known.checkedAt)
+                .compareTo(known.policies.isEmpty() ? leases.getFirst().duration() : MAX_AGE) >= 0) {
             known = new Vacancy(time.nanos(), policies(waiting));
             vacancies.put(key, known);
         }
@@ -47,9 +48,12 @@ final class EgressReader {
 
     private List<String> policies(Pod pod) {
         try {
-            return reads.json("/apis/networking.k8s.io/v1/namespaces/" + pod.getMetadata().getNamespace() + "/networkpolicies")
+            return reads
+                    .json("/apis/networking.k8s.io/v1/namespaces/" + pod.getMetadata().getNamespace()
+                            + "/networkpolicies")
                     .stream().flatMap(list -> list.path("items").valueStream())
-                    .filter(policy -> NetworkPolicies.restrictsEgress(policy.path("spec"), pod.getMetadata().getLabels()))
+                    .filter(policy -> NetworkPolicies.restrictsEgress(policy.path("spec"),
+                            pod.getMetadata().getLabels()))
                     .map(policy -> policy.at("/metadata/name").asText()).sorted().toList();
         } catch (KubernetesClientException e) {
             if (e.getCode() != 403) {

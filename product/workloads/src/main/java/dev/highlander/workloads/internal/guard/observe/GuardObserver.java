@@ -72,13 +72,17 @@ public final class GuardObserver {
         List<ObservedLease> read = target.podsByLease().entrySet().stream().map(entry -> {
             LeaseFollower follower = follower(key, entry.getKey());
             LeaseFollower.Reading reading = follower.read(ObservedLease.durationOf(entry.getValue()), now);
-            return new ObservedLease(entry.getKey(), entry.getValue(), reading.view(), follower.isRecovering(), Duration.ZERO,
+            return new ObservedLease(entry.getKey(), entry.getValue(), reading.view(), follower.isRecovering(),
+                    Duration.ZERO,
                     reading.pollAfter());
         }).toList();
         Nodes around = nodes.read(read);
-        List<ObservedLease> leases = read.stream().map(lease -> new ObservedLease(lease.name(), lease.pods(), lease.view(),
-                lease.recovering(), follower(key, lease.name()).outOfServiceFor(lease.view(), lease.pods(), around),
-                lease.pollAfter())).toList();
+        List<ObservedLease> leases = read.stream()
+                .map(lease -> new ObservedLease(lease.name(), lease.pods(), lease.view(),
+                        lease.recovering(),
+                        follower(key, lease.name()).outOfServiceFor(lease.view(), lease.pods(), around),
+                        lease.pollAfter()))
+                .toList();
         Map<String, VolumeView> claims = Map.of();
         Optional<Fault> fault = Optional.empty();
         try {
@@ -92,7 +96,9 @@ public final class GuardObserver {
         }
         Rollouts.Reading rollout = rollouts.read(target);
         return new GuardSnapshot(target, leases, around, claims, rollout.view(), egress.read(key, leases), fault,
-                rollout.pollAfter().or(() -> leases.stream().filter(volumes::isAwaited).findAny().map(_ -> VOLUME_POLL)), now);
+                rollout.pollAfter()
+                        .or(() -> leases.stream().filter(volumes::isAwaited).findAny().map(_ -> VOLUME_POLL)),
+                now);
     }
 
     private LeaseFollower follower(WorkloadKey key, String lease) {

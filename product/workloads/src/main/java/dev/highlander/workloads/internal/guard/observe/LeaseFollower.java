@@ -56,7 +56,8 @@ final class LeaseFollower {
     private record OutOfService(LeaseView.Holder holder, long since) {}
 
     /** A term may have begun because the API server was away, so {@code termStart} counts as the end of an outage. */
-    LeaseFollower(String namespace, String name, ClusterReads reads, WatchedLeases watch, Network network, long termStart,
+    LeaseFollower(String namespace, String name, ClusterReads reads, WatchedLeases watch, Network network,
+            long termStart,
             TimeSource time) {
         this.qualifiedName = namespace + "/" + name;
         this.object = reads.lease(namespace, name);
@@ -86,7 +87,8 @@ final class LeaseFollower {
     /** For how long the node of a holder that has not renewed since has been known to be out of service, by a taint that is newer than its claim. */
     Duration outOfServiceFor(LeaseView view, List<Pod> pods, Nodes nodes) {
         outOfService = outOfService.filter(known -> view.holder().equals(Optional.of(known.holder))
-                && nodes.named(known.holder.node()).filter(node -> node.node().isPresent() && node.outOfService().isEmpty())
+                && nodes.named(known.holder.node())
+                        .filter(node -> node.node().isPresent() && node.outOfService().isEmpty())
                         .isEmpty())
                 .or(() -> view.holder().filter(holder -> nodes.named(holder.node()).flatMap(NodeView::outOfService)
                         .filter(taint -> isNewer(taint, holder, pods)).isPresent())
@@ -97,14 +99,16 @@ final class LeaseFollower {
     /** {@code kubectl taint} writes no time. But a taint that evicts the pod cannot have been there when it got the lease. */
     private static boolean isNewer(Taint taint, LeaseView.Holder holder, List<Pod> pods) {
         return Timestamps.parse(taint.getTimeAdded()).map(added -> added.isAfter(holder.acquired())).orElseGet(
-                () -> "NoExecute".equals(taint.getEffect()) && pods.stream().noneMatch(pod -> NodeFit.tolerates(pod, taint)));
+                () -> "NoExecute".equals(taint.getEffect())
+                        && pods.stream().noneMatch(pod -> NodeFit.tolerates(pod, taint)));
     }
 
     private Reading follow(Duration duration, Instant now) throws IOException {
         Duration trusted = duration.dividedBy(2);
         // A lower epoch than before means that the watch is behind a direct read.
         Optional<LeaseWatch.Seen> watched = watch.latest(qualifiedName).filter(
-                seen -> time.since(seen.at()).compareTo(trusted) < 0 && seen.record().epoch() >= observer.highestEpoch());
+                seen -> time.since(seen.at()).compareTo(trusted) < 0
+                        && seen.record().epoch() >= observer.highestEpoch());
         Duration poll = watched.map(seen -> trusted.minus(time.since(seen.at())))
                 .orElseGet(() -> shorter(duration.dividedBy(POLLS_PER_LEASE), LONGEST_POLL));
         Optional<LeaseRecord> found = watched.isPresent() ? watched.map(LeaseWatch.Seen::record) : object.read();
@@ -130,7 +134,8 @@ final class LeaseFollower {
         boolean vouched = obstacle == Obstacle.VOUCHED || watch.isVouching(qualifiedName);
         return new Reading(vouched || obstacle == Obstacle.NONE || record.isFree()
                 ? LeaseView.of(record, left, vouched)
-                : new LeaseView(State.AWAITING_WITNESSES, record, obstacle), left.isPositive() ? shorter(left, poll) : poll);
+                : new LeaseView(State.AWAITING_WITNESSES, record, obstacle),
+                left.isPositive() ? shorter(left, poll) : poll);
     }
 
     private static Duration shorter(Duration one, Duration other) {

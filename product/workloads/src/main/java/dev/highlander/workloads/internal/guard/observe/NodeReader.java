@@ -88,7 +88,8 @@ final class NodeReader {
 
     private void addSuccessors(Map<String, NodeView> nodes, ObservedLease lease, Pod holder, Listed all) {
         lease.standbys().forEach(standby -> add(nodes, standby.getSpec().getNodeName(), LIST_MAX_AGE));
-        List<NodeView> candidates = nodes.values().stream().filter(node -> NodeFit.accepts(node, holder)).limit(CANDIDATES)
+        List<NodeView> candidates = nodes.values().stream().filter(node -> NodeFit.accepts(node, holder))
+                .limit(CANDIDATES)
                 .toList();
         for (NodeView node : candidates) {
             NodeView filled = new NodeView(node.name(), node.node(), Duration.ZERO,
@@ -136,7 +137,8 @@ final class NodeReader {
                 throw e;
             }
             if (listed.filter(last -> last.nodes.census().isEmpty()).isEmpty()) {
-                log.warn("cannot list nodes, so an outage of most nodes is not recognised error=\"{}\"", ApiErrors.message(e));
+                log.warn("cannot list nodes, so an outage of most nodes is not recognised error=\"{}\"",
+                        ApiErrors.message(e));
             }
             nodes = Nodes.NONE;
         }
@@ -146,7 +148,8 @@ final class NodeReader {
 
     private Nodes count(List<Node> all) {
         Map<String, NodeView> byName = new TreeMap<>();
-        all.forEach(node -> byName.put(node.getMetadata().getName(), note(node.getMetadata().getName(), Optional.of(node))));
+        all.forEach(node -> byName.put(node.getMetadata().getName(),
+                note(node.getMetadata().getName(), Optional.of(node))));
         if (Nodes.Census.of(byName.values(), false).isMostlySilent()) {
             mostlySilentAt = OptionalLong.of(time.nanos());
         }

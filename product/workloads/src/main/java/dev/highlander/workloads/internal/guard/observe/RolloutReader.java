@@ -91,8 +91,9 @@ public final class RolloutReader implements GuardObserver.Rollouts {
         Class<? extends HasMetadata> type = key.kind() == WorkloadKind.SERVICE ? Deployment.class : StatefulSet.class;
         Optional<HasMetadata> unguarded = injected.guarded()
                 ? Optional.empty()
-                : reader.get(new ObjectName(type, key.namespace(), key.name())).filter(object -> !PodTemplates.of(object)
-                        .orElseThrow().getMetadata().getLabels().containsKey(InjectedMarks.INJECTED));
+                : reader.get(new ObjectName(type, key.namespace(), key.name()))
+                        .filter(object -> !PodTemplates.of(object)
+                                .orElseThrow().getMetadata().getLabels().containsKey(InjectedMarks.INJECTED));
         if (unguarded.isEmpty()) {
             return new RolloutView(unguarded, Optional.empty(), List.of(), blockers, List.of());
         }
@@ -121,7 +122,8 @@ public final class RolloutReader implements GuardObserver.Rollouts {
                 : ((StatefulSet) object).getSpec().getSelector()).getMatchLabels();
         return labels.isEmpty()
                 ? List.of()
-                : reader.client().pods().inNamespace(object.getMetadata().getNamespace()).withLabels(labels).list().getItems();
+                : reader.client().pods().inNamespace(object.getMetadata().getNamespace()).withLabels(labels).list()
+                        .getItems();
     }
 
     private void failed(WorkloadKey key, String error) {

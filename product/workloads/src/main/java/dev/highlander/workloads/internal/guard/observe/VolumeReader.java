@@ -72,7 +72,8 @@ record VolumeReader(ClusterReads reads, List<String> fencingDrivers) {
     }
 
     private Optional<PersistentVolume> volumeOf(Optional<PersistentVolumeClaim> claim) {
-        return claim.map(found -> found.getSpec().getVolumeName()).filter(name -> !name.isEmpty()).flatMap(reads::volume);
+        return claim.map(found -> found.getSpec().getVolumeName()).filter(name -> !name.isEmpty())
+                .flatMap(reads::volume);
     }
 
     private VolumeView view(String name, Optional<PersistentVolumeClaim> claim, Optional<PersistentVolume> volume) {

@@ -63,7 +63,8 @@ public final class GuardPlanner {
     }
 
     private static GuardPlan pods(GuardSnapshot snapshot, ObservedLease lease) {
-        return lease.pods().stream().map(pod -> LostPods.plan(snapshot, lease, pod)).reduce(GuardPlan.NONE, GuardPlan::and)
+        return lease.pods().stream().map(pod -> LostPods.plan(snapshot, lease, pod))
+                .reduce(GuardPlan.NONE, GuardPlan::and)
                 .and(volumes(snapshot, lease));
     }
 

@@ -29,7 +29,8 @@ final class HolderEvidence {
     static Optional<String> of(GuardSnapshot snapshot, ObservedLease lease) {
         LeaseView view = lease.view();
         // A restored Lease names the holder at the time of its backup.
-        LeaseView.Holder holder = view.holder().filter(_ -> view.obstacle() == Takeover.Obstacle.NO_RESPONSE).orElse(null);
+        LeaseView.Holder holder = view.holder().filter(_ -> view.obstacle() == Takeover.Obstacle.NO_RESPONSE)
+                .orElse(null);
         if (holder == null) {
             return Optional.empty();
         }
@@ -63,7 +64,8 @@ final class HolderEvidence {
         if (node == null || node.getStatus().getNodeInfo() == null) {
             return false;
         }
-        return Evidence.hasRebooted(lease.view().record(), view.name(), requireNonNullElse(node.getStatus().getNodeInfo().getBootID(), ""))
+        return Evidence.hasRebooted(lease.view().record(), view.name(),
+                requireNonNullElse(node.getStatus().getNodeInfo().getBootID(), ""))
                 && Timestamps.orEpoch(node.getMetadata().getCreationTimestamp()).isBefore(holder.acquired())
                 && Timestamps.orEpoch(view.readiness().orElseThrow().getLastHeartbeatTime()).isAfter(holder.renewed());
     }

@@ -45,12 +45,14 @@ final class LostPods {
         }
         boolean holds = lease.view().isHeldBy(pod);
         // A deletion that is forced already waits for somebody's finalizer.
-        if (pod.getSpec().getNodeName() == null || Long.valueOf(0).equals(pod.getMetadata().getDeletionGracePeriodSeconds())
+        if (pod.getSpec().getNodeName() == null
+                || Long.valueOf(0).equals(pod.getMetadata().getDeletionGracePeriodSeconds())
                 || (holds ? lease.view().liveHolder().isEmpty() : UnguardedWriters.areIn(pod))) {
             return GuardPlan.NONE;
         }
         boolean expired = !holds && isLostByExpiry(lease, pod, snapshot.now());
-        Optional<NodeView> silent = snapshot.nodes().of(pod).filter(node -> node.isSilent() && !new PodFacts(pod).ready());
+        Optional<NodeView> silent = snapshot.nodes().of(pod)
+                .filter(node -> node.isSilent() && !new PodFacts(pod).ready());
         if (!expired && silent.isEmpty()) {
             return GuardPlan.NONE;
         }
@@ -60,8 +62,10 @@ final class LostPods {
         Optional<Nodes.Census> census = snapshot.nodes().census();
         if (silent.isPresent() && census.filter(Nodes.Census::isMostlySilent).isPresent()
                 && !(expired && lease.view().isForced())) {
-            return GuardPlan.blocked(Reason.MostNodesSilent, "nothing is moved while most nodes are silent; the fault is"
-                    + " probably in the network or the control plane").and(GuardPlan.after(POLL));
+            return GuardPlan
+                    .blocked(Reason.MostNodesSilent, "nothing is moved while most nodes are silent; the fault is"
+                            + " probably in the network or the control plane")
+                    .and(GuardPlan.after(POLL));
         }
         if (!expired && (lease.recovering() || census.filter(Nodes.Census::recovering).isPresent()
                 || (hasStarted(pod) && silent.orElseThrow().silentFor().compareTo(SETTLING) < 0))) {
@@ -94,7 +98,8 @@ final class LostPods {
     private static boolean agentHasExited(Pod pod, Instant after) {
         return Stream.ofNullable(pod.getStatus()).flatMap(status -> status.getInitContainerStatuses().stream())
                 .filter(container -> GuardedPod.AGENT.equals(container.getName()))
-                .flatMap(agent -> Stream.concat(Stream.ofNullable(agent.getState()), Stream.ofNullable(agent.getLastState())))
+                .flatMap(agent -> Stream.concat(Stream.ofNullable(agent.getState()),
+                        Stream.ofNullable(agent.getLastState())))
                 .flatMap(state -> Stream.ofNullable(state.getTerminated()))
                 .anyMatch(exit -> Timestamps.orEpoch(exit.getFinishedAt()).isAfter(after));
     }
@@ -109,7 +114,8 @@ final class LostPods {
         }
         return Successor.obstacle(snapshot, lease, holder)
                 .map(obstacle -> GuardPlan.blocked(Reason.NoSuccessor, "pod " + holder.getMetadata().getName()
-                        + " runs on, although node " + holder.getSpec().getNodeName() + " is silent, because " + obstacle))
+                        + " runs on, although node " + holder.getSpec().getNodeName() + " is silent, because "
+                        + obstacle))
                 .orElseGet(() -> GuardPlan.of(new GuardAction.WriteLease(lease.name(), lease.view().askedToHandOver(),
                         GuardAction.Purpose.HAND_OVER)));
     }
@@ -121,6 +127,7 @@ final class LostPods {
 
     private static GuardPlan paused(Pod pod) {
         return GuardPlan.blocked(Reason.Paused, "pod " + pod.getMetadata().getName() + " on node "
-                + pod.getSpec().getNodeName() + " would be replaced, but the workload is paused; `highlander unpause` ends that");
+                + pod.getSpec().getNodeName()
+                + " would be replaced, but the workload is paused; `highlander unpause` ends that");
     }
 }

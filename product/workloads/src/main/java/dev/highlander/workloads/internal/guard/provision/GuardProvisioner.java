@@ -55,7 +55,8 @@ public final class GuardProvisioner {
 
     private record Written(List<HasMetadata> rights, long at) {}
 
-    public GuardProvisioner(LeaderApi leader, InformerCache cache, RecordStore records, GuardCache guards, WatchedLeases leases, TimeSource time) {
+    public GuardProvisioner(LeaderApi leader, InformerCache cache, RecordStore records, GuardCache guards,
+            WatchedLeases leases, TimeSource time) {
         this.leases = leases;
         this.cache = cache;
         this.records = records;

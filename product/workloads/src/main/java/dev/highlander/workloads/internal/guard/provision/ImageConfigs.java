@@ -57,7 +57,8 @@ public final class ImageConfigs {
     /** A request, which runs on a thread of its own, and the failure of the one before. */
     private record Lookup(String template, Future<ImageConfig> answer, long startedAt, Optional<String> lastFailure) {}
 
-    public ImageConfigs(LeaderApi leader, GuardOwners owners, ImageConfig.Source registries, List<String> architectures, TimeSource time) {
+    public ImageConfigs(LeaderApi leader, GuardOwners owners, ImageConfig.Source registries, List<String> architectures,
+            TimeSource time) {
         this.owners = owners;
         this.registries = registries;
         this.architectures = architectures;

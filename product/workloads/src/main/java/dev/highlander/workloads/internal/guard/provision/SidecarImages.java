@@ -56,7 +56,8 @@ public final class SidecarImages {
     /** The requests by image, each on a thread of its own. */
     private record Lookup(String template, Map<String, Future<ImageConfig>> responses) {}
 
-    public SidecarImages(LeaderApi leader, GuardOwners owners, ImageConfig.Source registries, List<String> architectures) {
+    public SidecarImages(LeaderApi leader, GuardOwners owners, ImageConfig.Source registries,
+            List<String> architectures) {
         this.owners = owners;
         this.registries = registries;
         this.architectures = architectures;

@@ -37,7 +37,6 @@ public record GuardCoverage(List<String> guarded, List<String> passive, List<Str
         Optional<StandbyPlacement> placement) {
     static final String INJECT_AGAIN = "inject the original manifest again to get the current guard";
 
-
     /** Of a declared workload. It has no warnings before it has an object, on which their event can be recorded. */
     public static GuardCoverage of(Snapshot snapshot, String holder) {
         Optional<HasMetadata> main = snapshot.main();

@@ -43,7 +43,8 @@ public final class GuardEvents {
      * @param stored the guard's part of the last status
      * @param epoch the leader's
      */
-    public void report(GuardSnapshot snapshot, Optional<Fault> blocked, EventSubject subject, GuardStatus stored, long epoch) {
+    public void report(GuardSnapshot snapshot, Optional<Fault> blocked, EventSubject subject, GuardStatus stored,
+            long epoch) {
         for (ObservedLease lease : snapshot.leases()) {
             Map<String, Reported> leases = reported.computeIfAbsent(subject.key(), _ -> new HashMap<>());
             Reported before = leases.getOrDefault(lease.name(), Reported.NOTHING);
@@ -55,7 +56,8 @@ public final class GuardEvents {
             protection.filter(next -> !now.protection.equals(before.protection)
                     && next.state().compareTo(Protection.State.OnWitnesses) >= 0)
                     .ifPresent(next -> events.warning(subject, new Cause.Quoted(next.state().name()), next.message()));
-            view.handover().filter(handover -> now.epoch != before.epoch && isNews(snapshot.target(), handover, before, stored))
+            view.handover().filter(
+                    handover -> now.epoch != before.epoch && isNews(snapshot.target(), handover, before, stored))
                     .ifPresent(handover -> reportFailover(subject, handover, now.epoch, epoch));
         }
         if (blocked.isEmpty()) {
@@ -66,7 +68,8 @@ public final class GuardEvents {
     }
 
     /** An outage of the API server can end a program and the leader's term at once, so a new term reports what the status lacks. */
-    private static boolean isNews(GuardTarget target, LeaseView.Handover handover, Reported before, GuardStatus stored) {
+    private static boolean isNews(GuardTarget target, LeaseView.Handover handover, Reported before,
+            GuardStatus stored) {
         boolean unreported = before.epoch >= 0 || (stored.epoch() > 0
                 && Timestamps.orEpoch(handover.time()).isAfter(Timestamps.orEpoch(stored.lastFailoverTime())));
         return unreported && handover.isFailover(target.key().kind())

@@ -42,14 +42,16 @@ public final class GuardReports {
         List<ObservedLease> leases = snapshot.leases();
         if (leases.isEmpty()) {
             return previous.isGuarded() || snapshot.target().injected().isPresent()
-                    ? new GuardReport(new GuardStatus("", previous.status().epoch(), 0, "", "", 0), true, previous.lostNodes(),
+                    ? new GuardReport(new GuardStatus("", previous.status().epoch(), 0, "", "", 0), true,
+                            previous.lostNodes(),
                             previous.completion(), Optional.empty(), Optional.empty(), Optional.empty())
                     : GuardReport.NONE;
         }
         List<LeaseView> views = leases.stream().map(ObservedLease::view).toList();
         return new GuardReport(status(snapshot, views), views.stream().anyMatch(view -> view.liveHolder().isEmpty()),
                 views.stream().flatMap(view -> view.loss().stream())
-                        .filter(loss -> !loss.node().isEmpty() && snapshot.now().isBefore(loss.at().plus(GuardCache.AVOIDANCE)))
+                        .filter(loss -> !loss.node().isEmpty()
+                                && snapshot.now().isBefore(loss.at().plus(GuardCache.AVOIDANCE)))
                         .map(LeaseView.Loss::node).collect(Collectors.toSet()),
                 views.stream().flatMap(view -> view.completion().stream()).findFirst().or(previous::completion),
                 snapshot.fault().or(() -> fault(snapshot)), blocked, snapshot.directPause());
@@ -67,7 +69,8 @@ public final class GuardReports {
         Optional<LeaseView.Handover> failover = views.stream().flatMap(view -> view.handover().stream())
                 .filter(handover -> handover.isFailover(target.key().kind()) && !mayBeFirstStart(target, handover))
                 .max(Comparator.comparing(handover -> Timestamps.orEpoch(handover.time())));
-        List<String> outdated = snapshot.leases().stream().flatMap(lease -> lease.pods().stream()).filter(GateVersion::isBash)
+        List<String> outdated = snapshot.leases().stream().flatMap(lease -> lease.pods().stream())
+                .filter(GateVersion::isBash)
                 .map(pod -> pod.getMetadata().getName()).sorted().toList();
         GuardStatus status = new GuardStatus(
                 views.stream().flatMap(view -> view.liveHolder().stream()).map(LeaseView.Holder::pod)
@@ -75,8 +78,10 @@ public final class GuardReports {
                 views.stream().mapToLong(view -> view.record().epoch()).max().orElse(0),
                 snapshot.leases().stream().mapToInt(lease -> lease.standbys().size()).sum(),
                 failover.map(LeaseView.Handover::time).orElse(""), failover.map(last -> last.cause().text()).orElse(""),
-                failover.map(last -> last.gap().toMillis()).orElse(0L), outdated, outdated.isEmpty() ? "" : remedy(target));
-        return Protection.addTo(status, snapshot.leases().stream().flatMap(lease -> Protection.of(lease).stream()).toList());
+                failover.map(last -> last.gap().toMillis()).orElse(0L), outdated,
+                outdated.isEmpty() ? "" : remedy(target));
+        return Protection.addTo(status,
+                snapshot.leases().stream().flatMap(lease -> Protection.of(lease).stream()).toList());
     }
 
     /** Nobody creates an injected workload's Lease in advance, so its first holder finds it missing. */
@@ -93,9 +98,11 @@ public final class GuardReports {
         List<ObservedLease> leases = snapshot.leases();
         return leases.stream().flatMap(lease -> UnguardedWriters.fault(lease.pods(), lease.view().record()).stream())
                 .findFirst()
-                .or(() -> leases.stream().flatMap(lease -> lease.pods().stream()).filter(Switchover::isAtGate).findFirst()
+                .or(() -> leases.stream().flatMap(lease -> lease.pods().stream()).filter(Switchover::isAtGate)
+                        .findFirst()
                         .filter(_ -> !snapshot.egressPolicies().isEmpty())
-                        .map(pod -> Reason.EgressRestricted.fault("NetworkPolicy " + String.join(", ", snapshot.egressPolicies())
+                        .map(pod -> Reason.EgressRestricted.fault("NetworkPolicy "
+                                + String.join(", ", snapshot.egressPolicies())
                                 + " restricts the egress of pod " + pod.getMetadata().getName()
                                 + ". The guard's agent must reach the API server: allow the pod's egress to the endpoints of the"
                                 + " Service default/kubernetes")))
@@ -108,6 +115,7 @@ public final class GuardReports {
     /** Such a pod was ready as a standby, and stays so until its probe has failed several times. */
     private static boolean lacksTraffic(Pod holder) {
         PodFacts facts = new PodFacts(holder);
-        return GuardedPod.labelsHolder(holder.getSpec()) && facts.running() && facts.label(PodLayout.ROLE_LABEL).isEmpty();
+        return GuardedPod.labelsHolder(holder.getSpec()) && facts.running()
+                && facts.label(PodLayout.ROLE_LABEL).isEmpty();
     }
 }

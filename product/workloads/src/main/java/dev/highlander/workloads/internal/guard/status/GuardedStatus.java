@@ -29,10 +29,12 @@ import java.util.stream.Stream;
  *
  * @param previous the last status, for the times of transition
  */
-public record GuardedStatus(WorkloadKind kind, List<Pod> pods, GuardReport guard, WorkloadStatus previous, Instant now) {
+public record GuardedStatus(WorkloadKind kind, List<Pod> pods, GuardReport guard, WorkloadStatus previous,
+        Instant now) {
     /** The status that a workload's objects suggest, with the holder, the containers that are covered, and the guard's conditions. */
     public WorkloadStatus addTo(WorkloadStatus workload, GuardCoverage coverage) {
-        WorkloadStatus status = coverage.addTo(guard.isGuarded() ? withHolder(workload).with(withLastFailover()) : workload,
+        WorkloadStatus status = coverage.addTo(
+                guard.isGuarded() ? withHolder(workload).with(withLastFailover()) : workload,
                 previous, now);
         return withPause(guard.blocked().map(why -> withCondition(status, Condition.FAILOVER_BLOCKED, why)
                 .with(withWarning(status.guard(), why.message()))).orElse(status));
@@ -63,7 +65,8 @@ public record GuardedStatus(WorkloadKind kind, List<Pod> pods, GuardReport guard
         Stream.of(Map.entry("guardedContainers", guard.guardedContainers()),
                 Map.entry("passiveContainers", guard.passiveContainers()),
                 Map.entry("unguardedContainers", guard.unguardedContainers()), Map.entry("warnings", guard.warnings()))
-                .filter(list -> !list.getValue().isEmpty()).forEach(list -> details.put(list.getKey(), list.getValue()));
+                .filter(list -> !list.getValue().isEmpty())
+                .forEach(list -> details.put(list.getKey(), list.getValue()));
         status.condition(Condition.PAUSED).ifPresent(paused -> {
             details.put("paused", true);
             details.put("pauseMessage", paused.message());
@@ -125,19 +128,24 @@ public record GuardedStatus(WorkloadKind kind, List<Pod> pods, GuardReport guard
     private WorkloadStatus withStoppedHolder(WorkloadStatus workload) {
         return waiting(workload, workload.condition(Condition.READY).filter(_ -> !workload.healthy())
                 .map(ready -> new Fault(ready.reason(), ready.message()))
-                .orElseGet(() -> Reason.Starting.fault("the holder's program has not started yet")), workload.lastError());
+                .orElseGet(() -> Reason.Starting.fault("the holder's program has not started yet")),
+                workload.lastError());
     }
 
     private boolean waitsInInitContainer(Phase phase) {
         return (phase == Phase.Pending || phase == Phase.Stalled)
-                && pods.stream().anyMatch(pod -> new PodFacts(pod).phase().equals("Pending") && Switchover.isAtGate(pod));
+                && pods.stream()
+                        .anyMatch(pod -> new PodFacts(pod).phase().equals("Pending") && Switchover.isAtGate(pod));
     }
 
     private WorkloadStatus waiting(WorkloadStatus workload, Fault why, String error) {
-        return new Finding(workload.phase() == Phase.Running ? Phase.Pending : workload.phase(), why.reason(), why.message(),
+        return new Finding(workload.phase() == Phase.Running ? Phase.Pending : workload.phase(), why.reason(),
+                why.message(),
                 false, false, false, error, Optional.empty())
-                .status(new Figures(workload.podName(), workload.restarts(), workload.failuresInRow(), workload.replicas(),
-                        workload.readyReplicas(), workload.selector(), 0, ""), workload.observedGeneration(), previous, now);
+                .status(new Figures(workload.podName(), workload.restarts(), workload.failuresInRow(),
+                        workload.replicas(),
+                        workload.readyReplicas(), workload.selector(), 0, ""), workload.observedGeneration(), previous,
+                        now);
     }
 
     private WorkloadStatus withCondition(WorkloadStatus status, String type, Fault why) {
@@ -146,7 +154,8 @@ public record GuardedStatus(WorkloadKind kind, List<Pod> pods, GuardReport guard
     }
 
     private static GuardStatus withWarning(GuardStatus status, String warning) {
-        return status.withContainers(status.guardedContainers(), status.passiveContainers(), status.unguardedContainers(),
+        return status.withContainers(status.guardedContainers(), status.passiveContainers(),
+                status.unguardedContainers(),
                 Stream.concat(status.warnings().stream(), Stream.of(warning)).toList());
     }
 

@@ -29,10 +29,13 @@ record Protection(State state, String message, List<String> witnesses) {
         List<String> names = lease.witnesses().stream().map(Witness::name).toList();
         return switch (view.state()) {
             case VOUCHED -> Optional.of(new Protection(State.OnWitnesses, ON_WITNESSES, names));
-            case AWAITING_WITNESSES -> Optional.of(new Protection(State.AwaitingWitnesses, view.obstacle().explain(lease,
-                    observed.pods().getFirst().getMetadata().getNamespace(), observed.name()), names));
+            case AWAITING_WITNESSES ->
+                Optional.of(new Protection(State.AwaitingWitnesses, view.obstacle().explain(lease,
+                        observed.pods().getFirst().getMetadata().getNamespace(), observed.name()), names));
             case MISSING, HELD, SILENT, EXPIRED, FREE -> observed.holderPod().map(
-                    holder -> names.isEmpty() ? withoutWitnesses(lease, holder) : new Protection(State.Protected, "", names));
+                    holder -> names.isEmpty()
+                            ? withoutWitnesses(lease, holder)
+                            : new Protection(State.Protected, "", names));
         };
     }
 

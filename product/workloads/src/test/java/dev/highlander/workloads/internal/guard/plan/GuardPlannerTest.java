@@ -111,7 +111,8 @@ class GuardPlannerTest {
                 + " [{matchFields: [{key: metadata.name, operator: In, values: [node-1]}]}]}}}, "})
     void aHolderThatIsBoundToItsNodeRunsOn(String fields) {
         stranded(fields + MAIN);
-        volumes.put("data", new VolumeView("data", List.of("ReadWriteOnce"), Optional.empty(), false, Optional.empty()));
+        volumes.put("data",
+                new VolumeView("data", List.of("ReadWriteOnce"), Optional.empty(), false, Optional.empty()));
         assertThat(plan()).isEqualTo("NoSuccessor");
     }
 
@@ -173,7 +174,8 @@ class GuardPlannerTest {
         recovering = true;
         assertThat(plan()).isEmpty();
         recovering = false;
-        nodes.computeIfPresent("node-1", (name, node) -> new NodeView(name, node.node(), Duration.ofSeconds(15), node.pods()));
+        nodes.computeIfPresent("node-1",
+                (name, node) -> new NodeView(name, node.node(), Duration.ofSeconds(15), node.pods()));
         assertThat(plan()).isEmpty();
     }
 
@@ -223,9 +225,11 @@ class GuardPlannerTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"'old,first', second, -3600, 0, free", "'old,first', first, -3600, 0, ''", "'earlier,first', second, -3600, 0, ''",
+    @CsvSource({"'old,first', second, -3600, 0, free", "'old,first', first, -3600, 0, ''",
+        "'earlier,first', second, -3600, 0, ''",
         "'old,first', second, -10, 0, ''", "'old,first', second, -3600, -120, ''"})
-    void aRebootOfTheSameNodeSinceTheLastRenewalIsEvidence(String claimed, String reported, int created, int heard, String expected) {
+    void aRebootOfTheSameNodeSinceTheLastRenewalIsEvidence(String claimed, String reported, int created, int heard,
+            String expected) {
         awaiting(Obstacle.NO_RESPONSE);
         view = new LeaseView(view.state(), HELD.with(Field.BOOT_ID, claimed), view.obstacle());
         nodes.put("node-1", new NodeView("node-1", Optional.of(YAML.unmarshal("""
@@ -248,8 +252,10 @@ class GuardPlannerTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"Unknown, true, false, detach data", "True, true, false, ''", "Unknown, false, false, ''", "Unknown, true, true, ''"})
-    void aVolumeIsDetachedOnlyFromAnUnreadyNodeByADriverThatFences(String ready, boolean fencing, boolean inUse, String expected) {
+    @CsvSource({"Unknown, true, false, detach data", "True, true, false, ''", "Unknown, false, false, ''",
+        "Unknown, true, true, ''"})
+    void aVolumeIsDetachedOnlyFromAnUnreadyNodeByADriverThatFences(String ready, boolean fencing, boolean inUse,
+            String expected) {
         pods.add(pod("new", "node-2", CLAIM + MAIN));
         node("node-1", ready, "");
         view = view(State.FREE, FREED);
@@ -287,11 +293,13 @@ class GuardPlannerTest {
 
     /** The actions, and the reason for leaving a pod where it is. */
     private String plan() {
-        GuardTarget target = new GuardTarget(new WorkloadKey(WorkloadKind.SERVICE, "default", "web"), pods, Optional.empty(),
+        GuardTarget target = new GuardTarget(new WorkloadKey(WorkloadKind.SERVICE, "default", "web"), pods,
+                Optional.empty(),
                 pause, () -> pinned);
         Map.Entry<String, List<Pod>> lease = target.podsByLease().firstEntry();
         GuardPlan plan = GuardPlanner.plan(new GuardSnapshot(target,
-                List.of(new ObservedLease(lease.getKey(), lease.getValue(), view, false, outOfServiceFor, Duration.ofSeconds(1))),
+                List.of(new ObservedLease(lease.getKey(), lease.getValue(), view, false, outOfServiceFor,
+                        Duration.ofSeconds(1))),
                 new Nodes(nodes, Optional.of(Nodes.Census.of(nodes.values(), recovering)).filter(_ -> listed)), volumes,
                 RolloutView.NONE, List.of(), Optional.empty(), Optional.empty(), NOW));
         return Stream.concat(plan.actions().stream().map(action -> switch (action) {
@@ -315,6 +323,7 @@ class GuardPlannerTest {
 
     private static LeaseRecord heldBy(LeaseRecord record, String pod, String node) {
         return record.with(Field.HOLDER, pod).with(Field.POD_UID, pod).with(Field.CLAIM, pod).with(Field.NODE, node)
-                .with(Field.ACQUIRED, NOW.minusSeconds(600).toString()).with(Field.RENEWED, NOW.minusSeconds(60).toString());
+                .with(Field.ACQUIRED, NOW.minusSeconds(600).toString())
+                .with(Field.RENEWED, NOW.minusSeconds(60).toString());
     }
 }
