@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * The rollout of a Deployment that gains or loses its injected guard. Guarded and unguarded pods exclude each other, so a strategy that keeps the old pod
@@ -23,6 +24,7 @@ public final class BlockedRollout {
     public static final String INJECTED = "highlander.plexobject.io/injected";
     private static final String TEMPLATE_LABEL = "/spec/template/metadata/labels/"
             + INJECTED.replace("/", "~1");
+    private static final String AGENT = "highlander-guard";
     private static final String MATCH_LABELS = "/spec/selector/matchLabels/";
 
     private final KubernetesApi api;
@@ -85,7 +87,7 @@ public final class BlockedRollout {
                     .equals(deployment.get("/metadata/uid"))) {
                 continue;
             }
-            if (list.containsKey(set + TEMPLATE_LABEL) != isGuarded()) {
+            if (blocks(list, set)) {
                 blockers.add(set);
             } else {
                 wanted += replicas;
@@ -106,6 +108,21 @@ public final class BlockedRollout {
                     .succeeded();
         }
         return Result.UNBLOCKED;
+    }
+
+    /**
+     * A template of version 0.2.0 has an agent but no label. Labelled pods exclude its pods as they do unguarded ones, and a controller keeps unguarded
+     * pods waiting for them.
+     */
+    private boolean blocks(Map<String, String> list, String set) {
+        return list.containsKey(set + TEMPLATE_LABEL) != isGuarded()
+                || (!isGuarded() && !hasAgent(deployment, "") && hasAgent(list, set));
+    }
+
+    private static boolean hasAgent(Map<String, String> fields, String object) {
+        String containers = object + "/spec/template/spec/initContainers/";
+        return IntStream.iterate(0, i -> fields.containsKey(containers + i + "/name"), i -> i + 1)
+                .anyMatch(i -> AGENT.equals(fields.get(containers + i + "/name")));
     }
 
     private static long number(Map<String, String> fields, String pointer) {
