@@ -13,6 +13,7 @@ import dev.highlander.workloads.internal.guard.GuardSupervisor;
 import dev.highlander.workloads.internal.injected.InjectedSupervisor;
 import dev.highlander.workloads.internal.plan.Plan;
 import dev.highlander.workloads.internal.plan.Planner;
+import dev.highlander.workloads.internal.rollback.RollbackController;
 import dev.highlander.workloads.internal.snapshot.UnchangedTimer;
 import dev.highlander.workloads.internal.timeline.TimelineWriter;
 import dev.highlander.workloads.render.Marks;
@@ -46,6 +47,7 @@ public final class LeaderTerm implements AutoCloseable {
     private final Events events;
     private final GuardSupervisor guards;
     private final InjectedSupervisor injected;
+    private final RollbackController rollbacks;
     private final TimelineWriter timelines;
     private final WorkloadReconciler reconciler;
     private final Controller<WorkloadKey> queue;
@@ -62,6 +64,8 @@ public final class LeaderTerm implements AutoCloseable {
         LeaderContext leader = LeaderContext.of(context, authority, events);
         this.guards = new GuardSupervisor(leader, changed);
         this.injected = new InjectedSupervisor(leader, authority);
+        this.rollbacks = new RollbackController(context.client, leader.api(), authority, context.settings,
+                context.time);
         this.timelines = new TimelineWriter(leader, authority);
         this.reconciler = new WorkloadReconciler(leader, guards);
         this.queue = Controller.named("workloads").<WorkloadKey>reconciler(key -> {
@@ -76,6 +80,7 @@ public final class LeaderTerm implements AutoCloseable {
         context.leases.subscribe(guards);
         starter.start();
         injected.start();
+        rollbacks.start();
         timelines.start();
     }
 
@@ -94,6 +99,7 @@ public final class LeaderTerm implements AutoCloseable {
         context.leases.unsubscribe(guards);
         queue.close();
         injected.close();
+        rollbacks.close();
         timelines.close();
         events.close();
     }

@@ -1,0 +1,205 @@
+package dev.highlander.workloads;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.highlander.guard.internal.StandbyScaler;
+import dev.highlander.guard.lease.LeaseRecord;
+import dev.highlander.workloads.guard.GuardedPod;
+import dev.highlander.workloads.guard.internal.InjectedMarks;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.apps.Deployment;
+import io.fabric8.kubernetes.api.model.coordination.v1.LeaseBuilder;
+import io.fabric8.kubernetes.client.dsl.base.PatchContext;
+import io.fabric8.kubernetes.client.dsl.base.PatchType;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Rollbacks of injected objects to an unguarded revision. At no time may an unguarded pod have a node beside another pod. */
+class InjectedRollbackTest {
+    private static final String BARRIER = "highlander.plexobject.io/barrier";
+    private static final String REMOVE_FIRST = "{type: RollingUpdate, rollingUpdate: {maxSurge: 0, maxUnavailable: 1}}";
+
+    private final WorkloadCluster cluster;
+    private final FakeScheduler scheduler;
+
+    /** Who wrote a template. */
+    enum Author {
+        USER, V0_2_0, V0_3_0, CURRENT
+    }
+
+    InjectedRollbackTest() throws InterruptedException {
+        cluster = new WorkloadCluster();
+        scheduler = new FakeScheduler(cluster.client);
+    }
+
+    @AfterEach
+    void close() {
+        cluster.close();
+    }
+
+    /** An undo keeps the strategy, and Helm restores the chart's. Both leave two replicas. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', value = {"V0_2_0 | Deployment | " + REMOVE_FIRST,
+        "V0_2_0 | Deployment | {type: RollingUpdate}", "V0_2_0 | Deployment | {type: Recreate}",
+        "V0_2_0 | StatefulSet | {}", "V0_3_0 | Deployment | " + REMOVE_FIRST,
+        "V0_3_0 | Deployment | {type: Recreate}"})
+    void aRollbackWaitsForALeaderAndEndsWithOnePod(Author author, String kind, String strategy) {
+        install(kind, author);
+        cluster.stopLeader();
+
+        replace(object(kind, Author.USER, "v1", strategy), "/spec/template", "/spec/strategy");
+        until("an unguarded pod was turned away", () -> pods("app").stream()
+                .anyMatch(pod -> !isGuarded(pod) && !pod.getStatus().getConditions().isEmpty()));
+        assertThat(running()).allMatch(InjectedRollbackTest::isGuarded);
+
+        cluster.lead();
+        until("one unguarded pod runs", () -> barriers().isEmpty() && pods("app").size() == 1
+                && running().stream().anyMatch(pod -> !isGuarded(pod)));
+    }
+
+    @Test
+    void aPodOf020IsReplacedWithoutALeaderAndUpdatedWithOne() {
+        install("Deployment", Author.V0_2_0);
+        cluster.stopLeader();
+        Pod deleted = running().getFirst();
+        cluster.client.resource(deleted).withGracePeriod(0).delete();
+        until("it is replaced", () -> running().size() == 2);
+
+        replace(object("Deployment", Author.V0_2_0, "v2", REMOVE_FIRST), "/spec/template");
+        until("the new revision was turned away", () -> pods("app").stream()
+                .anyMatch(pod -> !FakeScheduler.isBound(pod) && !pod.getStatus().getConditions().isEmpty()));
+        cluster.lead();
+        until("the update is complete", () -> runsOnly("v2"));
+
+        replace(object("Deployment", Author.CURRENT, "v3", REMOVE_FIRST), "/spec/template");
+        until("a current manifest needs no barrier", () -> runsOnly("v3") && barriers().isEmpty());
+    }
+
+    @Test
+    void theBarrierLetsThePodsOfAnotherObjectPass() {
+        cluster.client.resource(parse("""
+                {apiVersion: apps/v1, kind: Deployment, metadata: {name: worker, namespace: default}, spec: {
+                  selector: {matchLabels: {part: worker}}, template: {metadata: {labels: {app: web, part: worker}},
+                  spec: {containers: [{name: main, image: worker}]}}}}""")).create();
+        until("the worker runs", () -> pods("part").stream().anyMatch(FakeScheduler::isBound));
+        install("Deployment", Author.V0_2_0);
+
+        cluster.client.resource(pods("part").getFirst()).withGracePeriod(0).delete();
+        until("the worker runs again", () -> pods("part").stream().anyMatch(FakeScheduler::isBound));
+    }
+
+    @Test
+    void theGuardCanBeAppliedAgainAfterAnUndo() {
+        HasMetadata guarded = object("Deployment", Author.CURRENT, "v1", REMOVE_FIRST);
+        cluster.client.resource(guarded).fieldManager("helm").serverSideApply();
+        replace(object("Deployment", Author.USER, "v1", REMOVE_FIRST), "/spec/template");
+        cluster.lead();
+
+        await().atMost(Duration.ofMinutes(1)).ignoreExceptions().untilAsserted(() -> assertThat(
+                tree(cluster.client.resource(guarded).fieldManager("helm").forceConflicts().serverSideApply())
+                        .at("/spec/template/spec/containers/0/readinessProbe").has("httpGet"))
+                .isFalse());
+    }
+
+    /** Two pods run before a controller does, which restarts neither. */
+    private void install(String kind, Author author) {
+        cluster.client.resource(object(kind, author, "v1", REMOVE_FIRST)).create();
+        cluster.client.resource(new LeaseBuilder().withNewMetadata().withNamespace("default").withName(lease(kind))
+                .addToLabels(LeaseRecord.LABEL, "true").endMetadata().withNewSpec().endSpec().build()).create();
+        until("two pods run", () -> running().size() == 2);
+        List<String> before = uids();
+        cluster.lead();
+        until("the barrier stands", () -> pods(BARRIER).stream().anyMatch(FakeScheduler::isBound)
+                && running().stream()
+                        .allMatch(pod -> pod.getMetadata().getLabels().containsKey(InjectedMarks.INJECTED)));
+        assertThat(uids()).isEqualTo(before);
+    }
+
+    private void until(String what, BooleanSupplier condition) {
+        await(what).pollInSameThread().pollInterval(Duration.ofMillis(10)).atMost(Duration.ofMinutes(1)).until(() -> {
+            cluster.pass(Duration.ofMillis(100));
+            scheduler.step();
+            List<Pod> running = running();
+            assertThat(running).allMatch(pod -> isGuarded(pod) || running.size() == 1, "is guarded or alone");
+            return condition.getAsBoolean();
+        });
+    }
+
+    private void replace(HasMetadata next, String... fields) {
+        JsonNode tree = tree(next);
+        cluster.client.resource(next).patch(
+                new PatchContext.Builder().withPatchType(PatchType.JSON).withFieldManager("kubectl").build(),
+                cluster.client.getKubernetesSerialization().asJson(List.of(fields).stream()
+                        .filter(field -> !tree.at(field).isMissingNode())
+                        .map(field -> Map.of("op", "add", "path", field, "value", tree.at(field))).toList()));
+    }
+
+    private HasMetadata object(String kind, Author author, String image, String strategy) {
+        boolean labelled = author == Author.V0_3_0 || author == Author.CURRENT;
+        String label = labelled ? InjectedMarks.INJECTED + ": 'true'" : "";
+        String agent = "initContainers: [{name: %s, image: guard, env: [{name: GUARD_LEASE, value: %s}]}],"
+                .formatted(GuardedPod.AGENT, lease(kind));
+        String exclusion = """
+                affinity: {podAntiAffinity: {requiredDuringSchedulingIgnoredDuringExecution: [{topologyKey: kubernetes.io/os,
+                  labelSelector: {matchLabels: {app: web}, matchExpressions: [{key: %s, operator: DoesNotExist}]}}]}},"""
+                .formatted(InjectedMarks.INJECTED);
+        return parse("""
+                {apiVersion: apps/v1, kind: %s, metadata: {name: web, namespace: default, labels: {%s}}, spec: {
+                  replicas: 2, %s, selector: {matchLabels: {app: web}},
+                  template: {metadata: {labels: {app: web, %2$s}, annotations: {%s}},
+                    spec: {%s %s containers: [{name: main, image: %s, readinessProbe: {%s}}]}}}}"""
+                .formatted(kind, label, kind.equals("Deployment") ? "strategy: " + strategy : "serviceName: web",
+                        author == Author.V0_3_0 ? StandbyScaler.REPLICAS + ": '2'" : "",
+                        author == Author.USER ? "" : agent, labelled ? exclusion : "", image,
+                        author == Author.USER ? "httpGet: {port: 80}" : "exec: {command: [probe]}"));
+    }
+
+    private HasMetadata parse(String yaml) {
+        return cluster.client.getKubernetesSerialization().unmarshal("---\n" + yaml);
+    }
+
+    private JsonNode tree(HasMetadata object) {
+        return cluster.client.getKubernetesSerialization().convertValue(object, ObjectNode.class);
+    }
+
+    private boolean runsOnly(String image) {
+        return running().stream().map(pod -> pod.getSpec().getContainers().getFirst().getImage()).toList()
+                .equals(List.of(image, image));
+    }
+
+    private List<String> uids() {
+        return running().stream().map(pod -> pod.getMetadata().getUid()).toList();
+    }
+
+    private List<Pod> running() {
+        return pods("app").stream()
+                .filter(pod -> FakeScheduler.isBound(pod) && pod.getMetadata().getName().startsWith("web-")).toList();
+    }
+
+    private List<Pod> pods(String label) {
+        return cluster.client.pods().inNamespace("default").withLabel(label).list().getItems();
+    }
+
+    private List<Deployment> barriers() {
+        return cluster.client.apps().deployments().inNamespace("default").withLabel(BARRIER).list().getItems();
+    }
+
+    private static boolean isGuarded(Pod pod) {
+        return GuardedPod.isGuarded(pod.getSpec());
+    }
+
+    private static String lease(String kind) {
+        return "guard." + kind.toLowerCase(Locale.ROOT) + ".web";
+    }
+}
