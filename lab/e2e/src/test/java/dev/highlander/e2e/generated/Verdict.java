@@ -45,7 +45,7 @@ record Verdict(List<String> violations, List<String> findings) {
         String step = outcome.step().toString();
         outcome.twin().problem().ifPresent(problem -> violations.add("twin: in " + step + ", " + problem));
         outcome.guarded().error()
-                .ifPresent(error -> (isProbeConflict(outcomes, error) ? findings : violations)
+                .ifPresent(error -> (isProbeConflict(testCase, outcomes, error) ? findings : violations)
                         .add("operation failed: in " + step + ", " + error));
         outcome.guarded().unsettled().ifPresent(missing -> (testCase.mayStall(outcome.step()) ? findings : violations)
                 .add("stalled: in " + step + ", " + missing));
@@ -58,9 +58,10 @@ record Verdict(List<String> violations, List<String> findings) {
         }
     }
 
-    /** After an undo to an unguarded revision, no apply removes the probe's original handler, and it adds the guard's beside it. */
-    private static boolean isProbeConflict(List<Outcome> outcomes, String error) {
-        return error.contains("more than 1 handler type")
+    /** After an undo to an unguarded revision, an apply removes the probe's original handler only with a controller's help, and never by Helm 3. */
+    private static boolean isProbeConflict(Case testCase, List<Outcome> outcomes, String error) {
+        return (!testCase.hasController() || testCase.tool() == Tool.HELM_3)
+                && error.contains("more than 1 handler type")
                 && outcomes.stream().map(Outcome::step)
                         .anyMatch(step -> step.operation() == Operation.ROLLOUT_UNDO && !step.revision().guarded());
     }

@@ -77,6 +77,17 @@ class VerdictTest {
         assertThat(verdict(false, Operation.REAPPLY, GUARDED, STALLED).violations()).hasSize(1);
     }
 
+    @Test
+    void aProbeWithTwoHandlersAfterAnUndoFailsACaseWithAController() {
+        List<Outcome> outcomes = List.of(outcome(Operation.ROLLOUT_UNDO, UNGUARDED, SETTLED),
+                outcome(Operation.ADD_GUARD, GUARDED, new Side(Duration.ZERO,
+                        Optional.of("may not specify more than 1 handler type"), Optional.empty())));
+        Heartbeats none = Heartbeats.parse(List.of());
+
+        assertThat(Verdict.of(testCase(true), outcomes, none, List.of()).violations()).hasSize(1);
+        assertThat(Verdict.of(testCase(false), outcomes, none, List.of()).violations()).isEmpty();
+    }
+
     private static List<String> violationsOfUpgrade(String... beats) {
         return Verdict.of(testCase(false), List.of(outcome(Operation.UPGRADE, new Revision(2, true), SETTLED)),
                 Heartbeats.parse(Stream.of(beats)
