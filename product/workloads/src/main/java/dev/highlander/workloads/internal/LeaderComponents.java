@@ -30,6 +30,7 @@ import dev.highlander.workloads.internal.guard.status.GuardEvents;
 import dev.highlander.workloads.internal.injected.InjectedReconciler;
 import dev.highlander.workloads.internal.observe.ConfigMapDigests;
 import dev.highlander.workloads.internal.persistent.PersistentSupervisor;
+import dev.highlander.workloads.internal.rollback.RollbackController;
 import dev.highlander.workloads.internal.service.ServiceSupervisor;
 import dev.highlander.workloads.internal.status.StatusWriter;
 import dev.highlander.workloads.internal.timeline.TimelineWriter;
@@ -43,7 +44,7 @@ import java.util.function.Consumer;
  * @param guards listens to the watch of Leases
  */
 record LeaderComponents(WorkloadReconciler declared, InjectedReconciler injected, GuardReconciler guards,
-        TimelineWriter timelines) {
+        RollbackController rollbacks, TimelineWriter timelines) {
     /** {@code requeue} puts a workload into the term's queue. */
     static LeaderComponents of(ControllerContext context, Authority authority, Events events,
             Consumer<WorkloadKey> requeue) {
@@ -70,7 +71,7 @@ record LeaderComponents(WorkloadReconciler declared, InjectedReconciler injected
                     }
                 });
         return new LeaderComponents(declared(context, leader, guards, placement, forget), injected, guards,
-                new TimelineWriter(leader.api(), authority, context.cache, context.leases, context.holders,
+                new RollbackController(context.client, leader.api(), authority, context.settings, context.leases, context.time), new TimelineWriter(leader.api(), authority, context.cache, context.leases, context.holders,
                         context.timelines,
                         context.injected, context.desired, context.time));
     }

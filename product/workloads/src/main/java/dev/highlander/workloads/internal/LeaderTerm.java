@@ -13,6 +13,7 @@ import dev.highlander.workloads.internal.guard.GuardReconciler;
 import dev.highlander.workloads.internal.injected.InjectedReconciler;
 import dev.highlander.workloads.internal.plan.Plan;
 import dev.highlander.workloads.internal.plan.Planner;
+import dev.highlander.workloads.internal.rollback.RollbackController;
 import dev.highlander.workloads.internal.snapshot.UnchangedTimer;
 import dev.highlander.workloads.internal.timeline.TimelineWriter;
 import dev.highlander.workloads.render.Marks;
@@ -49,6 +50,7 @@ public final class LeaderTerm implements AutoCloseable {
     private final GuardReconciler guards;
     private final InjectedReconciler injected;
     private final Consumer<WorkloadKey> enqueue;
+    private final RollbackController rollbacks;
     private final TimelineWriter timelines;
     private final WorkloadReconciler reconciler;
     private final Controller<WorkloadKey> queue;
@@ -65,6 +67,7 @@ public final class LeaderTerm implements AutoCloseable {
         LeaderComponents components = LeaderComponents.of(context, authority, events, changed);
         this.guards = components.guards();
         this.injected = components.injected();
+        this.rollbacks = components.rollbacks();
         this.timelines = components.timelines();
         this.reconciler = components.declared();
         this.queue = Controller.named("workloads").<WorkloadKey>reconciler(key -> {
@@ -80,6 +83,7 @@ public final class LeaderTerm implements AutoCloseable {
         context.leases.subscribe(guards);
         context.injected.subscribe(enqueue);
         starter.start();
+        rollbacks.start();
         timelines.start();
     }
 
@@ -98,6 +102,7 @@ public final class LeaderTerm implements AutoCloseable {
         context.leases.unsubscribe(guards);
         context.injected.unsubscribe(enqueue);
         queue.close();
+        rollbacks.close();
         timelines.close();
         events.close();
     }

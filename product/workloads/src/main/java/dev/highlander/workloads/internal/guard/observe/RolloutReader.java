@@ -6,7 +6,7 @@ import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
 import dev.highlander.workloads.guard.ClientApi;
-import dev.highlander.workloads.guard.internal.InjectedMarks;
+import dev.highlander.workloads.guard.GuardedPod;
 import dev.highlander.workloads.internal.apply.ApiErrors;
 import dev.highlander.workloads.internal.apply.ApiReader;
 import dev.highlander.workloads.internal.cache.ObjectName;
@@ -92,8 +92,7 @@ public final class RolloutReader implements GuardObserver.Rollouts {
         Optional<HasMetadata> unguarded = injected.guarded()
                 ? Optional.empty()
                 : reader.get(new ObjectName(type, key.namespace(), key.name()))
-                        .filter(object -> !PodTemplates.of(object)
-                                .orElseThrow().getMetadata().getLabels().containsKey(InjectedMarks.INJECTED));
+                        .filter(object -> !GuardedPod.isGuarded(PodTemplates.of(object).orElseThrow().getSpec()));
         if (unguarded.isEmpty()) {
             return new RolloutView(unguarded, Optional.empty(), List.of(), blockers, List.of());
         }
