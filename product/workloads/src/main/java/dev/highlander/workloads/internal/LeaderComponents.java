@@ -71,7 +71,9 @@ record LeaderComponents(WorkloadReconciler declared, InjectedReconciler injected
                     }
                 });
         return new LeaderComponents(declared(context, leader, guards, placement, forget), injected, guards,
-                new RollbackController(context.client, leader.api(), authority, context.settings, context.leases, context.time), new TimelineWriter(leader.api(), authority, context.cache, context.leases, context.holders,
+                new RollbackController(context.client, leader.api(), authority, context.settings, context.leases,
+                        context.time),
+                new TimelineWriter(leader.api(), authority, context.cache, context.leases, context.holders,
                         context.timelines,
                         context.injected, context.desired, context.time));
     }

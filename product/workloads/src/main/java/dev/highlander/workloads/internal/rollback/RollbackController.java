@@ -63,7 +63,8 @@ public final class RollbackController implements LeaseWatch.Listener, AutoClosea
     private volatile List<Informer<? extends HasMetadata>> caches = List.of();
 
     /** Does nothing before {@link #start}. */
-    public RollbackController(KubernetesClient client, ApiWriter writer, Authority authority, WorkloadSettings settings, LeaseWatch watch, TimeSource time) {
+    public RollbackController(KubernetesClient client, ApiWriter writer, Authority authority, WorkloadSettings settings,
+            LeaseWatch watch, TimeSource time) {
         this.watch = watch;
         this.client = client;
         this.writer = writer;

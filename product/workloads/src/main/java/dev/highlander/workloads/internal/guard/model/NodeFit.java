@@ -42,11 +42,12 @@ public final class NodeFit {
     public static boolean hasRoom(NodeView view, Pod pod) {
         Map<String, Quantity> allocatable = view.node().map(Node::getStatus).map(status -> status.getAllocatable())
                 .orElse(Map.of());
-        return view.pods().filter(bound -> RESOURCES.stream().filter(allocatable::containsKey)
+        return view.pods().filter(bound -> allocatable.entrySet().stream()
+                .filter(resource -> RESOURCES.contains(resource.getKey()))
                 .allMatch(resource -> Stream
                         .concat(Stream.of(pod), bound.stream().filter(other -> !new PodFacts(other).ended()))
-                        .map(each -> PodUsage.of(each, resource)).reduce(BigDecimal.ZERO, BigDecimal::add)
-                        .compareTo(allocatable.get(resource).getNumericalAmount()) <= 0))
+                        .map(each -> PodUsage.of(each, resource.getKey())).reduce(BigDecimal.ZERO, BigDecimal::add)
+                        .compareTo(resource.getValue().getNumericalAmount()) <= 0))
                 .isPresent();
     }
 
