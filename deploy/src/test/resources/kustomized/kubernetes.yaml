@@ -1,5 +1,5 @@
 # Rendered by `kubectl kustomize` from files with this digest; with -Dhighlander.deploy=write the test does it anew.
-# 13eeb9eab2b5ae063d7b09b9996aa29e59004778f856d79c485b72cb7f2f8511
+# 4716021f0f8822925411110c7bc31886af2bd5bb161c29493554ea6994baff1b
 apiVersion: v1
 kind: Namespace
 metadata:
@@ -127,6 +127,7 @@ rules:
   - nodes
   verbs:
   - get
+  - list
 - apiGroups:
   - admissionregistration.k8s.io
   resourceNames:

@@ -113,7 +113,8 @@ class GuardTest {
         cluster.kubectl("rollout restart deployment/web -n " + namespace);
         cluster.kubectl("rollout status deployment/web --timeout=3m -n " + namespace);
         servedEpoch(namespace, first);
-        assertThat(cluster.pods(namespace, "app=web"))
+        // The old holder has restarted to hand over, and may still be terminating.
+        assertThat(cluster.pods(namespace, "app=web")).filteredOn(pod -> !pod.isMarkedForDeletion()).hasSize(2)
                 .flatExtracting((Pod pod) -> pod.getStatus().getContainerStatuses())
                 .allMatch(container -> container.getRestartCount() == 0, "never restarted");
         cluster.kubectl("delete deployment web -n " + namespace);

@@ -36,8 +36,8 @@ public record GuardedStatus(WorkloadKind kind, List<Pod> pods, GuardReport guard
         WorkloadStatus status = coverage.addTo(
                 guard.isGuarded() ? withHolder(workload).with(withLastFailover()) : workload,
                 previous, now);
-        return withPause(guard.blocked().map(why -> withCondition(status, Condition.FAILOVER_BLOCKED, why)
-                .with(withWarning(status.guard(), why.message()))).orElse(status));
+        return withPause(guard.blocked().map(fault -> withCondition(status, Condition.FAILOVER_BLOCKED, fault)
+                .with(withWarning(status.guard(), fault.message()))).orElse(status));
     }
 
     /** A status with the condition {@link Condition#PAUSED} if the workload is paused. */
@@ -138,9 +138,9 @@ public record GuardedStatus(WorkloadKind kind, List<Pod> pods, GuardReport guard
                         .anyMatch(pod -> new PodFacts(pod).phase().equals("Pending") && Switchover.isAtGate(pod));
     }
 
-    private WorkloadStatus waiting(WorkloadStatus workload, Fault why, String error) {
-        return new Finding(workload.phase() == Phase.Running ? Phase.Pending : workload.phase(), why.reason(),
-                why.message(),
+    private WorkloadStatus waiting(WorkloadStatus workload, Fault fault, String error) {
+        return new Finding(workload.phase() == Phase.Running ? Phase.Pending : workload.phase(), fault.reason(),
+                fault.message(),
                 false, false, false, error, Optional.empty())
                 .status(new Figures(workload.podName(), workload.restarts(), workload.failuresInRow(),
                         workload.replicas(),
@@ -148,8 +148,8 @@ public record GuardedStatus(WorkloadKind kind, List<Pod> pods, GuardReport guard
                         now);
     }
 
-    private WorkloadStatus withCondition(WorkloadStatus status, String type, Fault why) {
-        return status.withCondition(Condition.of(type, true, why.reason(), why.message(), status.observedGeneration(),
+    private WorkloadStatus withCondition(WorkloadStatus status, String type, Fault fault) {
+        return status.withCondition(Condition.of(type, true, fault.reason(), fault.message(), status.observedGeneration(),
                 previous.conditions(), now.truncatedTo(ChronoUnit.SECONDS).toString()));
     }
 
