@@ -3,6 +3,10 @@ package dev.highlander.workloads;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.highlander.guard.internal.witness.Promises;
+import dev.highlander.guard.internal.witness.Request;
+import dev.highlander.guard.internal.witness.Witness;
+import dev.highlander.guard.internal.witness.WitnessServer;
 import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.guard.lease.LeaseRecord.Field;
 import dev.highlander.guard.lease.RemoteLeaseObject;
@@ -25,7 +29,9 @@ import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -82,6 +88,48 @@ class GuardContractTest {
         cluster.pass(LEASE.multipliedBy(3).dividedBy(4));
         await().until(() -> reason(Condition.READY).equals("WaitingForLease"));
         assertThat(status().guard().holder()).isEmpty();
+    }
+
+    @Test
+    void aNetworkPolicyIsNamedWhenNobodyGetsTheLease() {
+        cluster.client.resource("""
+                apiVersion: networking.k8s.io/v1
+                kind: NetworkPolicy
+                metadata: {name: deny-all, namespace: default}
+                spec: {podSelector: {}, policyTypes: [Egress]}
+                """).create();
+        cluster.until("the policy is named", () -> {
+            cluster.pass(Duration.ofSeconds(5));
+            return reason(Condition.READY).equals("EgressRestricted");
+        });
+        assertThat(status().lastError()).contains("NetworkPolicy deny-all");
+    }
+
+    @Test
+    void aHolderThatRunsOnItsWitnessesIsHealthy() throws Exception {
+        try (WitnessServer server = WitnessServer.bind(InetAddress.getLoopbackAddress(), 0)) {
+            List<IOException> failures = new CopyOnWriteArrayList<>();
+            Promises promises = new Promises(
+                    new Witness("leader", "place", "id", server.host(), server.port(), "elsewhere", ""), cluster.time);
+            server.start(promises, failures::add);
+            try (AutoCloseable _ = cluster.leader().serveAsWitness(promises)) {
+                String witness = "leader,place,id," + server.host() + "," + server.port() + ",elsewhere,";
+                hold(Map.of(Field.DURATION_MILLIS, "900000", Field.WITNESS_TERMS, "claim,60000,key", Field.WITNESSES,
+                        witness,
+                        Field.WITNESS_OFFERS, witness));
+                for (int i = 1; i <= 4; i++) {
+                    Request vouch = new Request(Request.Kind.VOUCH, "default/" + GuardedPod.lease(pod).orElseThrow(),
+                            "key", "place", "id", Long.MAX_VALUE, i);
+                    await().until(() -> promises.respond(vouch).orElse(false));
+                    cluster.pass(LEASE.dividedBy(2));
+                }
+                await().until(() -> status().guard().protection().equals("OnWitnesses"));
+                assertThat(status().healthy()).isTrue();
+                assertThat(report().details()).containsEntry("holder", pod.getMetadata().getName())
+                        .containsEntry("protection", "OnWitnesses");
+            }
+            assertThat(failures).isEmpty();
+        }
     }
 
     @Test

@@ -149,8 +149,9 @@ public record GuardedStatus(WorkloadKind kind, List<Pod> pods, GuardReport guard
     }
 
     private WorkloadStatus withCondition(WorkloadStatus status, String type, Fault fault) {
-        return status.withCondition(Condition.of(type, true, fault.reason(), fault.message(), status.observedGeneration(),
-                previous.conditions(), now.truncatedTo(ChronoUnit.SECONDS).toString()));
+        return status
+                .withCondition(Condition.of(type, true, fault.reason(), fault.message(), status.observedGeneration(),
+                        previous.conditions(), now.truncatedTo(ChronoUnit.SECONDS).toString()));
     }
 
     private static GuardStatus withWarning(GuardStatus status, String warning) {
