@@ -53,7 +53,11 @@ class StandbyObjectTest {
 
             long second = install(namespace,
                     namespace.injectWith(Release.IMAGE, chart(strategy).replace("-p 8000", "-p 0.0.0.0:8000")));
-            assertThat(second).isEqualTo(first + 1);
+            assertThat(
+                    cluster.client().leases().inNamespace(namespace.name()).withName("guard.deployment.web").require()
+                            .getMetadata().getAnnotations())
+                    .as("no epoch between the two")
+                    .containsEntry("guard.highlander.plexobject.io/previous-epoch", second + "," + first);
             assertThat(witness.starts()).isEqualTo(2);
 
             cluster.apply(namespace.name(),
