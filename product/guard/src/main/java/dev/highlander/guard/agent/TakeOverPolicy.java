@@ -111,7 +111,9 @@ final class TakeOverPolicy {
 
     /** Takes note of the holder, and says what to ask of it. */
     synchronized Request observe(Holder holder, Situation situation) {
-        if (!holder.start.equals(start) || holder.serves != holderServes) {
+        // A holder gets its label a moment before its kubelet reports it ready, and the time of its start is no time of being unready.
+        boolean hasJustServed = holder.hasServed && !holderHasServed;
+        if (!holder.start.equals(start) || holder.serves != holderServes || hasJustServed) {
             holderHasServed &= holder.start.equals(start);
             start = holder.start;
             holderServes = holder.serves;

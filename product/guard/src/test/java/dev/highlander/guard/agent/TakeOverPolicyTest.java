@@ -42,6 +42,12 @@ class TakeOverPolicyTest implements TimeSource {
         assertThat(secondsUntilRequest(starting(2, true, new Probes(Duration.ofMinutes(20), true)))).isEqualTo(1200);
     }
 
+    @Test
+    void aSlowStartDoesNotCountAsTimeForWhichTheHolderHasStayedUnready() {
+        assertThat(secondsUntilRequest(starting(1, true, READINESS))).isEqualTo(NEVER);
+        assertThat(secondsUntilRequest(peer(1, false, true))).isEqualTo(15);
+    }
+
     @ParameterizedTest
     @CsvSource({"true, true", "false, false"})
     void nothingIsAskedInAPauseOrByAPodThatCannotTakeOver(boolean paused, boolean canTakeOver) {
