@@ -112,6 +112,13 @@ public record LeaseView(State state, LeaseRecord record, Obstacle obstacle) {
                         Duration.ofMillis(record.number(Field.GAP_MILLIS))));
     }
 
+    /** When the holder before the present one, or that of a free Lease, has last written it; empty if the Lease does not say. */
+    public Optional<Instant> previousRenewal() {
+        return record.isFree()
+                ? Optional.of(record.time(Field.RENEWED)).filter(time -> time.isAfter(Instant.EPOCH))
+                : handover().map(last -> record.time(Field.ACQUIRED).minus(last.gap));
+    }
+
     public Optional<GuardReport.Completion> completion() {
         return Optional.of(record.get(Field.COMPLETED)).filter(work -> !work.isEmpty())
                 .map(work -> new GuardReport.Completion(work, record.get(Field.PREVIOUS_HOLDER)));

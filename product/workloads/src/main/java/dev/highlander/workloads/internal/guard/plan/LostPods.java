@@ -82,7 +82,7 @@ final class LostPods {
                 last -> view.state() == LeaseView.State.FREE || now.isBefore(last.at().plus(GuardCache.AVOIDANCE)))
                 .orElse(null);
         if (loss == null || lease.pods().stream().anyMatch(lost -> lost.getMetadata().getUid().equals(loss.uid())
-                && agentHasExited(lost, loss.at().minus(lease.duration().multipliedBy(2))))) {
+                && agentHasExited(lost, lastHeardOf(lease, loss)))) {
             return false;
         }
         if (pod.getMetadata().getUid().equals(loss.uid())) {
@@ -92,6 +92,12 @@ final class LostPods {
         return node.equals(loss.node())
                 && view.holder().filter(holder -> !holder.node().isEmpty() && !holder.node().equals(node)).isPresent()
                 && Timestamps.orEpoch(pod.getMetadata().getCreationTimestamp()).isBefore(loss.at().minusSeconds(1));
+    }
+
+    /** Two leases before the loss, or the lost holder's last renewal if that is earlier, as after an outage of the API server. */
+    private static Instant lastHeardOf(ObservedLease lease, LeaseView.Loss loss) {
+        Instant usual = loss.at().minus(lease.duration().multipliedBy(2));
+        return lease.view().previousRenewal().filter(usual::isAfter).orElse(usual);
     }
 
     /** The kubelet that has reported this is alive, and starts the agent again after its back-off. */

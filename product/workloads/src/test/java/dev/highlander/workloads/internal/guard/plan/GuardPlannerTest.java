@@ -90,6 +90,17 @@ class GuardPlannerTest {
     }
 
     @Test
+    void thatPodAlsoStaysIfAnOutageOfTheApiServerHasDelayedTheExpiry() {
+        pods.add(GuardedPods.in(pod("old", "node-1", MAIN), "Running", Map.of(GuardedPod.AGENT,
+                "{terminated: {exitCode: 137, finishedAt: '" + NOW.minusSeconds(58) + "'}}")));
+        view = view(State.FREE, FREED);
+        assertThat(plan()).isEmpty();
+        view = view(State.HELD, heldBy(FREED, "standby", "node-2").with(Field.ACQUIRED, NOW.toString())
+                .with(Field.RENEWED, NOW.toString()).with(Field.GAP_MILLIS, "60000"));
+        assertThat(plan()).isEmpty();
+    }
+
+    @Test
     void aHolderOnASilentNodeHandsOverIfAReadyNodeCanTakeIt() {
         stranded(MAIN);
         assertThat(plan()).isEqualTo("HAND_OVER");
