@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Runs {@code inject} and {@code uninject} with a registry in which every image but {@code missing} starts {@code /start serve}, and {@code bare} has no entry point. */
-final class Manifests {
+public final class Manifests {
     static final String DIGEST = "sha256:" + "a".repeat(64);
     private static final InjectOptions.Agent AGENT = new InjectOptions.Agent("highlander:1",
             new ResourceAmounts(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty()), List.of(),
@@ -23,7 +23,7 @@ final class Manifests {
     List<String> entrypoint = List.of();
     boolean keepReplicas;
 
-    String inject(String text) {
+    public String inject(String text) {
         Manifest manifest = Manifest.read("chart.yaml", text);
         new Injector(new InjectOptions(AGENT, Duration.ofSeconds(15), Optional.empty(), only, Optional.empty(),
                 Optional.empty(), entrypoint, Optional.empty(), Optional.empty(), keepReplicas, true), this::read,

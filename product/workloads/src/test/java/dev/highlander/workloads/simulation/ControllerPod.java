@@ -1,0 +1,211 @@
+package dev.highlander.workloads.simulation;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.highlander.guard.internal.witness.Promises;
+import dev.highlander.guard.internal.witness.Witness;
+import dev.highlander.guard.internal.witness.WitnessedLease;
+import dev.highlander.guard.lease.LeaseObject;
+import dev.highlander.guard.lease.LeaseRecord;
+import dev.highlander.guard.lease.LeaseRecord.Field;
+import dev.highlander.resources.WorkloadKey;
+import dev.highlander.resources.WorkloadKind;
+import dev.highlander.workloads.guard.LeaseWatch;
+import dev.highlander.workloads.internal.apply.PodPlacement;
+import dev.highlander.workloads.internal.cache.WorkloadMemory;
+import dev.highlander.workloads.internal.desired.Pause;
+import dev.highlander.workloads.internal.guard.model.GuardCache;
+import dev.highlander.workloads.internal.guard.model.GuardReport;
+import dev.highlander.workloads.internal.guard.model.GuardSnapshot;
+import dev.highlander.workloads.internal.guard.model.GuardTarget;
+import dev.highlander.workloads.internal.guard.observe.ClusterReads;
+import dev.highlander.workloads.internal.guard.observe.GuardObserver;
+import dev.highlander.workloads.internal.guard.observe.WatchedLeases;
+import dev.highlander.workloads.internal.guard.plan.GuardAction;
+import dev.highlander.workloads.internal.guard.plan.GuardPlan;
+import dev.highlander.workloads.internal.guard.plan.GuardPlanner;
+import dev.highlander.workloads.internal.guard.status.GuardReports;
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.PersistentVolume;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaimBuilder;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.apps.Deployment;
+import io.fabric8.kubernetes.api.model.apps.DeploymentBuilder;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** A controller: the real witness, and while it leads the real observer, planner and reports. It applies their actions to the model. */
+final class ControllerPod extends PodModel implements ClusterReads {
+    private static final WorkloadKey KEY = new WorkloadKey(WorkloadKind.SERVICE, "default", "web");
+    private static final String LEASE = "default/" + Shape.LEASE_NAME;
+    private static final Deployment OWNER = new DeploymentBuilder().withNewMetadata().withName("web").withUid("web")
+            .endMetadata().build();
+
+    private Optional<Promises> promises = Optional.empty();
+    private Optional<LeaseWatch.Seen> seen = Optional.empty();
+    private Optional<Term> term = Optional.empty();
+    private long dueAt;
+    private int changes;
+    private int pauses;
+    /** When it last could not read the Lease, or did not lead. */
+    private long blindAt;
+
+    private record Term(GuardObserver observer, GuardCache cache) {}
+
+    ControllerPod(Cluster cluster, ControlPlane.Replica replica) {
+        super(cluster, replica);
+    }
+
+    void beginTerm() {
+        WatchedLeases watch = new WatchedLeases(_ -> seen, cluster);
+        watch.witness(promises.orElseThrow());
+        WorkloadMemory memory = new WorkloadMemory();
+        term = Optional.of(new Term(
+                new GuardObserver(this, watch, () -> cluster.mistake.decorate(cluster.networkFrom(node())),
+                        _ -> GuardObserver.Rollouts.Reading.NONE, List.of(), memory, cluster.clock, cluster),
+                new GuardCache(cluster.clock, cluster, memory)));
+        dueAt = 0;
+        blindAt = cluster.now();
+        cluster.log(name + " leads");
+    }
+
+    @Override
+    void startContainers() {
+        if (main.start()) {
+            promises = Optional.of(new Promises(
+                    new Witness(name, name, cluster.unique(), name, 1, node().name, "zone-" + node().zone), cluster));
+            seen = Optional.empty();
+        }
+    }
+
+    @Override
+    Optional<Promises> promises() {
+        return promises.filter(_ -> runs());
+    }
+
+    @Override
+    void run() {
+        if (runs() && node().reachesApi()) {
+            watch();
+        } else {
+            blindAt = cluster.now();
+        }
+        if (runs() && cluster.controlPlane.leader().equals(Optional.of(this))
+                && (cluster.now() >= dueAt || changes != cluster.changes || pauses != cluster.pauses)) {
+            changes = cluster.changes;
+            pauses = cluster.pauses;
+            try {
+                reconcile(term.orElseThrow());
+            } catch (KubernetesClientException _) {
+                dueAt = cluster.now() + 2000; // the work queue tries again
+            }
+        }
+    }
+
+    @Override
+    public LeaseObject lease(String namespace, String lease) {
+        return cluster.leaseFrom(node(), lease);
+    }
+
+    @Override
+    public Optional<Node> node(String nodeName) {
+        return request(() -> cluster.node(nodeName).map(Machine::object));
+    }
+
+    @Override
+    public List<Node> nodes(int limit) {
+        return request(() -> cluster.nodes.stream().map(Machine::object).toList());
+    }
+
+    @Override
+    public List<Pod> podsOn(String nodeName) {
+        return request(List::of);
+    }
+
+    @Override
+    public Optional<PersistentVolumeClaim> claim(String namespace, String claim) {
+        return request(() -> Optional.of(
+                new PersistentVolumeClaimBuilder().withNewSpec().withAccessModes("ReadWriteOnce").endSpec().build()));
+    }
+
+    @Override
+    public Optional<PersistentVolume> volume(String volume) {
+        return request(Optional::empty);
+    }
+
+    @Override
+    public Optional<JsonNode> json(String path) {
+        return request(Optional::empty);
+    }
+
+    private void watch() {
+        LeaseRecord record = cluster.lease();
+        if (seen.filter(last -> last.record().version().equals(record.version())).isEmpty()) {
+            seen = Optional.of(new LeaseWatch.Seen(record,
+                    seen.filter(last -> last.record().get(Field.RENEWED).equals(record.get(Field.RENEWED)))
+                            .map(LeaseWatch.Seen::at).orElse(cluster.nanos())));
+            promises.orElseThrow().observe(LEASE, Optional.of(record));
+            new WitnessedLease(record).offering(promises.orElseThrow().self()).ifPresent(this::write);
+        }
+    }
+
+    private void reconcile(Term current) {
+        GuardSnapshot snapshot = cluster.mistake.decorate(current.observer.read(new GuardTarget(KEY,
+                cluster.guarded().filter(pod -> !pod.removed).map(pod -> pod.object.pod()).toList(),
+                Optional.of(new GuardTarget.Injected(Optional.of(OWNER), true, List.copyOf(cluster.markers), "default"))
+                        .filter(_ -> cluster.shape.injected()),
+                Optional.of(new Pause(false, "", "")).filter(_ -> cluster.pauses > 0), () -> false)));
+        GuardPlan plan = GuardPlanner.plan(snapshot);
+        GuardReport report = GuardReports.of(snapshot, plan.blocked(), current.cache.of(KEY));
+        current.cache.put(snapshot, report);
+        cluster.checker.reported(report, blindAt);
+        dueAt = cluster.now() + plan.requeueAfter().map(Duration::toMillis).orElse(120_000L);
+        Stream.concat(plan.actions().stream(), cluster.mistake.actions(snapshot))
+                .forEach(action -> apply(action, current));
+    }
+
+    private void apply(GuardAction action, Term current) {
+        connect();
+        switch (action) {
+            case GuardAction.WriteLease write -> write(write.record());
+            case GuardAction.FreeLease free -> write(free.record());
+            case GuardAction.OpenGate(Pod pod) -> {
+                if (cluster.webhookOutages > 0) {
+                    throw new KubernetesClientException("failed calling webhook");
+                }
+                new PodPlacement(current.cache, List.of()).steer(KEY, pod.getSpec());
+                pod.getSpec().setSchedulingGates(List.of());
+            }
+            case GuardAction.RemovePod remove -> {
+                remove.marker().filter(_ -> cluster.webhookOutages == 0).ifPresent(marker -> {
+                    marker.getMetadata().setCreationTimestamp(Cluster.timestamp(cluster.now()));
+                    cluster.markers.add(marker);
+                });
+                GuardedPodModel pod = cluster.guarded(remove.pod().getMetadata().getName()).orElseThrow();
+                cluster.checker.removed(pod);
+                pod.remove();
+            }
+            case GuardAction.RemoveMarker(Pod marker) -> cluster.markers.remove(marker);
+            default -> throw new AssertionError("no simulated shape calls for " + action);
+        }
+    }
+
+    private void write(LeaseRecord record) {
+        Optional<LeaseRecord> _ = cluster.write(Shape.LEASE_NAME, record);
+    }
+
+    private <T> T request(Supplier<T> response) {
+        connect();
+        return response.get();
+    }
+
+    private void connect() {
+        if (!node().reachesApi()) {
+            throw new KubernetesClientException("the API server does not respond");
+        }
+    }
+}
