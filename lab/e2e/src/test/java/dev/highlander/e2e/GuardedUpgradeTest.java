@@ -25,6 +25,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 class GuardedUpgradeTest {
     private static final String OLD_TAG = "released-5f4ff3f0";
     private static final String OLD_IMAGE = "k8-highlander:" + OLD_TAG;
+    private static final String BARRIER = "highlander.plexobject.io/barrier";
     private static final String NAMESPACE = "old";
     private static final List<String> SERVICES = List.of("declared", "injected");
     private static final String GUARDED_PROCESS = """
@@ -69,6 +70,8 @@ class GuardedUpgradeTest {
         await("the pods stay").during(Duration.ofSeconds(5)).atMost(Duration.ofSeconds(30))
                 .untilAsserted(() -> assertThat(podStates()).isEqualTo(before));
         assertThat(List.of(declared, injected)).extracting(Witness::starts).containsOnly(1);
+        await("a barrier for the old manifest").untilAsserted(
+                () -> assertThat(cluster.pods(NAMESPACE, BARRIER)).singleElement().matches(Readiness::isPodReady));
 
         assertOldStandbysTakeOver();
         assertThat(cluster.guardPolicyDenials()).as("requests that the guard's policies denied").isEqualTo(denials);
@@ -136,6 +139,6 @@ class GuardedUpgradeTest {
     }
 
     private List<Pod> pods() {
-        return cluster.client().pods().inNamespace(NAMESPACE).list().getItems();
+        return cluster.pods(NAMESPACE, "!" + BARRIER);
     }
 }
