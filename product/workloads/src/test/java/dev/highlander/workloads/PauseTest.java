@@ -6,8 +6,12 @@ import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.custom.Condition;
 import dev.highlander.resources.custom.Phase;
+import dev.highlander.workloads.internal.plan.SchedulingGate;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.client.dsl.base.PatchContext;
+import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -50,6 +54,18 @@ class PauseTest {
         cluster.until("it is suspended", () -> cluster.status("job").phase() == Phase.Suspended);
         cluster.apply(kind, "job", "image: app, args: [one]" + more);
         cluster.until("it runs", () -> cluster.kubelet.running("one").size() == 1);
+    }
+
+    @Test
+    void replicasThatAreAddedBehindAPausedSingletonsBackDoNotStart() {
+        start(WorkloadKind.SERVICE, ", replicas: 1");
+        cluster.client.apps().deployments().inNamespace("default").withName("job")
+                .patch(PatchContext.of(PatchType.JSON_MERGE), "{\"spec\": {\"replicas\": 3}}");
+        cluster.until("they exist", () -> cluster.all(Pod.class).size() == 3 && cluster.status("job")
+                .condition(Condition.READY).filter(ready -> ready.reason().equals("Paused")).isPresent());
+        cluster.idle();
+        assertThat(cluster.all(Pod.class)).filteredOn(SchedulingGate::isClosed).hasSize(2);
+        assertThat(cluster.kubelet.running("one")).hasSize(1);
     }
 
     private WorkloadKey start(WorkloadKind kind, String more) {

@@ -1,5 +1,6 @@
 package dev.highlander.workloads.internal.service;
 
+import dev.highlander.resources.ServiceSpec;
 import dev.highlander.workloads.guard.GuardedPod;
 import dev.highlander.workloads.internal.apply.ApiReader;
 import dev.highlander.workloads.internal.apply.KindSupervisor;
@@ -33,7 +34,7 @@ public record ServiceSupervisor(LeaderApi leader) implements KindSupervisor {
         }
         // The cache may not show a gate that was just opened, by this leader or the last.
         List<Pod> pods = leader.reader().list(Pod.class, snapshot.scope());
-        if (deployment.getSpec().getReplicas() > 1) {
+        if (deployment.getSpec().getReplicas() > 1 && !isPausedSingleton(snapshot)) {
             pods.stream().filter(SchedulingGate::isWaiting).forEach(pod -> leader.api().openGate(pod));
             return Supervision.NONE;
         }
@@ -52,6 +53,13 @@ public record ServiceSupervisor(LeaderApi leader) implements KindSupervisor {
                         + pod.getSpec().getNodeName()
                         + " does not answer; if its process still runs there, there will be two"));
         return Supervision.NONE;
+    }
+
+    /** In a pause nobody takes back the replicas that somebody has added to the Deployment. */
+    private static boolean isPausedSingleton(Snapshot snapshot) {
+        return snapshot.paused() && snapshot.rendering()
+                .filter(rendering -> rendering.spec() instanceof ServiceSpec service && service.replicas() <= 1)
+                .isPresent();
     }
 
     /** A deletion timestamp is the end of the grace period. */

@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,6 +38,7 @@ final class NodeReader {
     private final ClusterReads reads;
     private final TimeSource time;
     private final Map<String, Seen> seen = new ConcurrentHashMap<>();
+    private final AtomicBoolean warned = new AtomicBoolean();
     /** The last list, and when one last showed most nodes silent. Guarded by this. */
     private Optional<Listed> listed = Optional.empty();
     private OptionalLong mostlySilentAt = OptionalLong.empty();
@@ -107,9 +109,19 @@ final class NodeReader {
             return;
         }
         Seen last = seen.get(name);
-        nodes.put(name, last != null && !last.view.isSilent() && time.since(last.at).compareTo(maxAge) < 0
-                ? last.view
-                : note(name, reads.node(name)));
+        try {
+            nodes.put(name, last != null && !last.view.isSilent() && time.since(last.at).compareTo(maxAge) < 0
+                    ? last.view
+                    : note(name, reads.node(name)));
+        } catch (KubernetesClientException e) {
+            if (e.getCode() != 403) {
+                throw e;
+            }
+            if (!warned.getAndSet(true)) {
+                log.warn("cannot read nodes, so only an expired lease shows that one is lost error=\"{}\"",
+                        ApiErrors.message(e));
+            }
+        }
     }
 
     private NodeView note(String name, Optional<Node> node) {

@@ -9,6 +9,7 @@ import dev.highlander.guard.lease.LeaseObject;
 import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.guard.lease.LeaseRecord.Field;
 import dev.highlander.ownership.time.TimeSource;
+import dev.highlander.ownership.time.TimeSource.Cancellable;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
 import dev.highlander.workloads.GuardedPods;
@@ -46,6 +47,7 @@ class GuardObserverTest implements ClusterReads, LeaseObject {
     private Duration now = Duration.ZERO;
     private boolean failing;
     private boolean mayListNodes = true;
+    private boolean mayGetNodes = true;
     private final TimeSource time = new TimeSource() {
         @Override
         public long nanos() {
@@ -103,6 +105,14 @@ class GuardObserverTest implements ClusterReads, LeaseObject {
         assertThat(nodes.of(UNREADY).orElseThrow().isSilent()).isTrue();
     }
 
+    @Test
+    void aControllerThatMayNotReadNodesStillFollowsTheLease() {
+        mayGetNodes = false;
+        GuardSnapshot snapshot = read("web", UNREADY);
+        assertThat(snapshot.nodes()).isEqualTo(Nodes.NONE);
+        assertThat(snapshot.leases().getFirst().view().liveHolder()).isPresent();
+    }
+
     private GuardSnapshot read(String name, Pod pod) {
         return observer.read(new GuardTarget(new WorkloadKey(WorkloadKind.SERVICE, "default", name), List.of(pod),
                 Optional.empty(), Optional.empty(), () -> false));
@@ -129,6 +139,9 @@ class GuardObserverTest implements ClusterReads, LeaseObject {
 
     @Override
     public Optional<Node> node(String name) {
+        if (!mayGetNodes) {
+            throw new KubernetesClientException("forbidden", 403, null);
+        }
         requests.add(name);
         return Optional
                 .of(new NodeBuilder().withNewMetadata().withName(name).endMetadata().withNewStatus().addNewCondition()
