@@ -25,6 +25,7 @@ public final class BlockedRollout {
     private static final String TEMPLATE_LABEL = "/spec/template/metadata/labels/"
             + INJECTED.replace("/", "~1");
     private static final String AGENT = "highlander-guard";
+    private static final String DESIRED_REPLICAS = "/metadata/annotations/deployment.kubernetes.io~1desired-replicas";
     private static final String MATCH_LABELS = "/spec/selector/matchLabels/";
 
     private final KubernetesApi api;
@@ -100,6 +101,7 @@ public final class BlockedRollout {
         List<Blocker> blockers = new ArrayList<>();
         long created = 0;
         long wanted = 0;
+        boolean missedScaling = false;
         for (int i = 0; list.containsKey("/items/" + i + "/metadata/name"); i++) {
             String set = "/items/" + i;
             long replicas = number(list, set + "/spec/replicas");
@@ -108,6 +110,7 @@ public final class BlockedRollout {
                 continue;
             }
             if (blocks(list, set)) {
+                missedScaling = replicas == 1 && number(list, set + DESIRED_REPLICAS) > 1;
                 blockers.add(new Blocker(list.getOrDefault(set + "/metadata/name", ""),
                         list.getOrDefault(set + "/metadata/resourceVersion", "")));
             } else {
@@ -118,8 +121,11 @@ public final class BlockedRollout {
         if (blockers.isEmpty()) {
             return new Finding(Result.NOT_BLOCKED, List.of());
         }
-        boolean runsOnce = isGuarded() || (wanted == 1 && number(deployment, "/spec/replicas") == 1);
-        if (created == 0 || !runsOnce || Boolean.parseBoolean(deployment.get("/spec/paused"))) {
+        boolean single = number(deployment, "/spec/replicas") == 1;
+        boolean runsOnce = isGuarded() || (wanted == 1 && single);
+        // Scaled to 1 during a rollback, Kubernetes may leave the old ReplicaSet marked as still to be scaled, and then never resumes the rollout.
+        boolean stuck = !isGuarded() && single && wanted == 0 && blockers.size() == 1 && missedScaling;
+        if (!(stuck || (created > 0 && runsOnce)) || Boolean.parseBoolean(deployment.get("/spec/paused"))) {
             return new Finding(Result.WAITING, List.of());
         }
         return new Finding(Result.UNBLOCKED, blockers);

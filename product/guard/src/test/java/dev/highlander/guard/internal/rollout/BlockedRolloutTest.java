@@ -51,6 +51,16 @@ class BlockedRolloutTest {
     }
 
     @Test
+    void aRollbackThatKubernetesHasStoppedHalfWayThroughScalingGoesOn() throws IOException {
+        String marked = NEW.replace("'resourceVersion'",
+                "'annotations': {'deployment.kubernetes.io/desired-replicas': '%d'}, 'resourceVersion'");
+        String empty = set("old", "web", PLAIN, 0, 0);
+        assertThat(unblock(PLAIN, marked.formatted(1), empty)).isEqualTo(Result.WAITING);
+        assertThat(unblock(PLAIN, marked.formatted(2), empty)).isEqualTo(Result.UNBLOCKED);
+        assertThat(patches).singleElement().asString().contains("/replicasets/new/scale");
+    }
+
+    @Test
     void theAdoptionJobWaitsForTheGuardAndNeverStopsAGuardedPod() {
         assertThat(Adoption.attempt((_, _, _) -> new Response(404, ""), "default", "web")).isPresent();
         assertThat(Adoption.attempt((_, _, _) -> new Response(503, "{}"), "default", "web")).isPresent();
