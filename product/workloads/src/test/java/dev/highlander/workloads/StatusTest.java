@@ -24,6 +24,8 @@ import java.util.Set;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The status that deployment tools and operators read. */
 @Timeout(180)
@@ -125,12 +127,14 @@ class StatusTest {
         assertThat(cluster.leader().failure()).isPresent();
     }
 
-    @Test
-    void aNamespaceThatIsBeingDeletedIsNoFailure() {
+    @ParameterizedTest
+    @ValueSource(strings = {"", ", command: [run], guard: {}"})
+    void aNamespaceThatIsBeingDeletedIsNoFailure(String more) {
         cluster.client.resource(new NamespaceBuilder().withNewMetadata().withName("closing")
                 .withFinalizers("example.com/hold").endMetadata().build()).create();
         cluster.client.namespaces().withName("closing").delete();
-        cluster.configure(Workloads.of(WorkloadKind.PROCESS, "{name: p, namespace: closing, image: app, args: [p]}"));
+        cluster.configure(
+                Workloads.of(WorkloadKind.PROCESS, "{name: p, namespace: closing, image: app, args: [p]" + more + "}"));
         cluster.lead();
 
         cluster.until("it says so", () -> cluster.reason("p").equals("NamespaceTerminating"));

@@ -2,6 +2,7 @@ package dev.highlander.guard.lease;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Map;
 
 /** Requests to an API server, with a bound on their time. */
 @FunctionalInterface
@@ -23,17 +24,24 @@ public interface KubernetesApi {
     /** The API server has responded with an error. */
     final class RejectedException extends IOException {
         private final int status;
+        private final String firstCause;
         private final Duration retryAfter;
 
-        RejectedException(int status, String message, Duration retryAfter) {
+        RejectedException(int status, String message, String firstCause, Duration retryAfter) {
             super(message);
             this.status = status;
+            this.firstCause = firstCause;
             this.retryAfter = retryAfter;
         }
 
         /** How long the API server asks the client to wait; zero if it does not. */
         public Duration retryAfter() {
             return retryAfter;
+        }
+
+        /** The reason of the first cause that the API server names, such as {@code NamespaceTerminating}; empty if it names none. */
+        public String firstCause() {
+            return firstCause;
         }
 
         /** The HTTP status. */
@@ -60,9 +68,10 @@ public interface KubernetesApi {
          */
         public String succeeded() throws IOException {
             if (status / 100 != 2) {
+                Map<String, String> fields = body.startsWith("{") ? Json.flatten(body) : Map.of();
                 throw new RejectedException(status, "the API server responded with " + status
-                        + (body.startsWith("{") ? ": " + Json.flatten(body).getOrDefault("/message", "") : ""),
-                        retryAfter);
+                        + (fields.isEmpty() ? "" : ": " + fields.getOrDefault("/message", "")),
+                        fields.getOrDefault("/details/causes/0/reason", ""), retryAfter);
             }
             return body;
         }

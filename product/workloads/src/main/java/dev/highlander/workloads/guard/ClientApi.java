@@ -1,6 +1,9 @@
 package dev.highlander.workloads.guard;
 
 import dev.highlander.guard.lease.KubernetesApi;
+import dev.highlander.guard.lease.KubernetesApi.Response;
+import io.fabric8.kubernetes.api.model.Status;
+import io.fabric8.kubernetes.api.model.StatusBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.http.HttpClient;
@@ -19,8 +22,15 @@ import java.util.concurrent.TimeoutException;
 public record ClientApi(KubernetesClient client, Duration timeout) implements KubernetesApi {
     /** A failure of a request for a Lease, as the client itself would report it. */
     public static KubernetesClientException unchecked(String lease, IOException failure) {
-        return new KubernetesClientException("Lease " + lease + ": " + failure.getMessage(), failure,
-                failure instanceof RejectedException rejected ? rejected.status() : 0, null, (HttpRequest) null);
+        String message = "Lease " + lease + ": " + failure.getMessage();
+        if (!(failure instanceof RejectedException rejected)) {
+            return new KubernetesClientException(message, failure, 0, null, (HttpRequest) null);
+        }
+        Status status = rejected.firstCause().isEmpty()
+                ? null
+                : new StatusBuilder().withCode(rejected.status()).withMessage(message).withNewDetails().addNewCause()
+                        .withReason(rejected.firstCause()).endCause().endDetails().build();
+        return new KubernetesClientException(message, failure, rejected.status(), status, (HttpRequest) null);
     }
 
     @Override
