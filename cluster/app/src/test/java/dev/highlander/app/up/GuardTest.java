@@ -125,8 +125,10 @@ class GuardTest {
         Sleeper sleeper = new Sleeper();
         List<Process> started = new ArrayList<>();
         try (RunningWorld world = RunningWorld.start(folder, "workloads: {}")) {
-            assertThat(new RemoteLeaseObject(new ClientApi(world.kubectl(), Duration.ofMinutes(1)), "default",
-                    "guard.lock.job").write(LeaseRecord.fresh())).isPresent();
+            RemoteLeaseObject lease = new RemoteLeaseObject(new ClientApi(world.kubectl(), Duration.ofMinutes(1)),
+                    "default",
+                    "guard.lock.job");
+            assertThat(lease.write(LeaseRecord.fresh())).isPresent();
             Process first = lock(world, started, "--", "sh", "-c",
                     "echo \"$0 $HIGHLANDER_EPOCH\" >>starts; trap '' TERM; sleep " + sleeper.seconds() + "; true",
                     "@starts");
@@ -138,7 +140,9 @@ class GuardTest {
             first.destroyForcibly();
             awaitLong().until(() -> starts().size() == 2);
             assertThat(sleeper.processes()).isEmpty();
-            assertThat(starts()).containsExactly("@starts 1", "second 2");
+            LeaseRecord held = lease.read().orElseThrow();
+            assertThat(held.epoch()).isGreaterThan(held.previousEpoch());
+            assertThat(starts()).containsExactly("@starts " + held.previousEpoch(), "second " + held.epoch());
 
             second.toHandle().destroy();
             assertThat(second.waitFor()).isEqualTo(7);

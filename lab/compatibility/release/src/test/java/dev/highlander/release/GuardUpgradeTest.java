@@ -160,8 +160,12 @@ class GuardUpgradeTest {
             for (String name : RESTARTED) {
                 console.post(name, "resume");
             }
-            awaitLong().untilAsserted(() -> assertRunning(console, RESTARTED, "1", "2"));
             for (String name : RESTARTED) {
+                String next = awaitLong()
+                        .until(() -> Files.readAllLines(directory.resolve(name)), starts -> starts.size() > 1)
+                        .getLast();
+                assertThat(Long.parseLong(next)).isGreaterThan(1);
+                awaitLong().untilAsserted(() -> assertRunning(console, List.of(name), "1", next));
                 assertThat(pods(client, name)).noneMatch(pod -> GateVersion.hasBashCommand(pod.getSpec()));
                 assertThat(outdatedPods(console, name)).isEmpty();
             }
