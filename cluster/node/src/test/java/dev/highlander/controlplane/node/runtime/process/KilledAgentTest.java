@@ -119,9 +119,14 @@ class KilledAgentTest {
         return builder.redirectErrorStream(true).redirectOutput(directory.resolve("agent.out").toFile()).start();
     }
 
-    /** The largest number of main processes that one container has now. */
+    /**
+     * The largest number of main processes that one container has now. A scan is not atomic: a child whose shell ends meanwhile passes for a main process.
+     * So only those count that a second look still finds, which have all lived at once between the two.
+     */
     private static int mostOfOne() throws IOException {
-        Map<String, Long> living = ProcStat.all().stream().filter(ProcStat::alive).map(KilledAgentTest::main)
+        List<ProcStat> found = ProcStat.all().stream().filter(process -> process.alive() && main(process).isPresent())
+                .toList();
+        Map<String, Long> living = found.stream().map(KilledAgentTest::main)
                 .flatMap(Optional::stream).collect(Collectors.groupingBy(name -> name, Collectors.counting()));
         return living.values().stream().mapToInt(Long::intValue).max().orElse(0);
     }
