@@ -85,6 +85,10 @@ rules:
     resources: ["validatingadmissionpolicybindings"]
     resourceNames: ["token.guard.highlander.plexobject.io"]
     verbs: ["get"]
+  # Whether a guarded pod's volume can follow it to another node.
+  - apiGroups: [""]
+    resources: ["persistentvolumes"]
+    verbs: ["get"]
   # The definitions of their custom resources, which they bring with them.
   - apiGroups: ["apiextensions.k8s.io"]
     resources: ["customresourcedefinitions"]

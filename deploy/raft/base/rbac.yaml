@@ -86,6 +86,10 @@ rules:
     resources: ["validatingadmissionpolicybindings"]
     resourceNames: ["token.guard.highlander.plexobject.io"]
     verbs: ["get"]
+  # Whether a guarded pod's volume can follow it to another node.
+  - apiGroups: [""]
+    resources: ["persistentvolumes"]
+    verbs: ["get"]
   # What it has to tell, and what the console shows.
   - apiGroups: [""]
     resources: ["events"]

@@ -50,14 +50,21 @@ rules:
     resources: ["validatingadmissionpolicybindings"]
     resourceNames: ["token.guard.highlander.plexobject.io"]
     verbs: ["get"]
-  {{- if (.Values.guard).fencingDrivers }}
-  # To detach the volumes of a guarded workload from a lost node.
+  # Whether a guarded pod's volume can follow it to another node.
   - apiGroups: [""]
     resources: ["persistentvolumes"]
     verbs: ["get"]
+  {{- if (.Values.guard).fencingDrivers }}
+  # To move a volume from a lost node: which node has it, whether that kubelet is alive, and whether another pod there uses it.
   - apiGroups: ["storage.k8s.io"]
     resources: ["volumeattachments"]
-    verbs: ["get", "delete"]
+    verbs: ["get", "list", "delete"]
+  - apiGroups: ["coordination.k8s.io"]
+    resources: ["leases"]
+    verbs: ["get"]
+  - apiGroups: [""]
+    resources: ["persistentvolumeclaims"]
+    verbs: ["get"]
   {{- end }}
   # The definitions of their custom resources, which they bring with them.
   - apiGroups: ["apiextensions.k8s.io"]

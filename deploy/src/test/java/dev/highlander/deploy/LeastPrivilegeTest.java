@@ -50,7 +50,7 @@ class LeastPrivilegeTest {
             // asked when a pod has not ended in its time, and its workload says nodeLossPolicy: replace
             "get nodes",
             // asked when the node of a guarded pod is silent
-            "list nodes",
+            "list nodes", "get persistentvolumes",
             // asked when a pod crashes, a cron job is due, a volume changes, or a process comes from a file
             "get pods/log", "create batch/jobs", "patch batch/jobs", "delete batch/jobs", "patch batch/cronjobs/status",
             "update batch/cronjobs/finalizers",

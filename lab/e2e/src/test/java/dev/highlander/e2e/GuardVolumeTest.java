@@ -2,11 +2,16 @@ package dev.highlander.e2e;
 
 import static dev.highlander.e2e.Cluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.coordination.v1.LeaseBuilder;
 import io.fabric8.kubernetes.api.model.storage.VolumeAttachment;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
@@ -22,8 +27,11 @@ class GuardVolumeTest {
     private static final String NAMESPACE = "volumes";
     private static final String LOST = "lost";
     private static final String FINALIZER = "external-attacher/test";
-    /** Each has a volume and a driver of its name. The volume of "shared" has another user. */
-    private static final List<String> WORKLOADS = List.of("fenced", "shared", "unlisted");
+    private static final String CONTROLLER = "--as=system:serviceaccount:" + NAMESPACE + "-system:" + NAMESPACE;
+    /** Each has a volume of its name. That of "shared" has another user, by another PersistentVolume; that of "vol-1" is in-tree. */
+    private static final List<String> WORKLOADS = List.of("fenced", "vol-1", "shared", "unlisted", "fallback");
+    private static final Map<String, String> DRIVERS = Map.of("vol-1", "ebs.csi.aws.com", "unlisted", "unlisted.example.com");
+    private static final String DRIVER = "disk.example.com";
 
     private final Cluster cluster;
 
@@ -35,27 +43,37 @@ class GuardVolumeTest {
     void onlyAFencingDriversVolumeThatNobodyElseUsesLeavesALostNodeEarly() {
         cluster.reset();
         Release release = Release.install(cluster, NAMESPACE,
-                "{replicaCount: 1, guard: {fencingDrivers: [fenced.example.com, shared.example.com]}}");
+                "{replicaCount: 1, guard: {fencingDrivers: [disk.example.com, ebs.csi.aws.com]}}");
         try {
             startOnTheNodeThatIsLost(release);
+            theControllerCanOnlyRemoveListedVolumesFromANode();
             cluster.kubectl("uncordon " + Cluster.NODE);
             cluster.kubectl("cordon " + LOST);
-            WORKLOADS.forEach(this::holdLeaseOnce);
-            await("the leases expire, and the pods move").until(() -> WORKLOADS.stream()
-                    .allMatch(name -> pod(name).filter(pod -> Cluster.NODE.equals(pod.getSpec().getNodeName()))
-                            .isPresent()));
+            beat(Instant.now().plusSeconds(3600));
+            expire(WORKLOADS.subList(0, 4));
             setReady("True");
-            await("nothing is detached from a node that is ready").during(Duration.ofSeconds(7))
+            await("a kubelet that is alive is left to unmount").during(Duration.ofSeconds(5))
                     .until(() -> WORKLOADS.stream().noneMatch(this::isDetaching));
 
-            setReady("Unknown");
-            await("the driver is asked to detach").atMost(Duration.ofSeconds(20)).until(() -> isDetaching("fenced"));
-            await("the driver's finalizer is respected").during(Duration.ofSeconds(7))
+            setReady("True");
+            beat(Instant.now().minusSeconds(13));
+            await("the driver is asked to detach").atMost(Duration.ofSeconds(20))
+                    .until(() -> isDetaching("fenced") && isDetaching("vol-1"));
+            assertThat(volumesInUse()).containsExactly(entry("shared"), entry("unlisted"), entry("fallback"));
+            assertThat(cluster.kubectl("get pods -l highlander.plexobject.io/stale-mount -o jsonpath={..nodeName} -n " + NAMESPACE))
+                    .isEqualTo(LOST + " " + LOST);
+            await("the driver's finalizer is respected").during(Duration.ofSeconds(5))
                     .until(() -> isDetaching("fenced") && attachment("fenced", Cluster.NODE).isEmpty());
             removeFinalizer(attachment("fenced", LOST).orElseThrow());
-            // The attach-detach controller verifies its attachments once a minute.
-            await("the volume is attached to the new node").atMost(Duration.ofSeconds(90))
+            await("the volume is attached to the new node").atMost(Duration.ofSeconds(30))
                     .until(() -> attachment("fenced", Cluster.NODE).isPresent());
+
+            cluster.kubectl("delete clusterrolebinding volumes-system:volumes:volumes");
+            expire(List.of("fallback"));
+            setReady("Unknown");
+            await("without the right, the attachment is deleted").atMost(Duration.ofSeconds(20))
+                    .until(() -> isDetaching("fallback"));
+            assertThat(volumesInUse()).contains(entry("fallback"));
 
             assertThat(List.of("shared", "unlisted")).noneMatch(this::isDetaching)
                     .allMatch(name -> attachment(name, Cluster.NODE).isEmpty());
@@ -64,9 +82,50 @@ class GuardVolumeTest {
         } finally {
             cluster.kubectl("delete wlp,pods --all --force --wait=false -n " + NAMESPACE);
             cluster.kubectl("delete node --ignore-not-found " + LOST);
+            cluster.kubectl("delete lease --ignore-not-found -n kube-node-lease " + LOST);
             cluster.client().resources(VolumeAttachment.class).list().getItems().forEach(this::removeFinalizer);
             cluster.kubectl("delete volumeattachments,csidrivers --all");
         }
+    }
+
+    private void theControllerCanOnlyRemoveListedVolumesFromANode() {
+        await("the policy is in force").untilAsserted(() -> assertThatThrownBy(
+                () -> patchAsController("{'op':'replace','path':'/status/allocatable/cpu','value':'1'}"))
+                .hasMessageContaining("may change only"));
+        assertThatThrownBy(() -> patchAsController("{'op':'add','path':'/metadata/labels/a','value':'b'}"))
+                .hasMessageContaining("may change only");
+        assertThatThrownBy(() -> patchAsController("{'op':'remove','path':'/status/volumesAttached'}"))
+                .hasMessageContaining("may change only");
+        assertThatThrownBy(() -> patchAsController("{'op':'remove','path':'/status/volumesInUse/3'}"))
+                .hasMessageContaining("may only remove");
+        assertThatThrownBy(() -> patchAsController("{'op':'add','path':'/status/volumesInUse/-','value':'" + entry("new") + "'}"))
+                .hasMessageContaining("may only remove");
+        patchAsController("{'op':'remove','path':'/status/volumesInUse/0'}");
+    }
+
+    private void patchAsController(String operation) {
+        cluster.kubectl("patch node " + LOST + " --subresource=status --type=json --dry-run=server " + CONTROLLER, "-p",
+                "[" + operation.replace('\'', '"') + "]");
+    }
+
+    private void expire(List<String> workloads) {
+        workloads.forEach(this::holdLeaseOnce);
+        await("the leases expire, and the pods move").until(() -> workloads.stream()
+                .allMatch(name -> pod(name).filter(pod -> Cluster.NODE.equals(pod.getSpec().getNodeName())).isPresent()));
+    }
+
+    private void beat(Instant at) {
+        cluster.client().leases().inNamespace("kube-node-lease").resource(new LeaseBuilder().withNewMetadata().withName(LOST)
+                .endMetadata().withNewSpec().withLeaseDurationSeconds(40).withRenewTime(at.atZone(ZoneOffset.UTC)).endSpec().build())
+                .serverSideApply();
+    }
+
+    private List<String> volumesInUse() {
+        return cluster.client().nodes().withName(LOST).require().getStatus().getVolumesInUse();
+    }
+
+    private static String entry(String volume) {
+        return "kubernetes.io/csi/" + DRIVERS.getOrDefault(volume, DRIVER) + "^" + volume;
     }
 
     private void startOnTheNodeThatIsLost(Release release) {
@@ -80,19 +139,19 @@ class GuardVolumeTest {
                   annotations: {volumes.kubernetes.io/controller-managed-attach-detach: "true"}
                 """.formatted(LOST, System.getProperty("os.arch").replace("aarch64", "arm64")));
         patchStatus("{\"allocatable\":{\"cpu\":\"4\",\"memory\":\"4Gi\",\"pods\":\"9\"},\"volumesInUse\":" + WORKLOADS
-                .stream().map(name -> "\"kubernetes.io/csi/%1$s.example.com^%1$s\"".formatted(name)).toList() + "}");
+                .stream().map(name -> "\"" + entry(name) + "\"").toList() + "}");
         setReady("True");
         WORKLOADS.forEach(name -> release
                 .apply("""
                         apiVersion: storage.k8s.io/v1
                         kind: CSIDriver
-                        metadata: {name: NAME.example.com}
+                        metadata: {name: DRIVER}
                         spec: {attachRequired: true}
                         ---
                         apiVersion: v1
                         kind: PersistentVolume
                         metadata: {name: NAME}
-                        spec: {capacity: {storage: 1Gi}, accessModes: [ReadWriteOnce], csi: {driver: NAME.example.com, volumeHandle: NAME}}
+                        spec: {capacity: {storage: 1Gi}, accessModes: [ReadWriteOnce], SOURCE}
                         ---
                         apiVersion: v1
                         kind: PersistentVolumeClaim
@@ -109,14 +168,27 @@ class GuardVolumeTest {
                               volumes: [{name: data, persistentVolumeClaim: {claimName: NAME}}]
                               containers: [{name: main, image: 'busybox:1.36', command: [echo, NAME], volumeMounts: [{name: data, mountPath: /data}]}]
                         """
-                        .replace("NAME", name)));
+                        .replace("SOURCE", name.startsWith("vol-")
+                                ? "awsElasticBlockStore: {volumeID: 'aws://zone-a/NAME'}"
+                                : "csi: {driver: DRIVER, volumeHandle: NAME}")
+                        .replace("DRIVER", DRIVERS.getOrDefault(name, DRIVER)).replace("NAME", name)));
         release.apply("""
+                apiVersion: v1
+                kind: PersistentVolume
+                metadata: {name: alias}
+                spec: {capacity: {storage: 1Gi}, accessModes: [ReadWriteOnce], csi: {driver: disk.example.com, volumeHandle: shared}}
+                ---
+                apiVersion: v1
+                kind: PersistentVolumeClaim
+                metadata: {name: alias}
+                spec: {volumeName: alias, accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
+                ---
                 apiVersion: v1
                 kind: Pod
                 metadata: {name: other-user}
                 spec:
                   nodeName: %s
-                  volumes: [{name: data, persistentVolumeClaim: {claimName: shared}}]
+                  volumes: [{name: data, persistentVolumeClaim: {claimName: alias}}]
                   containers: [{name: main, image: 'busybox:1.36', volumeMounts: [{name: data, mountPath: /data}]}]
                 """.formatted(LOST));
         await("pods and volumes are on that node").until(() -> {
@@ -131,7 +203,7 @@ class GuardVolumeTest {
             cluster.kubectl(patch + " --subresource=status", "-p", "{\"status\":{\"attached\":true}}");
         }
         await("they are attached").until(
-                () -> cluster.client().nodes().withName(LOST).require().getStatus().getVolumesAttached().size() == 3);
+                () -> cluster.client().nodes().withName(LOST).require().getStatus().getVolumesAttached().size() == WORKLOADS.size());
     }
 
     private void holdLeaseOnce(String name) {
@@ -165,7 +237,7 @@ class GuardVolumeTest {
     private Optional<VolumeAttachment> attachment(String volume, String node) {
         return cluster.client().resources(VolumeAttachment.class).list().getItems().stream()
                 .filter(found -> found.getSpec().getNodeName().equals(node)
-                        && volume.equals(found.getSpec().getSource().getPersistentVolumeName()))
+                        && volume.equals(found.getSpec().getSource().getPersistentVolumeName().replace("alias", "shared")))
                 .findFirst();
     }
 

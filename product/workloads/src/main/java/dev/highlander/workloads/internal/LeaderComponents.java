@@ -18,6 +18,7 @@ import dev.highlander.workloads.internal.cache.WorkloadMemory;
 import dev.highlander.workloads.internal.cron.CronSupervisor;
 import dev.highlander.workloads.internal.guard.GuardExecutor;
 import dev.highlander.workloads.internal.guard.GuardReconciler;
+import dev.highlander.workloads.internal.guard.StaleMountController;
 import dev.highlander.workloads.internal.guard.observe.ClusterReads;
 import dev.highlander.workloads.internal.guard.observe.GuardObserver;
 import dev.highlander.workloads.internal.guard.observe.RolloutReader;
@@ -44,7 +45,7 @@ import java.util.function.Consumer;
  * @param guards listens to the watch of Leases
  */
 record LeaderComponents(WorkloadReconciler declared, InjectedReconciler injected, GuardReconciler guards,
-        RollbackController rollbacks, TimelineWriter timelines) {
+        RollbackController rollbacks, StaleMountController staleMounts, TimelineWriter timelines) {
     /** {@code requeue} puts a workload into the term's queue. */
     static LeaderComponents of(ControllerContext context, Authority authority, Events events,
             Consumer<WorkloadKey> requeue) {
@@ -73,6 +74,7 @@ record LeaderComponents(WorkloadReconciler declared, InjectedReconciler injected
         return new LeaderComponents(declared(context, leader, guards, placement, forget), injected, guards,
                 new RollbackController(context.client, leader.api(), authority, context.settings, context.leases,
                         context.time),
+                new StaleMountController(leader.reader(), leader.api(), context.settings, context.clock, context.time),
                 new TimelineWriter(leader.api(), authority, context.cache, context.leases, context.holders,
                         context.timelines,
                         context.injected, context.desired, context.time));

@@ -10,6 +10,7 @@ import dev.highlander.workloads.Authority;
 import dev.highlander.workloads.internal.apply.ApiErrors;
 import dev.highlander.workloads.internal.apply.StaleEpochException;
 import dev.highlander.workloads.internal.guard.GuardReconciler;
+import dev.highlander.workloads.internal.guard.StaleMountController;
 import dev.highlander.workloads.internal.injected.InjectedReconciler;
 import dev.highlander.workloads.internal.plan.Plan;
 import dev.highlander.workloads.internal.plan.Planner;
@@ -51,6 +52,7 @@ public final class LeaderTerm implements AutoCloseable {
     private final InjectedReconciler injected;
     private final Consumer<WorkloadKey> enqueue;
     private final RollbackController rollbacks;
+    private final StaleMountController staleMounts;
     private final TimelineWriter timelines;
     private final WorkloadReconciler reconciler;
     private final Controller<WorkloadKey> queue;
@@ -68,6 +70,7 @@ public final class LeaderTerm implements AutoCloseable {
         this.guards = components.guards();
         this.injected = components.injected();
         this.rollbacks = components.rollbacks();
+        this.staleMounts = components.staleMounts();
         this.timelines = components.timelines();
         this.reconciler = components.declared();
         this.queue = Controller.named("workloads").<WorkloadKey>reconciler(key -> {
@@ -84,6 +87,7 @@ public final class LeaderTerm implements AutoCloseable {
         context.injected.subscribe(enqueue);
         starter.start();
         rollbacks.start();
+        staleMounts.start();
         timelines.start();
     }
 
@@ -103,6 +107,7 @@ public final class LeaderTerm implements AutoCloseable {
         context.injected.unsubscribe(enqueue);
         queue.close();
         rollbacks.close();
+        staleMounts.close();
         timelines.close();
         events.close();
     }

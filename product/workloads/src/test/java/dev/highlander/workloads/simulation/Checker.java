@@ -57,7 +57,7 @@ final class Checker {
         AGENT_DOWN,
         /** Its kubelet was away, and a standby waited or a node that had outlived that kubelet could take the pod. */
         HANDED_OVER,
-        /** A taint has evicted its pod: as late as it would the twin, or sooner if the pod can run on another node. */
+        /** A taint has evicted its pod, as late as it would the twin. */
         EVICTED
     }
 
@@ -198,8 +198,7 @@ final class Checker {
             case AGENT_DOWN -> overdue && now - agentDownAt < LEASE;
             case HANDED_OVER -> handingOver.contains(pod.name);
             case EVICTED -> end == GateModel.End.KUBELET && pod.evicted
-                    && (cluster.shape.placement() == Shape.Placement.FREE
-                            || pod.toleration() == PodModel.DEFAULT_TOLERATION);
+                    && pod.toleration() == PodModel.DEFAULT_TOLERATION;
         }).findFirst();
     }
 

@@ -138,6 +138,11 @@ final class ControllerPod extends PodModel implements ClusterReads {
     }
 
     @Override
+    public Optional<String> admissionFailure(Pod pod) {
+        return request(() -> Optional.of("failed calling webhook").filter(_ -> cluster.webhookOutages > 0));
+    }
+
+    @Override
     public Optional<JsonNode> json(String path) {
         return request(Optional::empty);
     }

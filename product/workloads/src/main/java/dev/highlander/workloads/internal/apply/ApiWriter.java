@@ -23,6 +23,7 @@ import dev.highlander.workloads.render.PodTemplates;
 import dev.highlander.workloads.render.Rendered;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.OwnerReferenceBuilder;
@@ -57,6 +58,8 @@ public final class ApiWriter {
     private static final PatchContext APPLY = new PatchContext.Builder().withPatchType(PatchType.SERVER_SIDE_APPLY)
             .withFieldManager(Marks.MANAGER)
             .withForce(true).build();
+
+    private static final int SHIFTED_INDEX_ATTEMPTS = 20;
 
     private final KubernetesClient client;
     /** The client's typed operations cost several times as much. */
@@ -267,9 +270,34 @@ public final class ApiWriter {
     }
 
     /** Asks a volume's driver to detach it. The attachment stays until the driver has removed its finalizer. */
-    public void deleteAttachment(String path, String uid) {
-        write(() -> client.raw(path, "DELETE",
+    public void deleteAttachment(String name, String uid) {
+        write(() -> client.raw("/apis/storage.k8s.io/v1/volumeattachments/" + name, "DELETE",
                 Map.of("apiVersion", "v1", "kind", "DeleteOptions", "preconditions", Map.of("uid", uid))));
+    }
+
+    /** Removes an entry from a Node's {@code volumesInUse}. A patch names it by its index, which the removal of another entry shifts. */
+    public void removeVolumeInUse(String name, String entry) {
+        for (int attempt = 1;; attempt++) {
+            Node node = client.nodes().withName(name).require();
+            int index = node.getStatus().getVolumesInUse().indexOf(entry);
+            if (index < 0) {
+                return;
+            }
+            String pointer = "/status/volumesInUse/" + index;
+            ArrayNode patch = JSON.arrayNode();
+            patch.addObject().put("op", "test").put("path", pointer).put("value", entry);
+            patch.addObject().put("op", "remove").put("path", pointer);
+            try {
+                write(() -> client.resource(node).subresource("status").patch(
+                        new PatchContext.Builder().withPatchType(PatchType.JSON).withFieldManager(Marks.MANAGER).build(),
+                        patch.toString()));
+                return;
+            } catch (KubernetesClientException e) {
+                if (e.getCode() != 422 || attempt == SHIFTED_INDEX_ATTEMPTS) {
+                    throw e;
+                }
+            }
+        }
     }
 
     /** Writes a guard's Lease by a compare-and-swap; false if it has changed. A Lease carries its holder's epoch, not the leader's. */

@@ -42,7 +42,7 @@ public record GuardExecutor(ApiWriter api, EventRecorder events, PodPlacement pl
                 if (!ApiErrors.isPermanent(e)) {
                     throw e;
                 }
-                faults.add(action instanceof GuardAction.Detach
+                faults.add(action instanceof GuardAction.MoveVolume
                         ? Reason.DetachFailed
                                 .fault("its volume cannot be detached from the lost node: " + ApiErrors.message(e))
                         : Reason.WriteFailed.fault(ApiErrors.message(e)));
@@ -83,12 +83,7 @@ public record GuardExecutor(ApiWriter api, EventRecorder events, PodPlacement pl
                         + ": another pod has held the lease since its init containers ran, and only a new pod runs them again");
             }
             case GuardAction.RemoveMarker(Pod marker) -> api.forceDeleteGuarded(marker);
-            case GuardAction.Detach(String claim, VolumeView.Attachment attachment) -> {
-                api.deleteAttachment(attachment.path(), attachment.uid());
-                events.warning(subject, Reason.VolumeDetached,
-                        "deleted the VolumeAttachment of claim " + claim + " on node "
-                                + attachment.node() + ": the lease has expired there, and the node is not ready");
-            }
+            case GuardAction.MoveVolume move -> moveVolume(move, subject);
             case GuardAction.Scale(HasMetadata object, int replicas) -> {
                 api.scale(object, replicas, StandbyScaler.MANAGER);
                 log.info("scaled down, because the guard was removed workload=\"{}\" object={} replicas={}", key,
@@ -108,7 +103,29 @@ public record GuardExecutor(ApiWriter api, EventRecorder events, PodPlacement pl
         }
     }
 
-    /** A lost pod is removed even if its node cannot be marked, as under a full quota. */
+    private void moveVolume(GuardAction.MoveVolume move, EventSubject subject) {
+        VolumeView.Attachment attachment = move.attachment();
+        String node = attachment.node().name();
+        move.marker().ifPresent(this::markNode);
+        if (attachment.inUse()) {
+            try {
+                api.removeVolumeInUse(node, attachment.volume().uniqueName());
+                events.warning(subject, Reason.VolumeDetached, "removed the volume of claim " + move.claim()
+                        + " from the volumesInUse of node " + node + ": the program has stopped there, and the node does not answer");
+                return;
+            } catch (KubernetesClientException e) {
+                if (!ApiErrors.isPermanent(e) || attachment.uid().isEmpty()) {
+                    throw e;
+                }
+                log.warn("cannot edit volumesInUse, so the VolumeAttachment is deleted node={} error=\"{}\"", node, ApiErrors.message(e));
+            }
+        }
+        api.deleteAttachment(attachment.volume().attachmentName(node), attachment.uid().orElseThrow());
+        events.warning(subject, Reason.VolumeDetached, "deleted the VolumeAttachment of claim " + move.claim() + " on node "
+                + node + ": the program has stopped there, and the node is not ready");
+    }
+
+    /** A failover goes on even if the node cannot be marked, as under a full quota. */
     private void markNode(Pod marker) {
         try {
             api.createIfAbsent(marker, false);

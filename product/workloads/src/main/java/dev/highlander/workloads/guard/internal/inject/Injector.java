@@ -243,9 +243,6 @@ public final class Injector {
             }
         });
         GuardedPod.requireArchitecture(pod, options.agent().architectures());
-        if (PodContainers.of(template.getMetadata(), pod).unguardedWriters().isEmpty()) {
-            Placement.tolerateBriefly(object, pod, settings.leaseDuration());
-        }
         Placement.avoidLostNodes(pod);
         if (object.is(ManifestObject.CRON_JOB)) {
             guardRuns(object, pod);

@@ -1,29 +1,17 @@
 package dev.highlander.workloads.guard.internal.inject;
 
-import static java.util.Objects.requireNonNullElse;
-
 import dev.highlander.workloads.guard.internal.InjectedMarks;
-import io.fabric8.kubernetes.api.model.Affinity;
 import io.fabric8.kubernetes.api.model.AffinityBuilder;
 import io.fabric8.kubernetes.api.model.LabelSelector;
 import io.fabric8.kubernetes.api.model.LabelSelectorBuilder;
 import io.fabric8.kubernetes.api.model.LabelSelectorRequirement;
-import io.fabric8.kubernetes.api.model.NodeAffinity;
-import io.fabric8.kubernetes.api.model.NodeSelector;
-import io.fabric8.kubernetes.api.model.NodeSelectorTerm;
 import io.fabric8.kubernetes.api.model.PodSpec;
-import io.fabric8.kubernetes.api.model.Toleration;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Stream;
 
-/** What the scheduler and the taint manager are told about an injected pod. */
+/** What the scheduler is told about an injected pod. */
 final class Placement {
-    private static final List<String> NODE_LOSS_TAINTS = List.of("node.kubernetes.io/unreachable",
-            "node.kubernetes.io/not-ready");
     private static final String HOSTNAME = "kubernetes.io/hostname";
     /** All Linux nodes have the same value, so this topology spans the cluster. */
     static final String WHOLE_CLUSTER = "kubernetes.io/os";
@@ -59,44 +47,6 @@ final class Placement {
                 .withTopologyKey(HOSTNAME).withNewLabelSelector()
                 .addToMatchLabels(InjectedMarks.LOST_NODE, "true").endLabelSelector().endPodAffinityTerm()
                 .endPreferredDuringSchedulingIgnoredDuringExecution().endPodAntiAffinity().build());
-    }
-
-    /**
-     * Without a controller, only the taint removes a pod from a lost node; the usual five minutes protect nothing here. A pod whose replacement may be unable
-     * to run on another node keeps them, as its eviction could only stop the program.
-     */
-    static void tolerateBriefly(ManifestObject object, PodSpec pod, Duration lease) {
-        if (hasClaim(object, pod) || isPinned(pod)) {
-            return;
-        }
-        List<Toleration> tolerations = new ArrayList<>(pod.getTolerations());
-        NODE_LOSS_TAINTS.stream()
-                .filter(taint -> pod.getTolerations().stream()
-                        .noneMatch(own -> own.getKey() == null || own.getKey().equals(taint)))
-                .forEach(taint -> tolerations
-                        .add(new Toleration("NoExecute", taint, "Exists", lease.toSeconds(), null)));
-        pod.setTolerations(tolerations);
-    }
-
-    private static boolean hasClaim(ManifestObject object, PodSpec pod) {
-        return !object.tree().at("/spec/volumeClaimTemplates").isEmpty()
-                || pod.getVolumes().stream().anyMatch(volume -> volume.getPersistentVolumeClaim() != null);
-    }
-
-    private static boolean isPinned(PodSpec pod) {
-        List<NodeSelectorTerm> terms = Optional.ofNullable(pod.getAffinity()).map(Affinity::getNodeAffinity)
-                .map(NodeAffinity::getRequiredDuringSchedulingIgnoredDuringExecution)
-                .map(NodeSelector::getNodeSelectorTerms).orElse(List.of());
-        List<Optional<String>> nodes = terms.stream().map(Placement::onlyNode).distinct().toList();
-        return !requireNonNullElse(pod.getNodeName(), "").isEmpty() || pod.getNodeSelector().containsKey(HOSTNAME)
-                || (nodes.size() == 1 && nodes.getFirst().isPresent());
-    }
-
-    private static Optional<String> onlyNode(NodeSelectorTerm term) {
-        return Stream.concat(term.getMatchExpressions().stream(), term.getMatchFields().stream())
-                .filter(rule -> (HOSTNAME.equals(rule.getKey()) || "metadata.name".equals(rule.getKey()))
-                        && "In".equals(rule.getOperator()) && rule.getValues().size() == 1)
-                .flatMap(rule -> Stream.ofNullable(rule.getValues().getFirst())).findFirst();
     }
 
     private static LabelSelector selector(ManifestObject object) {

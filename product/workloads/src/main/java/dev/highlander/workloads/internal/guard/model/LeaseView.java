@@ -124,6 +124,11 @@ public record LeaseView(State state, LeaseRecord record, Obstacle obstacle) {
                 .map(work -> new GuardReport.Completion(work, record.get(Field.PREVIOUS_HOLDER)));
     }
 
+    /** Whether a guarded pod has held it, and has stopped for certain. */
+    public boolean isVacated() {
+        return state == State.FREE && !record.get(Field.PREVIOUS_HOLDER).isEmpty();
+    }
+
     public boolean isAskedToHandOver() {
         return !record.get(Field.SWITCHOVER).isEmpty();
     }

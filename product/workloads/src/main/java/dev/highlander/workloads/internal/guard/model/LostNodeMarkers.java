@@ -10,6 +10,7 @@ import io.fabric8.kubernetes.api.model.ContainerBuilder;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
+import io.fabric8.kubernetes.api.model.PodSpecBuilder;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -31,10 +32,8 @@ public final class LostNodeMarkers {
         return !new MarkedObject(pod).label(InjectedMarks.LOST_NODE).isEmpty();
     }
 
-    /** The marker for a guarded pod's node. It has the agent's image and security settings, so it passes the policies that the pod has passed. */
+    /** The marker for a guarded pod's node. */
     public static Pod of(Pod lost, HasMetadata owner, String tenant) {
-        Container agent = lost.getSpec().getInitContainers().stream()
-                .filter(container -> GuardedPod.AGENT.equals(container.getName())).findFirst().orElseThrow();
         return new PodBuilder().withNewMetadata().withNamespace(lost.getMetadata().getNamespace())
                 .withName("highlander-lost-node-" + lost.getMetadata().getUid())
                 .addToLabels(InjectedMarks.INJECTED, "true").addToLabels(InjectedMarks.LOST_NODE, "true")
@@ -42,13 +41,19 @@ public final class LostNodeMarkers {
                 .addNewOwnerReference().withApiVersion(HasMetadata.getApiVersion(owner.getClass()))
                 .withKind(HasMetadata.getKind(owner.getClass())).withName(owner.getMetadata().getName())
                 .withUid(owner.getMetadata().getUid()).endOwnerReference().endMetadata()
-                .withNewSpec().withNodeName(lost.getSpec().getNodeName()).withRestartPolicy("Never")
-                .withAutomountServiceAccountToken(false).withSecurityContext(lost.getSpec().getSecurityContext())
-                .withImagePullSecrets(lost.getSpec().getImagePullSecrets())
+                .withSpec(spec(lost, lost.getSpec().getNodeName()).withRestartPolicy("Never").build()).build();
+    }
+
+    /** A marker has the agent's image and security settings, so it passes the policies that the guarded pod has passed. */
+    static PodSpecBuilder spec(Pod guarded, String node) {
+        Container agent = guarded.getSpec().getInitContainers().stream()
+                .filter(container -> GuardedPod.AGENT.equals(container.getName())).findFirst().orElseThrow();
+        return new PodSpecBuilder().withNodeName(node).withAutomountServiceAccountToken(false)
+                .withSecurityContext(guarded.getSpec().getSecurityContext())
+                .withImagePullSecrets(guarded.getSpec().getImagePullSecrets())
                 .withContainers(new ContainerBuilder().withName("marker").withImage(agent.getImage())
                         .withCommand(agent.getCommand().getFirst(), "--help").withResources(agent.getResources())
-                        .withSecurityContext(agent.getSecurityContext()).build())
-                .endSpec().build();
+                        .withSecurityContext(agent.getSecurityContext()).build());
     }
 
     /** Whether the lost pod is gone and its replacement has a node, or the time is up. */

@@ -2,23 +2,27 @@ package dev.highlander.workloads.internal.guard.model;
 
 import static java.util.Objects.requireNonNullElse;
 
+import dev.highlander.reconcile.select.LabelQuery;
+import dev.highlander.workloads.guard.internal.PodContainers;
 import dev.highlander.workloads.report.PodFacts;
 import io.fabric8.kubernetes.api.model.Affinity;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeSelector;
 import io.fabric8.kubernetes.api.model.NodeSelectorRequirement;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodAffinityTerm;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.api.model.Taint;
 import java.math.BigDecimal;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The scheduler's filters that can be told from a pod and a node. Affinity between pods, topology spread and host ports are left out. */
+/** The scheduler's filters that can be told from a pod and a node. Topology spread is left out, as is anti-affinity to pods on other nodes. */
 public final class NodeFit {
     private static final List<String> RESOURCES = List.of("cpu", "memory", "pods");
 
@@ -51,6 +55,16 @@ public final class NodeFit {
                 .isPresent();
     }
 
+    /** Whether a node's pods satisfy the affinity of one like this, and conflict with it neither by anti-affinity nor by a host port. */
+    public static boolean suitsNeighbours(NodeView view, Pod pod) {
+        List<Pod> others = view.pods().orElse(List.of()).stream().filter(other -> !new PodFacts(other).ended()).toList();
+        return Optional.ofNullable(pod.getSpec().getAffinity()).map(Affinity::getPodAffinity).stream()
+                .flatMap(affinity -> affinity.getRequiredDuringSchedulingIgnoredDuringExecution().stream())
+                .allMatch(term -> Stream.concat(Stream.of(pod), others.stream()).anyMatch(other -> selects(term, pod, other)))
+                && others.stream().noneMatch(other -> repels(pod, other) || repels(other, pod)
+                        || !Collections.disjoint(hostPorts(pod), hostPorts(other)));
+    }
+
     /** Whether a volume's node affinity allows a node. */
     public static boolean reaches(NodeView view, VolumeView volume) {
         return view.node().filter(node -> matches(node, volume.volume().map(found -> found.getSpec().getNodeAffinity())
@@ -65,6 +79,26 @@ public final class NodeFit {
                                 && ("Exists".equals(toleration.getOperator())
                                         || requireNonNullElse(toleration.getValue(), "")
                                                 .equals(requireNonNullElse(taint.getValue(), ""))));
+    }
+
+    private static boolean repels(Pod pod, Pod other) {
+        return Optional.ofNullable(pod.getSpec().getAffinity()).map(Affinity::getPodAntiAffinity).stream()
+                .flatMap(affinity -> affinity.getRequiredDuringSchedulingIgnoredDuringExecution().stream())
+                .anyMatch(term -> selects(term, pod, other));
+    }
+
+    /** A namespace selector is taken to select all. */
+    private static boolean selects(PodAffinityTerm term, Pod own, Pod other) {
+        List<String> namespaces = term.getNamespaces().isEmpty() ? List.of(own.getMetadata().getNamespace()) : term.getNamespaces();
+        return term.getLabelSelector() != null
+                && (term.getNamespaceSelector() != null || namespaces.contains(other.getMetadata().getNamespace()))
+                && LabelQuery.of(term.getLabelSelector()).matches(other.getMetadata().getLabels());
+    }
+
+    private static List<String> hostPorts(Pod pod) {
+        return PodContainers.all(pod.getSpec()).flatMap(container -> container.getPorts().stream())
+                .filter(port -> requireNonNullElse(port.getHostPort(), 0) > 0)
+                .map(port -> port.getHostPort() + "/" + requireNonNullElse(port.getProtocol(), "TCP")).toList();
     }
 
     private static boolean isEmptyOr(@Nullable String text, String expected) {

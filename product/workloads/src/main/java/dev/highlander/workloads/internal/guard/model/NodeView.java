@@ -1,5 +1,6 @@
 package dev.highlander.workloads.internal.guard.model;
 
+import dev.highlander.workloads.guard.internal.CsiVolume;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeCondition;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -40,6 +41,18 @@ public record NodeView(String name, Optional<Node> node, Duration silentFor, Opt
     /** The taint {@link #OUT_OF_SERVICE}, if the node is not ready either. */
     public Optional<Taint> outOfService() {
         return taints().stream().filter(taint -> OUT_OF_SERVICE.equals(taint.getKey()) && !isReady()).findFirst();
+    }
+
+    /** The CSI volumes that its kubelet last reported as mounted. */
+    public List<CsiVolume> volumesInUse() {
+        return node.map(Node::getStatus).stream().flatMap(status -> status.getVolumesInUse().stream())
+                .flatMap(name -> CsiVolume.parse(name).stream()).toList();
+    }
+
+    /** The CSI volumes that Kubernetes has attached to it, and has not begun to detach. */
+    public List<CsiVolume> volumesAttached() {
+        return node.map(Node::getStatus).stream().flatMap(status -> status.getVolumesAttached().stream())
+                .flatMap(volume -> CsiVolume.parse(volume.getName()).stream()).toList();
     }
 
     private boolean hasReadiness(String status) {

@@ -13,15 +13,16 @@ import java.util.Optional;
  * @param pods those that use it and have not ended; not empty
  * @param recovering whether the API server was away so recently that a silent kubelet may only be late
  * @param outOfServiceFor for how long the holder's node has been known to have the taint {@code out-of-service}
+ * @param admissionFailure why no pod like the holder can be created, as with a webhook that is down; tried only if its node is silent
  * @param pollAfter when to read it again, if the watch reports nothing
  */
 public record ObservedLease(String name, List<Pod> pods, LeaseView view, boolean recovering, Duration outOfServiceFor,
-        Duration pollAfter) {
+        Optional<String> admissionFailure, Duration pollAfter) {
     private static final Duration DEFAULT_DURATION = Duration.ofSeconds(2);
 
     /** For a status only. */
     public ObservedLease(String name, List<Pod> pods, LeaseView view) {
-        this(name, pods, view, false, Duration.ZERO, Duration.ZERO);
+        this(name, pods, view, false, Duration.ZERO, Optional.empty(), Duration.ZERO);
     }
 
     /** The lease duration that these pods ask for. */
@@ -36,6 +37,11 @@ public record ObservedLease(String name, List<Pod> pods, LeaseView view, boolean
     /** The pod that the Lease names, whether it still renews or not. */
     public Optional<Pod> holderPod() {
         return pods.stream().filter(view::isHeldBy).findFirst();
+    }
+
+    /** The pods that may be waiting for the volumes of a holder that has stopped. */
+    public List<Pod> awaitingVolumes() {
+        return pods.stream().filter(pod -> view.isVacated() && VolumeView.mayBeAwaitedBy(pod)).toList();
     }
 
     /** The pods that wait at their gates. A holder that has stopped renewing is not one of them. */

@@ -1,6 +1,7 @@
 package dev.highlander.workloads.internal.guard.model;
 
 import dev.highlander.workloads.guard.Switchover;
+import dev.highlander.workloads.guard.internal.CsiVolume;
 import dev.highlander.workloads.guard.internal.UnguardedWriters;
 import dev.highlander.workloads.report.PodFacts;
 import io.fabric8.kubernetes.api.model.PersistentVolume;
@@ -15,16 +16,21 @@ import java.util.Optional;
  *
  * @param volume empty if the claim is not bound, or the controller may not read volumes
  * @param fencing whether its driver is known to cut a node off when it detaches
- * @param attachment to the node on which the lease has expired, if a new pod may be waiting for it
+ * @param attachments to other nodes than that of a pod that waits for it; read only while the lease is free
  */
 public record VolumeView(String claim, List<String> accessModes, Optional<PersistentVolume> volume, boolean fencing,
-        Optional<Attachment> attachment) {
+        List<Attachment> attachments) {
     /**
-     * A VolumeAttachment that is not being deleted.
+     * A node that still has the volume.
      *
-     * @param inUse whether a pod on that node still uses the claim
+     * @param volume as the node's status names it
+     * @param inUse whether that status has it in {@code volumesInUse}
+     * @param uid of the VolumeAttachment, unless that is being deleted; read only if the node is not ready
+     * @param heartbeat empty if the controller may not read it
+     * @param user a pod on that node that uses the volume under any claim, as namespace/name
      */
-    public record Attachment(String node, String path, String uid, boolean inUse) {}
+    public record Attachment(NodeView node, CsiVolume volume, boolean inUse, Optional<String> uid,
+            Optional<Heartbeat> heartbeat, Optional<String> user) {}
 
     /** The names of the claims that a pod uses. */
     public static List<String> claimsOf(Pod pod) {
@@ -36,7 +42,13 @@ public record VolumeView(String claim, List<String> accessModes, Optional<Persis
     public static boolean mayBeAwaitedBy(Pod pod) {
         return new PodFacts(pod).phase().equals("Pending") && !pod.isMarkedForDeletion()
                 && pod.getSpec().getNodeName() != null && !claimsOf(pod).isEmpty() && !Switchover.isAtGate(pod)
-                && !UnguardedWriters.areIn(pod);
+                && !UnguardedWriters.areIn(pod) && !hasSandbox(pod);
+    }
+
+    /** A kubelet creates the sandbox after it has mounted all volumes. */
+    private static boolean hasSandbox(Pod pod) {
+        return pod.getStatus() != null && pod.getStatus().getConditions().stream().anyMatch(
+                condition -> "PodReadyToStartContainers".equals(condition.getType()) && "True".equals(condition.getStatus()));
     }
 
     /** Whether another node can mount it while a silent one still has it. */

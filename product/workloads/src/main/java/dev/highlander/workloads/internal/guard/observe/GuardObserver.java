@@ -7,6 +7,7 @@ import dev.highlander.workloads.internal.apply.ApiErrors;
 import dev.highlander.workloads.internal.cache.WorkloadMemory;
 import dev.highlander.workloads.internal.guard.model.GuardSnapshot;
 import dev.highlander.workloads.internal.guard.model.GuardTarget;
+import dev.highlander.workloads.internal.guard.model.NodeView;
 import dev.highlander.workloads.internal.guard.model.Nodes;
 import dev.highlander.workloads.internal.guard.model.ObservedLease;
 import dev.highlander.workloads.internal.guard.model.RolloutView;
@@ -57,7 +58,7 @@ public final class GuardObserver {
         this.witnesses = witnesses;
         this.rollouts = rollouts;
         this.nodes = new NodeReader(reads, time);
-        this.volumes = new VolumeReader(reads, fencingDrivers);
+        this.volumes = new VolumeReader(reads, fencingDrivers, time);
         this.egress = new EgressReader(reads, memory, time);
         this.clock = clock;
         this.time = time;
@@ -73,14 +74,14 @@ public final class GuardObserver {
             LeaseFollower follower = follower(key, entry.getKey());
             LeaseFollower.Reading reading = follower.read(ObservedLease.durationOf(entry.getValue()), now);
             return new ObservedLease(entry.getKey(), entry.getValue(), reading.view(), follower.isRecovering(),
-                    Duration.ZERO,
+                    Duration.ZERO, Optional.empty(),
                     reading.pollAfter());
         }).toList();
         Nodes around = nodes.read(read);
         List<ObservedLease> leases = read.stream()
                 .map(lease -> new ObservedLease(lease.name(), lease.pods(), lease.view(),
                         lease.recovering(),
-                        follower(key, lease.name()).outOfServiceFor(lease.view(), lease.pods(), around),
+                        follower(key, lease.name()).outOfServiceFor(lease.view(), lease.pods(), around), admissionFailure(lease, around),
                         lease.pollAfter()))
                 .toList();
         Map<String, VolumeView> claims = Map.of();
@@ -99,6 +100,14 @@ public final class GuardObserver {
                 rollout.pollAfter()
                         .or(() -> leases.stream().filter(volumes::isAwaited).findAny().map(_ -> VOLUME_POLL)),
                 now);
+    }
+
+    /** A dry run can take a webhook's whole timeout, so it is left out where a standby takes over or nothing is moved. */
+    private Optional<String> admissionFailure(ObservedLease lease, Nodes around) {
+        return NodeReader.strandedHolder(lease, around)
+                .filter(_ -> around.census().filter(census -> !census.isMostlySilent()).isPresent()
+                        && lease.standbys().stream().noneMatch(pod -> around.of(pod).filter(NodeView::isReady).isPresent()))
+                .flatMap(reads::admissionFailure);
     }
 
     private LeaseFollower follower(WorkloadKey key, String lease) {

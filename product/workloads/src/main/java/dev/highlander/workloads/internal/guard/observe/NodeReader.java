@@ -53,16 +53,13 @@ final class NodeReader {
         this.time = time;
     }
 
-    /** The nodes of unready pods, of a holder that does not renew, and of a loss whose volumes are awaited. */
+    /** The nodes of unready pods, and of a holder that does not renew. */
     Nodes read(List<ObservedLease> leases) {
         Map<String, NodeView> nodes = new TreeMap<>();
         for (ObservedLease lease : leases) {
             LeaseView view = lease.view();
             if (view.state() == LeaseView.State.AWAITING_WITNESSES) {
                 view.holder().ifPresent(holder -> add(nodes, holder.node(), lease.duration().dividedBy(5)));
-            }
-            if (view.state() == LeaseView.State.FREE && lease.pods().stream().anyMatch(VolumeView::mayBeAwaitedBy)) {
-                view.loss().ifPresent(loss -> add(nodes, loss.node(), Duration.ZERO));
             }
             // The standbys of a process are never ready, so each of them asks at every turn.
             lease.pods().stream().filter(pod -> !new PodFacts(pod).ready()).forEach(pod -> add(nodes,
@@ -97,7 +94,7 @@ final class NodeReader {
             NodeView filled = new NodeView(node.name(), node.node(), Duration.ZERO,
                     Optional.of(all.pods.computeIfAbsent(node.name(), reads::podsOn)));
             nodes.put(node.name(), filled);
-            if (VolumeView.claimsOf(holder).isEmpty() && NodeFit.hasRoom(filled, holder)) {
+            if (VolumeView.claimsOf(holder).isEmpty() && NodeFit.hasRoom(filled, holder) && NodeFit.suitsNeighbours(filled, holder)) {
                 return;
             }
         }

@@ -1,32 +1,39 @@
 package dev.highlander.workloads.internal.guard.observe;
 
+import dev.highlander.ownership.time.TimeSource;
+import dev.highlander.workloads.guard.internal.CsiVolume;
 import dev.highlander.workloads.internal.guard.model.LeaseView;
+import dev.highlander.workloads.internal.guard.model.NodeView;
 import dev.highlander.workloads.internal.guard.model.Nodes;
 import dev.highlander.workloads.internal.guard.model.ObservedLease;
 import dev.highlander.workloads.internal.guard.model.VolumeView;
-import dev.highlander.workloads.report.PodFacts;
-import io.fabric8.kubernetes.api.model.CSIPersistentVolumeSource;
 import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.client.KubernetesClientException;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
-/**
- * Reads the volumes of a holder on a silent node, and those that a new pod waits for.
- *
- * @param fencingDrivers the CSI drivers that are known to cut a node off when they detach
- */
-record VolumeReader(ClusterReads reads, List<String> fencingDrivers) {
-    /** Whether a pod may be waiting for a volume that can be detached for it. */
+/** Reads the volumes of a holder on a silent node, and those that a new pod waits for. Thread-safe. */
+final class VolumeReader {
+    private final ClusterReads reads;
+    private final List<String> fencingDrivers;
+    private final AttachmentIndex index;
+    private final VolumeUsers users;
+
+    /** {@code fencingDrivers} are the CSI drivers that are known to cut a node off when they detach. */
+    VolumeReader(ClusterReads reads, List<String> fencingDrivers, TimeSource time) {
+        this.reads = reads;
+        this.fencingDrivers = fencingDrivers;
+        this.index = new AttachmentIndex(reads, fencingDrivers, time);
+        this.users = new VolumeUsers(reads, time);
+    }
+
+    /** Whether a pod may be waiting for a volume that can be moved for it. */
     boolean isAwaited(ObservedLease lease) {
-        return !fencingDrivers.isEmpty() && lease.pods().stream().anyMatch(VolumeView::mayBeAwaitedBy);
+        return !fencingDrivers.isEmpty() && !lease.awaitingVolumes().isEmpty();
     }
 
     Map<String, VolumeView> read(String namespace, List<ObservedLease> leases, Nodes nodes) {
@@ -34,20 +41,19 @@ record VolumeReader(ClusterReads reads, List<String> fencingDrivers) {
         for (ObservedLease lease : leases) {
             NodeReader.strandedHolder(lease, nodes).map(VolumeView::claimsOf).orElse(List.of())
                     .forEach(claim -> volumes.put(claim, ofHolder(namespace, claim)));
-            lease.view().loss().filter(_ -> isAwaited(lease) && lease.view().state() == LeaseView.State.FREE)
-                    .flatMap(loss -> nodes.named(loss.node())).filter(node -> !node.isReady())
-                    .ifPresent(lost -> lease.pods().stream().filter(VolumeView::mayBeAwaitedBy)
-                            .flatMap(pod -> VolumeView.claimsOf(pod).stream())
-                            .forEach(claim -> volumes.put(claim, awaited(namespace, claim, lost.name()))));
+            if (isAwaited(lease)) {
+                lease.awaitingVolumes().forEach(pod -> VolumeView.claimsOf(pod)
+                        .forEach(claim -> volumes.computeIfAbsent(claim, _ -> awaited(namespace, claim, lease))));
+            }
         }
         return volumes;
     }
 
-    /** Only a controller with fencing drivers is sure to be allowed to read volumes. */
+    /** Under the ClusterRole of an earlier version, only a controller with fencing drivers may read volumes. */
     private VolumeView ofHolder(String namespace, String name) {
         Optional<PersistentVolumeClaim> claim = reads.claim(namespace, name);
         try {
-            return view(name, claim, volumeOf(claim));
+            return view(name, claim, claim.flatMap(reads::volumeOf));
         } catch (KubernetesClientException e) {
             if (e.getCode() != 403) {
                 throw e;
@@ -56,40 +62,39 @@ record VolumeReader(ClusterReads reads, List<String> fencingDrivers) {
         }
     }
 
-    private VolumeView awaited(String namespace, String name, String node) {
+    private VolumeView awaited(String namespace, String name, ObservedLease lease) {
         Optional<PersistentVolumeClaim> claim = reads.claim(namespace, name);
-        VolumeView view = view(name, claim, volumeOf(claim));
-        if (!view.fencing()) {
+        VolumeView view = view(name, claim, claim.flatMap(reads::volumeOf));
+        if (!view.fencing() || view.needsNoDetach()) {
             return view;
         }
-        String path = "/apis/storage.k8s.io/v1/volumeattachments/"
-                + attachmentName(view.volume().orElseThrow().getSpec().getCsi(), node);
-        return new VolumeView(name, view.accessModes(), view.volume(), true, reads.json(path)
-                .map(found -> found.path("metadata")).filter(metadata -> !metadata.has("deletionTimestamp"))
-                .map(metadata -> new VolumeView.Attachment(node, path, metadata.path("uid").asText(),
-                        reads.podsOn(node).stream().anyMatch(pod -> namespace.equals(pod.getMetadata().getNamespace())
-                                && !new PodFacts(pod).ended() && VolumeView.claimsOf(pod).contains(name)))));
+        PersistentVolume bound = view.volume().orElseThrow();
+        CsiVolume volume = CsiVolume.of(bound).orElseThrow();
+        List<String> waiting = lease.awaitingVolumes().stream().map(pod -> pod.getSpec().getNodeName()).toList();
+        return new VolumeView(name, view.accessModes(), view.volume(), true, Stream
+                .concat(lease.view().loss().map(LeaseView.Loss::node).stream(),
+                        index.nodesOf(bound.getMetadata().getName(), volume).stream())
+                .distinct().filter(node -> !node.isEmpty() && !waiting.contains(node))
+                .flatMap(node -> attachment(reads.nodeView(node), volume).stream()).toList());
     }
 
-    private Optional<PersistentVolume> volumeOf(Optional<PersistentVolumeClaim> claim) {
-        return claim.map(found -> found.getSpec().getVolumeName()).filter(name -> !name.isEmpty())
-                .flatMap(reads::volume);
+    /** Empty if nothing is left to do on that node: Kubernetes detaches a volume that is not in use by itself. */
+    private Optional<VolumeView.Attachment> attachment(NodeView node, CsiVolume volume) {
+        CsiVolume listed = Stream.concat(node.volumesInUse().stream(), node.volumesAttached().stream())
+                .filter(volume::isListedAs).findFirst().orElse(volume);
+        boolean inUse = node.volumesInUse().contains(listed);
+        Optional<String> uid = node.isReady()
+                ? Optional.empty()
+                : reads.json(AttachmentIndex.PATH + "/" + listed.attachmentName(node.name())).map(found -> found.path("metadata"))
+                        .filter(metadata -> !metadata.has("deletionTimestamp")).map(metadata -> metadata.path("uid").asText());
+        return inUse || uid.isPresent()
+                ? Optional.of(new VolumeView.Attachment(node, listed, inUse, uid, reads.heartbeat(node.name()),
+                        users.on(node.name(), listed)))
+                : Optional.empty();
     }
 
     private VolumeView view(String name, Optional<PersistentVolumeClaim> claim, Optional<PersistentVolume> volume) {
         return new VolumeView(name, claim.map(found -> found.getSpec().getAccessModes()).orElse(List.of()), volume,
-                volume.map(found -> found.getSpec().getCsi()).filter(csi -> fencingDrivers.contains(csi.getDriver()))
-                        .isPresent(),
-                Optional.empty());
-    }
-
-    /** As {@code getAttachmentName} in Kubernetes' CSI plugin. */
-    private static String attachmentName(CSIPersistentVolumeSource volume, String node) {
-        try {
-            return "csi-" + HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256")
-                    .digest((volume.getVolumeHandle() + volume.getDriver() + node).getBytes(StandardCharsets.UTF_8)));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java runtime has SHA-256", e);
-        }
+                volume.flatMap(CsiVolume::of).filter(csi -> fencingDrivers.contains(csi.driver())).isPresent(), List.of());
     }
 }

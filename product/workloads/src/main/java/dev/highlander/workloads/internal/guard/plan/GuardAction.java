@@ -3,6 +3,7 @@ package dev.highlander.workloads.internal.guard.plan;
 import dev.highlander.guard.internal.rollout.BlockedRollout;
 import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.workloads.internal.guard.model.LostNodeMarkers;
+import dev.highlander.workloads.internal.guard.model.StaleMountMarkers;
 import dev.highlander.workloads.internal.guard.model.VolumeView;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -32,8 +33,13 @@ public sealed interface GuardAction {
 
     record RemoveMarker(Pod marker) implements GuardAction {}
 
-    /** Deletes a VolumeAttachment. The driver's finalizer stays, so the volume is attached elsewhere only after the driver has cut the node off. */
-    record Detach(String claim, VolumeView.Attachment attachment) implements GuardAction {}
+    /**
+     * Removes a volume from a node's {@code volumesInUse}, or else deletes its VolumeAttachment. Either way Kubernetes attaches it elsewhere only after the
+     * driver has cut the node off.
+     *
+     * @param marker to create first; see {@link StaleMountMarkers}
+     */
+    record MoveVolume(String claim, VolumeView.Attachment attachment, Optional<Pod> marker) implements GuardAction {}
 
     /** Scales an injected object, or the Deployment of its standbys, after the guard was removed. */
     record Scale(HasMetadata object, int replicas) implements GuardAction {}

@@ -6,7 +6,6 @@ import dev.highlander.workloads.internal.guard.model.GuardSnapshot;
 import dev.highlander.workloads.internal.guard.model.LeaseView;
 import dev.highlander.workloads.internal.guard.model.LostNodeMarkers;
 import dev.highlander.workloads.internal.guard.model.ObservedLease;
-import dev.highlander.workloads.internal.guard.model.VolumeView;
 import dev.highlander.workloads.internal.guard.plan.GuardAction.Purpose;
 import dev.highlander.workloads.internal.guard.plan.GuardAction.WriteLease;
 import dev.highlander.workloads.internal.plan.SchedulingGate;
@@ -15,7 +14,6 @@ import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * Decides what the leader does for a guarded workload. Every pod waits at its gate, so only freeing a Lease and detaching a volume bear on safety.
@@ -25,7 +23,7 @@ import java.util.stream.Stream;
  * <li>A pause is written on the Leases, where the agents see it.
  * <li>A lease whose holder has stopped is freed, so that a new pod need not wait it out again. If it has witnesses, that takes a clearance, the outage
  * tolerance, or {@link HolderEvidence}.
- * <li>{@link LostPods} are removed, so that they are replaced, and their volumes are detached if the driver fences.
+ * <li>{@link LostPods} are removed, so that they are replaced, and {@link VolumeMoves} lets their volumes follow.
  * <li>New pods are let through their scheduling gate.
  * <li>The {@link Rollouts} that add or remove an injected guard are finished.
  * </ol>
@@ -65,23 +63,7 @@ public final class GuardPlanner {
     private static GuardPlan pods(GuardSnapshot snapshot, ObservedLease lease) {
         return lease.pods().stream().map(pod -> LostPods.plan(snapshot, lease, pod))
                 .reduce(GuardPlan.NONE, GuardPlan::and)
-                .and(volumes(snapshot, lease));
-    }
-
-    /** The program has stopped, but its node's kernel may still write. So this is only for drivers that fence, and a node that is not ready. */
-    private static GuardPlan volumes(GuardSnapshot snapshot, ObservedLease lease) {
-        String lostNode = lease.view().loss().map(LeaseView.Loss::node).orElse("");
-        if (snapshot.isPaused() || lease.view().state() != LeaseView.State.FREE
-                || snapshot.nodes().named(lostNode).filter(node -> !node.isReady()).isEmpty()) {
-            return GuardPlan.NONE;
-        }
-        return GuardPlan.of(lease.pods().stream()
-                .filter(pod -> VolumeView.mayBeAwaitedBy(pod) && !lostNode.equals(pod.getSpec().getNodeName()))
-                .flatMap(pod -> VolumeView.claimsOf(pod).stream()).distinct()
-                .flatMap(claim -> Stream.ofNullable(snapshot.volumes().get(claim))).filter(VolumeView::fencing)
-                .flatMap(volume -> volume.attachment().filter(found -> found.node().equals(lostNode) && !found.inUse())
-                        .map(found -> new GuardAction.Detach(volume.claim(), found)).stream())
-                .toList());
+                .and(VolumeMoves.plan(snapshot, lease));
     }
 
     private static GuardPlan gates(GuardSnapshot snapshot) {

@@ -2,7 +2,6 @@ package dev.highlander.workloads.internal.guard.plan;
 
 import dev.highlander.workloads.guard.internal.UnguardedWriters;
 import dev.highlander.workloads.internal.guard.model.GuardSnapshot;
-import dev.highlander.workloads.internal.guard.model.LeaseView;
 import dev.highlander.workloads.internal.guard.model.NodeFit;
 import dev.highlander.workloads.internal.guard.model.NodeView;
 import dev.highlander.workloads.internal.guard.model.Nodes;
@@ -32,16 +31,14 @@ final class Successor {
         List<VolumeView> volumes = new ArrayList<>();
         for (String claim : VolumeView.claimsOf(holder)) {
             VolumeView volume = snapshot.volumes().get(claim);
-            // A volume is detached only after an expiry, and a holder that reaches the API server releases its lease instead.
-            if (volume == null || !(volume.needsNoDetach()
-                    || (volume.fencing() && lease.view().state() == LeaseView.State.VOUCHED))) {
+            if (volume == null || !(volume.needsNoDetach() || volume.fencing())) {
                 return Optional.of("the volume of claim " + claim + " cannot be moved to another node");
             }
             volumes.add(volume);
         }
         boolean fits = !snapshot.target().pinned().getAsBoolean() && nodes.byName().values().stream()
-                .anyMatch(node -> NodeFit.accepts(node, holder) && NodeFit.hasRoom(node, holder)
+                .anyMatch(node -> NodeFit.accepts(node, holder) && NodeFit.hasRoom(node, holder) && NodeFit.suitsNeighbours(node, holder)
                         && volumes.stream().allMatch(volume -> NodeFit.reaches(node, volume)));
-        return fits ? Optional.empty() : Optional.of("no ready node can take it");
+        return fits ? lease.admissionFailure().map(error -> "no pod can be created: " + error) : Optional.of("no ready node can take it");
     }
 }

@@ -8,37 +8,17 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class PlacementTest {
+    /** A short toleration would evict a holder that renews, whether a successor can run or not. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            2 | ''                                                | volumes: [{name: data, emptyDir: {}}]
-            0 | ''                                                | volumes: [{name: data, persistentVolumeClaim: {claimName: data}}]
-            0 | volumeClaimTemplates: [{metadata: {name: data}}], | volumes: []
-            0 | ''                                                | nodeName: a
-            0 | ''                                                | nodeSelector: {kubernetes.io/hostname: a}
-            2 | ''                                                | nodeSelector: {disk: fast}
+            0 | volumes: [{name: data, emptyDir: {}}]
+            0 | volumes: [{name: data, persistentVolumeClaim: {claimName: data}}]
+            0 | nodeSelector: {kubernetes.io/hostname: a}
+            1 | tolerations: [{key: node.kubernetes.io/unreachable, operator: Exists, tolerationSeconds: 15}]
             """)
-    void onlyAPodThatCanRunElsewhereIsEvictedEarly(int expected, String spec, String pod) {
-        assertThat(tolerations(spec, pod)).isEqualTo(expected);
-    }
-
-    @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
-            0 | {matchExpressions: [{key: kubernetes.io/hostname, operator: In, values: [a]}]}
-            0 | {matchFields: [{key: metadata.name, operator: In, values: [a]}]}
-            2 | {matchExpressions: [{key: kubernetes.io/hostname, operator: In, values: [a, b]}]}
-            2 | {matchExpressions: [{key: kubernetes.io/hostname, operator: NotIn, values: [a]}]}
-            2 | {matchFields: [{key: metadata.name, operator: In, values: [a]}]}, {matchFields: [{key: metadata.name, operator: In, values: [b]}]}
-            """)
-    void nodeAffinityPinsAPodOnlyIfItAllowsOneNode(int expected, String terms) {
-        assertThat(tolerations("",
-                "affinity: {nodeAffinity: {requiredDuringSchedulingIgnoredDuringExecution: {nodeSelectorTerms: ["
-                        + terms
-                        + "]}}}"))
+    void aPodHasOnlyItsOwnTolerations(int expected, String pod) {
+        String plain = workload("StatefulSet", "db", "", "").replace("containers:", pod + ", containers:");
+        assertThat(object(new Manifests().inject(plain), "StatefulSet").at("/spec/template/spec/tolerations").size())
                 .isEqualTo(expected);
-    }
-
-    private static int tolerations(String spec, String pod) {
-        String plain = workload("StatefulSet", "db", spec, "").replace("containers:", pod + ", containers:");
-        return object(new Manifests().inject(plain), "StatefulSet").at("/spec/template/spec/tolerations").size();
     }
 }

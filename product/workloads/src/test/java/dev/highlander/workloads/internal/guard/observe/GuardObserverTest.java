@@ -174,6 +174,11 @@ class GuardObserverTest implements ClusterReads, LeaseObject {
     }
 
     @Override
+    public Optional<String> admissionFailure(Pod pod) {
+        return Optional.empty();
+    }
+
+    @Override
     public Optional<JsonNode> json(String path) {
         return Optional.empty();
     }

@@ -53,6 +53,7 @@ class GuardPlannerTest {
     private LeaseView view = view(State.HELD, HELD);
     private Optional<Pause> pause = Optional.empty();
     private Duration outOfServiceFor = Duration.ZERO;
+    private Optional<String> admissionFailure = Optional.empty();
     private boolean listed = true;
     private boolean recovering;
     private boolean pinned;
@@ -123,7 +124,7 @@ class GuardPlannerTest {
     void aHolderThatIsBoundToItsNodeRunsOn(String fields) {
         stranded(fields + MAIN);
         volumes.put("data",
-                new VolumeView("data", List.of("ReadWriteOnce"), Optional.empty(), false, Optional.empty()));
+                new VolumeView("data", List.of("ReadWriteOnce"), Optional.empty(), false, List.of()));
         assertThat(plan()).isEqualTo("NoSuccessor");
     }
 
@@ -143,11 +144,38 @@ class GuardPlannerTest {
 
     @ParameterizedTest
     @CsvSource({"ReadWriteMany, false, HELD, HAND_OVER", "ReadWriteOnce, true, VOUCHED, HAND_OVER",
-        "ReadWriteOnce, true, HELD, NoSuccessor", "ReadWriteOnce, false, VOUCHED, NoSuccessor"})
+        "ReadWriteOnce, true, HELD, HAND_OVER", "ReadWriteOnce, false, VOUCHED, NoSuccessor"})
     void aHolderWithAVolumeMovesOnlyIfTheVolumeWillFollow(String mode, boolean fencing, State state, String expected) {
         stranded(CLAIM + MAIN);
         view = view(state, HELD);
-        volumes.put("data", new VolumeView("data", List.of(mode), Optional.empty(), fencing, Optional.empty()));
+        volumes.put("data", new VolumeView("data", List.of(mode), Optional.empty(), fencing, List.of()));
+        assertThat(plan()).isEqualTo(expected);
+    }
+
+    @Test
+    void aHolderHandsOverOnlyToAStandbyWhileNoPodCanBeCreated() {
+        stranded(MAIN);
+        admissionFailure = Optional.of("failed calling webhook");
+        assertThat(plan()).isEqualTo("NoSuccessor");
+        pods.add(GuardedPods.running(pod("standby", "node-2", MAIN)));
+        assertThat(plan()).isEqualTo("HAND_OVER");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"podAffinity, cache, HAND_OVER", "podAffinity, queue, NoSuccessor", "podAntiAffinity, cache, NoSuccessor",
+        "podAntiAffinity, queue, HAND_OVER"})
+    void aHolderRunsOnIfItsAffinityToOtherPodsRulesTheOtherNodeOut(String kind, String app, String expected) {
+        stranded("affinity: {" + kind + ": {requiredDuringSchedulingIgnoredDuringExecution: [{topologyKey: kubernetes.io/hostname,"
+                + " labelSelector: {matchLabels: {app: " + app + "}}}]}}, " + MAIN);
+        neighbour("metadata: {namespace: default, labels: {app: cache}}\nspec: {containers: [{name: main}]}");
+        assertThat(plan()).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"80, NoSuccessor", "81, HAND_OVER"})
+    void aHolderRunsOnIfItsHostPortIsTaken(int port, String expected) {
+        stranded("containers: [{name: main, image: app, command: [serve], ports: [{containerPort: 80, hostPort: 80}]}]");
+        neighbour("metadata: {namespace: other}\nspec: {containers: [{name: main, ports: [{hostPort: " + port + "}]}]}");
         assertThat(plan()).isEqualTo(expected);
     }
 
@@ -262,19 +290,9 @@ class GuardPlannerTest {
         assertThat(plan()).isEmpty();
     }
 
-    @ParameterizedTest
-    @CsvSource({"Unknown, true, false, detach data", "True, true, false, ''", "Unknown, false, false, ''",
-        "Unknown, true, true, ''"})
-    void aVolumeIsDetachedOnlyFromAnUnreadyNodeByADriverThatFences(String ready, boolean fencing, boolean inUse,
-            String expected) {
-        pods.add(pod("new", "node-2", CLAIM + MAIN));
-        node("node-1", ready, "");
-        view = view(State.FREE, FREED);
-        volumes.put("data", new VolumeView("data", List.of("ReadWriteOnce"), Optional.empty(), fencing,
-                Optional.of(new VolumeView.Attachment("node-1", "path", "uid", inUse))));
-        assertThat(plan()).isEqualTo(expected);
-        view = view(State.HELD, heldBy(FREED, "other", "node-1"));
-        assertThat(plan()).isEmpty();
+    private void neighbour(String yaml) {
+        nodes.computeIfPresent("node-2", (name, node) -> new NodeView(name, node.node(), Duration.ZERO,
+                Optional.of(List.of(YAML.unmarshal(yaml, Pod.class)))));
     }
 
     private void threePods() {
@@ -309,7 +327,7 @@ class GuardPlannerTest {
                 pause, () -> pinned);
         Map.Entry<String, List<Pod>> lease = target.podsByLease().firstEntry();
         GuardPlan plan = GuardPlanner.plan(new GuardSnapshot(target,
-                List.of(new ObservedLease(lease.getKey(), lease.getValue(), view, false, outOfServiceFor,
+                List.of(new ObservedLease(lease.getKey(), lease.getValue(), view, false, outOfServiceFor, admissionFailure,
                         Duration.ofSeconds(1))),
                 new Nodes(nodes, Optional.of(Nodes.Census.of(nodes.values(), recovering)).filter(_ -> listed)), volumes,
                 RolloutView.NONE, List.of(), Optional.empty(), Optional.empty(), NOW));
@@ -317,7 +335,6 @@ class GuardPlannerTest {
             case GuardAction.WriteLease write -> write.purpose().name();
             case GuardAction.FreeLease free when free.record().isFree() -> "free";
             case GuardAction.RemovePod remove -> "remove " + remove.pod().getMetadata().getName();
-            case GuardAction.Detach detach -> "detach " + detach.claim();
             default -> action.toString();
         }), plan.blocked().map(Fault::reason).stream()).collect(Collectors.joining(", "));
     }

@@ -1,0 +1,78 @@
+package dev.highlander.workloads.internal.guard;
+
+import dev.highlander.ownership.time.TimeSource;
+import dev.highlander.reconcile.Controller;
+import dev.highlander.reconcile.Outcome;
+import dev.highlander.reconcile.informer.Informer;
+import dev.highlander.reconcile.informer.Informers;
+import dev.highlander.workloads.WorkloadSettings;
+import dev.highlander.workloads.internal.apply.ApiReader;
+import dev.highlander.workloads.internal.apply.ApiWriter;
+import dev.highlander.workloads.internal.cache.ObjectName;
+import dev.highlander.workloads.internal.guard.model.StaleMountMarkers;
+import dev.highlander.workloads.internal.guard.observe.ClusterReads;
+import dev.highlander.workloads.report.PodFacts;
+import io.fabric8.kubernetes.api.model.Pod;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Removes the {@link StaleMountMarkers} of nodes that are back and have unmounted. A marker outlives the failover, and may outlive its workload. One for each term. */
+public final class StaleMountController implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(StaleMountController.class);
+    private static final Duration POLL = Duration.ofSeconds(2);
+
+    private final ApiReader reader;
+    private final ApiWriter writer;
+    private final WorkloadSettings settings;
+    private final InstantSource clock;
+    private final Informers informers = new Informers();
+    private final Controller<ObjectName> queue;
+
+    /** Does nothing before {@link #start}. */
+    public StaleMountController(ApiReader reader, ApiWriter writer, WorkloadSettings settings, InstantSource clock, TimeSource time) {
+        this.reader = reader;
+        this.writer = writer;
+        this.settings = settings;
+        this.clock = clock;
+        this.queue = Controller.named("stale-mounts").<ObjectName>reconciler(this::reconcile).time(time).build();
+    }
+
+    /** Without fencing drivers no volume is moved, and nothing is watched. */
+    public void start() {
+        if (!settings.guard().fencingDrivers().isEmpty()) {
+            Informer<Pod> _ = informers.watch(reader.client(), Pod.class).withLabel(StaleMountMarkers.LABEL, settings.identity().tenant())
+                    .feedAll(marker -> List.of(ObjectName.of(marker)), queue::enqueue).start();
+            queue.start();
+        }
+    }
+
+    @Override
+    public void close() {
+        informers.close();
+        queue.close();
+    }
+
+    private Outcome reconcile(ObjectName name) {
+        Pod marker = reader.get(Pod.class, name.namespace(), name.name()).orElse(null);
+        if (marker == null) {
+            return Outcome.done();
+        }
+        // One that its kubelet has rejected binds the scheduler no longer.
+        if (!new PodFacts(marker).ended()) {
+            if (StaleMountMarkers.seenAt(marker).isEmpty()) {
+                return Outcome.done();
+            }
+            ClusterReads reads = ClusterReads.of(reader);
+            String node = marker.getSpec().getNodeName();
+            if (!StaleMountMarkers.isSpent(marker, reads.heartbeat(node), reads.nodeView(node), clock.instant())) {
+                return Outcome.again(POLL);
+            }
+        }
+        writer.forceDeleteGuarded(marker);
+        log.info("removed the marker of a stale mount marker=\"{}\" node={}", name, marker.getSpec().getNodeName());
+        return Outcome.done();
+    }
+}

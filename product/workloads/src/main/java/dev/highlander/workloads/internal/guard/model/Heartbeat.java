@@ -1,0 +1,18 @@
+package dev.highlander.workloads.internal.guard.model;
+
+import java.time.Duration;
+import java.time.Instant;
+
+/**
+ * The Lease of a kubelet. It shows a lost node most of a minute before the node's condition does.
+ *
+ * @param renewed by the node's clock; safety never depends on it
+ */
+public record Heartbeat(Instant renewed, Duration leaseDuration) {
+    private static final Duration MARGIN = Duration.ofSeconds(2);
+
+    /** A kubelet renews four times per lease: every 10 s by default. */
+    public boolean isOverdue(Instant now) {
+        return now.isAfter(renewed.plus(leaseDuration.dividedBy(4)).plus(MARGIN));
+    }
+}
