@@ -63,7 +63,7 @@ metadata:
 rules:
   - apiGroups: [""]
     resources: ["nodes/status"]
-    verbs: ["patch"]
+    verbs: ["get", "patch"]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
