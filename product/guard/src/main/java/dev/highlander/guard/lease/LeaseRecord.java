@@ -84,7 +84,9 @@ public record LeaseRecord(String version, Map<Field, String> fields, String uid)
         /** Not empty while the workload is paused. The leader writes and removes {@code tenant} and {@code workload}, and leaves other values alone. */
         PAUSED,
         /** An epoch and the one before it, separated by a comma; see {@link LeaseRecord#previousEpoch}. */
-        PREVIOUS_EPOCH;
+        PREVIOUS_EPOCH,
+        /** A claim, a count and that many witnesses, of which a majority decides. Agents that know only {@link #WITNESSES} wait for the outage tolerance. */
+        WITNESS_QUORUM;
 
         private final String specName;
 
@@ -333,6 +335,6 @@ public record LeaseRecord(String version, Map<Field, String> fields, String uid)
                 .with(Field.EPOCH, Long.toString(epoch()))
                 .with(Field.RELEASED, Long.toString(epoch())).with(Field.HOLDER, "").with(Field.CLAIM, "")
                 .with(Field.POD_UID, "").with(Field.NODE, "").with(Field.WITNESS_TERMS, "").with(Field.WITNESSES, "")
-                .with(Field.SETTLED, "");
+                .with(Field.WITNESS_QUORUM, "").with(Field.SETTLED, "");
     }
 }

@@ -49,7 +49,7 @@ final class Checker {
         FIRST_START,
         /** It has crashed, or its node has lost power. The twin may be elsewhere, or come back sooner. */
         FAULT,
-        /** Within the last lease, the holder has reached neither the API server nor all its witnesses. */
+        /** Within the last lease, the holder has reached neither the API server nor a majority of its witnesses. */
         ISOLATED,
         /** It has run on its witnesses for the whole outage tolerance. */
         TOLERANCE_USED_UP,
@@ -175,9 +175,8 @@ final class Checker {
 
     private boolean reachesWitnesses(GuardedPodModel pod) {
         List<Witness> witnesses = cluster.witnesses();
-        return !witnesses.isEmpty()
-                && witnesses.stream().allMatch(witness -> cluster.reach(pod.node().partitions, witness)
-                        .filter(process -> process.self().id().equals(witness.id())).isPresent());
+        return 2 * witnesses.stream().filter(witness -> cluster.reach(pod.node().partitions, witness)
+                .filter(process -> process.self().id().equals(witness.id())).isPresent()).count() > witnesses.size();
     }
 
     private boolean hasReasonToMove(GuardedPodModel holder) {

@@ -23,12 +23,14 @@ enum Delay {
     WEBHOOK_DOWN(Delay.UNTIL_THE_FAULT_ENDS),
     /** The kubelet waits before it restarts the agent or the program. */
     BACK_OFF(300),
-    /** The holder and all its witnesses are out of reach, and the leader has no evidence that it is gone. */
+    /** The holder and a majority of its witnesses are out of reach, and the leader has no evidence that it is gone. */
     OUTAGE_TOLERANCE(900 + 30),
     /** The pod is pinned to a node that is away, its volume is attached to one, or most nodes are away. */
     NO_NODE(Delay.UNTIL_THE_FAULT_ENDS),
     /** A controller is installed and none leads, so no pod is removed or let through its scheduling gate. */
     NO_LEADER(Delay.UNTIL_THE_FAULT_ENDS),
+    /** A pod is on a node that is away, and no controller is installed, so it is replaced when Kubernetes evicts it. */
+    NOT_EVICTED_YET(55 + 300 + 20),
     /** A pod is on a node that is away: Kubernetes needs 55 s to notice, and the leader may wait two minutes more. */
     NODE_NOT_GIVEN_UP(55 + 120 + 20),
     /** A lease is waited out, and the next pod starts. */
@@ -63,6 +65,7 @@ enum Delay {
             case OUTAGE_TOLERANCE -> awaitsTolerance(cluster);
             case NO_NODE -> hasNoNode(cluster);
             case NO_LEADER -> cluster.shape.controller() && cluster.controlPlane.leader().isEmpty();
+            case NOT_EVICTED_YET -> !cluster.shape.controller() && NODE_NOT_GIVEN_UP.applies(cluster);
             case NODE_NOT_GIVEN_UP -> cluster.guarded().noneMatch(GuardedPodModel::standsBy)
                     && cluster.guarded()
                             .anyMatch(pod -> !pod.deleted && pod.bound.filter(node -> !node.connected).isPresent());
@@ -74,7 +77,7 @@ enum Delay {
         List<Witness> witnesses = cluster.witnesses();
         Machine node = cluster.node(cluster.lease().get(Field.NODE)).orElse(null);
         if (node == null || witnesses.isEmpty()
-                || witnesses.stream().anyMatch(witness -> cluster.reach(Set.of(), witness).isPresent())) {
+                || 2 * witnesses.stream().filter(witness -> cluster.reach(Set.of(), witness).isPresent()).count() >= witnesses.size()) {
             return false;
         }
         boolean rebooted = node.connected && Evidence.hasRebooted(cluster.lease(), node.name, node.bootId);

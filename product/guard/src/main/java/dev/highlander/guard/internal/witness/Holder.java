@@ -10,15 +10,18 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A holder's side of the protocol. Not thread-safe.
  *
  * <ul>
  * <li>Rule 1: each renewal lists the witnesses, and makes the Lease last for the outage tolerance if there are any.
- * <li>Rule 2: if all of them vouch for the last version known to be written, the lease lasts from before they were asked, but not beyond the tolerance.
- * <li>Rule 7: until a changed list is known to be written, the old and the new witnesses are needed. If either list is empty, none can help.
+ * <li>Rule 2: if a majority of them vouches for the last version known to be written, the lease lasts from before they were asked, but not beyond the tolerance.
+ * <li>Rule 7: until a changed list is known to be written, a majority of the old list and one of the new are needed. If either list is empty, none can help.
  * </ul>
  */
 public final class Holder {
@@ -51,19 +54,29 @@ public final class Holder {
      * All that an agent needs to go on after a restart.
      *
      * @param renewedAt before the last write that is known to have happened, by the machine's monotonic clock
+     * @param lists that write's witnesses, and those of every write that may have landed since; none if one of them is empty
      */
-    private record State(String claim, String key, long epoch, long version, long renewedAt, List<Witness> needed) {
+    private record State(String claim, String key, long epoch, long version, long renewedAt, List<List<Witness>> lists) {
         static Optional<State> parse(String text) {
             String[] lines = text.split("\n", -1);
-            return lines.length == 6
+            // The sixth line has witnesses that are all needed, as version 0.3.0 wrote them.
+            return lines.length >= 6
                     ? Optional.of(new State(lines[0], lines[1], Long.parseLong(lines[2]), Long.parseLong(lines[3]),
-                            Long.parseLong(lines[4]), Witness.parse(lines[5])))
+                            Long.parseLong(lines[4]), Stream.concat(Witness.parse(lines[5]).stream().map(List::of), Stream.of(lines).skip(6).map(Witness::parse)).toList()))
                     : Optional.empty();
         }
 
         String format() {
             return claim + "\n" + key + "\n" + epoch + "\n" + version + "\n" + renewedAt + "\n"
-                    + Witness.format(needed);
+                    + lists.stream().map(list -> "\n" + Witness.format(list)).collect(Collectors.joining());
+        }
+
+        List<Witness> members() {
+            return lists.stream().flatMap(List::stream).distinct().toList();
+        }
+
+        boolean isVouchedBy(Set<Witness> vouching) {
+            return lists.stream().allMatch(list -> Quorum.toVouch(list).isReachedBy(vouching));
         }
     }
 
@@ -93,10 +106,10 @@ public final class Holder {
             save(Optional.of(new State(next.get(Field.CLAIM), keys.get(), 0, 0, 0, List.of())));
         }
         State before = state.orElseThrow();
-        List<Witness> listed = unconfirmed.or(() -> chosen).orElse(before.needed);
+        List<Witness> listed = unconfirmed.or(() -> chosen).orElseGet(() -> before.lists.isEmpty() ? List.of() : before.lists.getLast());
         unconfirmed = Optional.of(listed);
         save(Optional.of(new State(before.claim, before.key, before.epoch, before.version, before.renewedAt,
-                before.needed.isEmpty() || listed.isEmpty() ? List.of() : Witness.union(before.needed, listed))));
+                before.lists.isEmpty() || listed.isEmpty() ? List.of() : Stream.concat(before.lists.stream(), Stream.of(listed)).distinct().toList())));
         return new WitnessedLease(next).with(new Terms(before.claim, settings.lease(), before.key), listed,
                 listed.isEmpty() ? settings.lease() : settings.tolerance());
     }
@@ -112,13 +125,13 @@ public final class Holder {
             WitnessedLease lease = new WitnessedLease(written);
             // A holder that is asked to hand over does so even if the API server goes away.
             save(Optional.of(new State(claim, before.get().key, epoch, lease.version(), sentAt,
-                    written.get(Field.SWITCHOVER).isEmpty() ? lease.witnesses() : List.of())));
+                    written.get(Field.SWITCHOVER).isEmpty() && !lease.witnesses().isEmpty() ? List.of(lease.witnesses()) : List.of())));
         }
     }
 
     /** The witnesses that {@link #extend} would ask. */
     List<Witness> needed(String gate) {
-        return of(gate).map(State::needed).orElse(List.of());
+        return of(gate).map(State::members).orElse(List.of());
     }
 
     /**
@@ -127,21 +140,21 @@ public final class Holder {
      * @throws IOException with the reason if it is not extended
      */
     Extension extend(String gate) throws IOException {
-        State held = of(gate).filter(known -> !known.needed.isEmpty())
+        State held = of(gate).filter(known -> !known.lists.isEmpty())
                 .orElseThrow(() -> new IOException("the lease has no witnesses"));
         long askedAt = time.nanos();
         Duration left = usable(settings.tolerance()).minus(time.since(held.renewedAt));
         if (!left.isPositive()) {
             throw new IOException("the outage tolerance of " + settings.tolerance().toSeconds() + " s is used up");
         }
-        Map<Witness, Boolean> responses = network.ask(held.needed,
-                new Network.Question(Request.Kind.VOUCH, settings.qualifiedName(), held.key, held.version, askedAt),
+        Map<Witness, Boolean> responses = network.ask(held.members(),
+                new Network.Question(Request.Kind.VOUCH, settings.qualifiedName(), held.key, held.version, askedAt, held::isVouchedBy),
                 settings.lease().dividedBy(10));
-        for (Witness witness : held.needed) {
-            if (!responses.getOrDefault(witness, false)) {
-                throw new IOException("the witness " + witness.name()
-                        + (responses.containsKey(witness) ? " refuses" : " does not respond"));
-            }
+        Set<Witness> vouching = Network.agreeing(responses);
+        if (!held.isVouchedBy(vouching)) {
+            throw new IOException(held.members().stream().filter(witness -> !vouching.contains(witness))
+                    .map(witness -> "the witness " + witness.name() + (responses.containsKey(witness) ? " refuses" : " does not respond"))
+                    .collect(Collectors.joining(", and ")));
         }
         Duration span = Collections.min(List.of(left, settings.lease()));
         claim = held.claim;

@@ -16,7 +16,6 @@ import java.util.Optional;
  * not depend on the choice. Call {@link #probe} from one thread; the rest is thread-safe.
  */
 final class Selection {
-    private static final int MOST = 3;
     /** A listed witness is kept through one lost round of pings. */
     private static final int ROUNDS_TO_DROP = 2;
     /** Ten leases. A witness that lives offers itself again. */
@@ -66,7 +65,7 @@ final class Selection {
                 .filter(witness -> !usable.isEmpty() && missedRounds.getOrDefault(witness, 0) >= ROUNDS_TO_FORGET)
                 .toList();
         gone.forEach(missedRounds::remove);
-        choice = new Choice(terms.claim(), spread(usable), gone);
+        choice = new Choice(terms.claim(), choose(usable, held.offers()), gone);
         return choice.witnesses;
     }
 
@@ -84,10 +83,35 @@ final class Selection {
                         new WitnessedLease(record).offers().stream().filter(offer -> !gone.contains(offer)).toList()));
     }
 
+    /**
+     * Three, unless two serve better. A taker of an earlier version cannot read a list of three. And if two of three share a zone that the third is not in, the
+     * holder may be in it too, and its loss would leave too few for a clearance.
+     */
+    static List<Witness> choose(List<Witness> usable, List<Witness> offers) {
+        List<Witness> chosen = spread(usable);
+        if (chosen.size() < Quorum.MAJORITY_OF) {
+            return chosen;
+        }
+        List<Witness> located = spread(usable.stream().filter(witness -> !witness.zone().isEmpty()).toList());
+        if (offers.stream().allMatch(Witness::knowsMajorities)) {
+            if (zones(located) == Quorum.MAJORITY_OF) {
+                return located;
+            }
+            if (zones(chosen) == 1) {
+                return chosen;
+            }
+        }
+        return zones(located) > 1 ? located.subList(0, 2) : chosen.subList(0, 2);
+    }
+
+    private static long zones(List<Witness> witnesses) {
+        return witnesses.stream().map(Witness::zone).distinct().count();
+    }
+
     /** Earlier ones are preferred, so the list is stable. */
     static List<Witness> spread(List<Witness> usable) {
         List<Witness> chosen = new ArrayList<>();
-        for (int i = 0; i < MOST; i++) {
+        for (int i = 0; i < Quorum.MAJORITY_OF; i++) {
             usable.stream().filter(next -> chosen.stream().noneMatch(one -> one.node().equals(next.node())))
                     .min(Comparator.comparing(next -> chosen.stream().anyMatch(one -> one.zone().equals(next.zone()))))
                     .ifPresent(chosen::add);

@@ -6,17 +6,21 @@ import dev.highlander.ownership.time.TimeSource;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * A taker's side of the protocol: what it must wait for after a Lease has been unchanged for one lease. Only {@link #obstacle} and
  * {@link #holderGone} are thread-safe.
  *
  * <ul>
- * <li>Rule 4: it needs the clearance of one witness that the Lease lists. With none, it waits for the outage tolerance.
+ * <li>Rule 4: it needs the clearance of one witness that the Lease lists, or of two if three decide by majority. Without that, it waits for the outage tolerance.
  * <li>Rule 5: a clearance counts only for that version.
  * <li>A deleted or restored Lease has lost its list. The wait is the outage tolerance, unless the holder has said that it asks no witness any more.
  * <li>{@link Evidence} that the holder is gone ends the wait, unless a witness responds and gives no clearance.
@@ -48,7 +52,7 @@ public final class Takeover {
         NONE,
         /** A witness responds, and gives no clearance. */
         VOUCHED,
-        /** No witness responds. */
+        /** Too few witnesses respond. */
         NO_RESPONSE,
         /** It was deleted or restored. */
         LIST_LOST;
@@ -60,7 +64,7 @@ public final class Takeover {
             return switch (this) {
                 case NONE -> "";
                 case VOUCHED -> "the holder does not renew its lease, and its witnesses give no clearance";
-                case NO_RESPONSE -> "neither the holder nor any of its witnesses responds" + remedy;
+                case NO_RESPONSE -> "neither the holder nor " + (lease.toClear().needed() > 1 ? "a majority" : "any") + " of its witnesses responds" + remedy;
                 case LIST_LOST -> "the Lease was deleted or restored" + remedy;
             };
         }
@@ -74,6 +78,8 @@ public final class Takeover {
         final List<String> version;
         final long since = time.nanos();
         long askAt = since;
+        /** A witness never vouches for a version that it has cleared, so clearances of several rounds add up. */
+        final Set<String> clearedBy = new HashSet<>();
         boolean cleared;
         Optional<Duration> marked = Optional.empty();
 
@@ -211,16 +217,20 @@ public final class Takeover {
 
     private boolean ask(WitnessedLease seen, Wait current) throws IOException {
         Terms terms = seen.terms().orElseThrow();
-        List<Witness> witnesses = seen.witnesses().stream().map(listed -> seen.offers().stream()
-                .filter(offer -> offer.place().equals(listed.place())).findFirst().map(listed::at).orElse(listed))
+        Quorum quorum = seen.toClear();
+        Predicate<Set<Witness>> enough = agreeing -> Stream.concat(current.clearedBy.stream(), agreeing.stream().map(Witness::place))
+                .distinct().count() >= quorum.needed();
+        List<Witness> witnesses = quorum.members().stream().filter(listed -> !current.clearedBy.contains(listed.place()))
+                .map(listed -> seen.offers().stream().filter(offer -> offer.place().equals(listed.place())).findFirst().map(listed::at).orElse(listed))
                 .toList();
         Map<Witness, Boolean> responses = network.ask(witnesses,
-                new Network.Question(Request.Kind.CLEAR, lease, terms.key(), seen.version(), time.nanos()),
+                new Network.Question(Request.Kind.CLEAR, lease, terms.key(), seen.version(), time.nanos(), enough),
                 terms.lease().dividedBy(15));
-        current.cleared = responses.containsValue(true);
+        Network.agreeing(responses).forEach(witness -> current.clearedBy.add(witness.place()));
+        current.cleared = enough.test(Set.of());
         // Waiting for silent witnesses takes a worker of the leader, so they are asked less often.
         current.askAt = time.nanos() + (responses.size() < witnesses.size() ? terms.lease().toNanos() / 5 : 0);
-        obstacle = responses.isEmpty() ? Obstacle.NO_RESPONSE : Obstacle.VOUCHED;
+        obstacle = responses.containsValue(false) ? Obstacle.VOUCHED : Obstacle.NO_RESPONSE;
         return current.cleared;
     }
 

@@ -34,7 +34,7 @@ public final class UdpNetwork implements Network {
                             request) -> Datagrams.readResponse(datagram, request, question.key())
                                     .ifPresent(granted -> responses.put(witness, granted))));
                     open.keySet().removeAll(responses.keySet());
-                    if (question.kind() == Request.Kind.CLEAR && responses.containsValue(true)) {
+                    if (question.enough().test(Network.agreeing(responses))) {
                         return responses;
                     }
                 }

@@ -19,6 +19,8 @@ import java.util.stream.Stream;
 public record Witness(String name, String place, String id, String host, int port, String node, String zone) {
     private static final int PARTS = 7;
     private static final String AGENT = "agent-";
+    /** In the id, because earlier versions drop further parts of an offer when they add their own. */
+    private static final String KNOWS_MAJORITIES = "-m";
     private static final Pattern SEPARATOR = Pattern.compile("[\\s,]");
     private static final Pattern PORT = Pattern.compile("[0-9]{1,5}");
 
@@ -30,7 +32,17 @@ public record Witness(String name, String place, String id, String host, int por
 
     /** The id for a pod's agent, whose name and place are its pod's name and uid. */
     public static String agentId(String random) {
-        return AGENT + random;
+        return AGENT + controllerId(random);
+    }
+
+    /** The id for a controller. */
+    public static String controllerId(String random) {
+        return random + KNOWS_MAJORITIES;
+    }
+
+    /** Whether its process, as a taker, can read a list of three. */
+    boolean knowsMajorities() {
+        return id.endsWith(KNOWS_MAJORITIES);
     }
 
     /** Whether it is known to be a pod in the Lease's namespace. */

@@ -27,7 +27,17 @@ public record WitnessedLease(LeaseRecord record) {
 
     /** Those that may vouch for its holder. */
     public List<Witness> witnesses() {
-        return wantsWitnesses() ? Witness.parse(record.get(Field.WITNESSES)) : List.of();
+        return toClear().members();
+    }
+
+    /** The clearances that a taker needs. A holder needs all witnesses of a plain list, which in version 0.3.0 can have three. */
+    Quorum toClear() {
+        if (!wantsWitnesses()) {
+            return new Quorum(List.of(), 1);
+        }
+        String plain = record.get(Field.WITNESSES);
+        return Quorum.parse(record.get(Field.WITNESS_QUORUM), record.get(Field.CLAIM)).map(Quorum::toClear)
+                .orElseGet(() -> new Quorum(Witness.parse(plain), 1));
     }
 
     /** Those that are willing to, oldest first. */
@@ -78,9 +88,14 @@ public record WitnessedLease(LeaseRecord record) {
                 && record.get(Field.SETTLED).equals(record.get(Field.RENEWED));
     }
 
-    /** The record with these terms and witnesses. Agents that know no witnesses read it as lasting {@code longest}. */
+    /**
+     * The record with these terms and witnesses. Agents that know no witnesses read it as lasting {@code longest}, as do those that would be content with one
+     * clearance of three.
+     */
     LeaseRecord with(Terms terms, List<Witness> witnesses, Duration longest) {
-        return record.lasting(longest).with(Field.WITNESS_TERMS, terms.format()).with(Field.WITNESSES,
-                Witness.format(witnesses));
+        boolean majority = witnesses.size() == Quorum.MAJORITY_OF;
+        return record.lasting(longest).with(Field.WITNESS_TERMS, terms.format())
+                .with(Field.WITNESSES, majority ? "" : Witness.format(witnesses))
+                .with(Field.WITNESS_QUORUM, majority ? Quorum.format(terms.claim(), witnesses) : "");
     }
 }

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,6 +25,8 @@ abstract class Host implements Network {
     boolean noApi;
     /** Hosts reach each other if this is the same. */
     String side = "";
+    /** It cannot reach these, whatever their side. */
+    final Set<Host> unreachable = new HashSet<>();
     boolean frozen;
     /** Requests are delayed and lost at random. */
     boolean slow;
@@ -32,9 +35,12 @@ abstract class Host implements Network {
     Optional<Promises> promises = Optional.empty();
     /** The list in the last write that this host knows to have happened. */
     List<Witness> confirmed = List.of();
+    /** The list in the last write that it has sent. */
+    List<Witness> proposed = List.of();
     final Set<Request.Kind> asked = EnumSet.noneOf(Request.Kind.class);
     private boolean busy;
     private boolean wasCleared;
+    private final Set<Witness> everCleared = new HashSet<>();
     private long backdated;
     private Optional<LeaseRecord> watched = Optional.empty();
 
@@ -69,7 +75,7 @@ abstract class Host implements Network {
     String newId() {
         return world.mistake == Mistake.CONTROLLER_COUNTS_AS_NEIGHBOR
                 ? Witness.agentId(world.unique())
-                : world.unique();
+                : Witness.controllerId(world.unique());
     }
 
     final void restart() {
@@ -109,6 +115,7 @@ abstract class Host implements Network {
     void heal() {
         noApi = false;
         side = "";
+        unreachable.clear();
         frozen = false;
         slow = false;
     }
@@ -140,6 +147,9 @@ abstract class Host implements Network {
         delay();
         witnesses.stream().filter(witness -> isTakenForGranted(witness, question.kind(), responses)).toList()
                 .forEach(witness -> responses.put(witness, true));
+        if (question.kind() == Request.Kind.CLEAR) {
+            everCleared.addAll(Network.agreeing(responses));
+        }
         wasCleared |= question.kind() == Request.Kind.CLEAR && responses.containsValue(true);
         return responses;
     }
@@ -177,7 +187,7 @@ abstract class Host implements Network {
     }
 
     private boolean reaches(Host other) {
-        return other.side.equals(side) && !other.frozen;
+        return other.side.equals(side) && !other.frozen && !unreachable.contains(other);
     }
 
     private boolean isLost() {
@@ -203,10 +213,15 @@ abstract class Host implements Network {
             case PING -> false;
             case CHECK -> world.mistake == Mistake.NO_VETO_FOR_THE_OWN_LEASE
                     || world.mistake == Mistake.NO_VETO_FOR_A_FREE_LEASE;
-            case CLEAR -> world.mistake == Mistake.CLEARANCE_OUTLIVES_A_RENEWAL && wasCleared;
+            case CLEAR -> (world.mistake == Mistake.CLEARANCE_OUTLIVES_A_RENEWAL && wasCleared)
+                    || (world.mistake == Mistake.ONE_CLEARANCE_OF_THREE && responses.containsValue(true))
+                    || (world.mistake == Mistake.CLEARANCES_OF_TWO_VERSIONS_ADD_UP && everCleared.contains(witness));
             case VOUCH -> world.mistake == Mistake.FORGED_RESPONSE_COUNTS
                     || (world.mistake == Mistake.ONE_WITNESS_IS_ENOUGH && responses.containsValue(true))
-                    || (world.mistake == Mistake.OLD_LIST_UNTIL_CONFIRMED && !confirmed.contains(witness));
+                    || (world.mistake == Mistake.OLD_LIST_UNTIL_CONFIRMED && !confirmed.contains(witness))
+                    || (world.mistake == Mistake.OLD_QUORUM_IS_DROPPED && !proposed.contains(witness))
+                    || (world.mistake == Mistake.MAJORITY_OF_BOTH_LISTS_TOGETHER
+                            && 2 * Network.agreeing(responses).size() > Witness.union(confirmed, proposed).size());
         };
     }
 }

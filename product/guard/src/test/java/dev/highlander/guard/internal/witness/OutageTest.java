@@ -3,6 +3,7 @@ package dev.highlander.guard.internal.witness;
 import static dev.highlander.guard.internal.witness.SimulatedPod.Kind.CURRENT;
 import static dev.highlander.guard.internal.witness.SimulatedPod.Kind.NO_WITNESSES;
 import static dev.highlander.guard.internal.witness.SimulatedPod.Kind.RELEASED;
+import static dev.highlander.guard.internal.witness.SimulatedPod.Kind.WITHOUT_MAJORITIES;
 import static dev.highlander.guard.internal.witness.World.LEASE;
 import static dev.highlander.guard.internal.witness.World.TOLERANCE;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -139,6 +140,43 @@ class OutageTest {
         assertThat(world.record().get(Field.LOST_NODE)).isEmpty();
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2})
+    void losingOneOfThreeWitnessesTogetherWithTheApiServerStopsNothing(int lost) {
+        threeControllers().get(lost).frozen = true;
+        world.apiDown = true;
+        world.pass(A_WHILE);
+        holder.restart();
+        outage(TOLERANCE.dividedBy(2));
+        assertThat(world.stops).isEmpty();
+    }
+
+    @Test
+    void aNodeThatIsLostWithOneOfThreeWitnessesFailsOverWithinALeaseAndATenth() {
+        Host lost = threeControllers().getLast();
+        world.pod(NO_WITNESSES);
+        assertThat(failoverAfter(() -> world.isolate(holder, lost))).isLessThan(LEASE.multipliedBy(11).dividedBy(10));
+    }
+
+    @Test
+    void aHolderListsTwoWhileATakerOfAnEarlierVersionIsThereSoThatItNeedNotWait() {
+        threeControllers().getFirst().frozen = true;
+        world.controller(false);
+        world.pod(WITHOUT_MAJORITIES);
+        assertThat(Witness.parse(world.record().get(Field.WITNESSES))).hasSize(2);
+        assertThat(failoverAfter(() -> world.isolate(holder))).isLessThan(LEASE.multipliedBy(11).dividedBy(10));
+    }
+
+    @Test
+    void aDamagedListOfThreeIsWaitedOut() {
+        threeControllers();
+        world.pod(NO_WITNESSES);
+        assertThat(failoverAfter(() -> {
+            world.isolate(holder);
+            world.lease.edit(Field.WITNESS_QUORUM, world.record().get(Field.WITNESS_QUORUM).replaceFirst(",1,", ",port,"));
+        })).isGreaterThan(TOLERANCE.minus(LEASE));
+    }
+
     @Test
     void aRollingUpdateOfTheControllersChangesTheListWithoutAStop() {
         Host old = world.controller(false);
@@ -261,6 +299,12 @@ class OutageTest {
             holder.reboot();
         })).isBetween(LEASE, LEASE.multipliedBy(11).dividedBy(10));
         assertThat(world.record().epoch()).isGreaterThan(epoch);
+    }
+
+    private List<Host> threeControllers() {
+        List<Host> controllers = List.of(world.controller(true), world.controller(false), world.controller(false));
+        assertThat(world.witnesses()).hasSize(3);
+        return controllers;
     }
 
     private void passUntil(BooleanSupplier condition) {

@@ -14,7 +14,7 @@ final class SimulatedController extends Host {
     private final LeaseObject lease = remote(world.lease);
     private LeaseObserver observer = new LeaseObserver(time);
     private Takeover takeover = new Takeover(World.NAME, this, time);
-    private boolean unreachable;
+    private boolean outage;
 
     SimulatedController(World world, String name, double rate, boolean leads) {
         super(world, name, rate);
@@ -29,7 +29,7 @@ final class SimulatedController extends Host {
 
     @Override
     void failed() {
-        unreachable = true;
+        outage = true;
     }
 
     @Override
@@ -50,8 +50,8 @@ final class SimulatedController extends Host {
         if (found.isEmpty()) {
             return Optional.of(takeover.placeholder(observer.placeholder(LEASE, world.clock.instant()), marker()));
         }
-        if (unreachable) {
-            unreachable = false;
+        if (outage) {
+            outage = false;
             observer.restart();
         }
         LeaseRecord shortened = takeover.observe(found.get());

@@ -19,7 +19,6 @@ import dev.highlander.guard.lease.Witnessing;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,7 +28,7 @@ import java.util.function.Consumer;
 /** The real agent, with a model of its gate. The program ignores the stop signal, and counts as running for as long as a grant allows it to. */
 final class SimulatedPod extends Host implements Gate, LeaseObject, Holder.Memory, AgentWitnessing.Pods {
     private static final long WARNING = LEASE.toMillis() / 100;
-    private static final Set<Field> NEW_FIELDS = EnumSet.range(Field.WITNESS_TERMS, Field.RECORDED_UID);
+    private static final Set<Field> NEW_FIELDS = Set.of(Field.WITNESS_TERMS, Field.WITNESSES, Field.WITNESS_OFFERS, Field.SETTLED, Field.FORCE_FAILOVER, Field.RECORDED_UID, Field.WITNESS_QUORUM);
 
     final List<String> log = new ArrayList<>();
     /** The gate does not run, so it misses its deadline and may later take a grant that revives the program. */
@@ -43,6 +42,8 @@ final class SimulatedPod extends Host implements Gate, LeaseObject, Holder.Memor
     boolean failedPhase;
     /** Its watch of the Lease works, so it does not have to wait for its next request to see a change. */
     boolean watches;
+    /** Runs before a write is sent. */
+    Consumer<LeaseRecord> beforeWrite = _ -> {};
     /** Runs between a write and its response. */
     Consumer<LeaseRecord> afterWrite = _ -> {};
     private final Kind kind;
@@ -64,6 +65,8 @@ final class SimulatedPod extends Host implements Gate, LeaseObject, Holder.Memor
         CURRENT,
         /** With an outage tolerance of zero. */
         NO_WITNESSES,
+        /** Version 0.3.0 as a taker and a witness: it does not know lists of three. */
+        WITHOUT_MAJORITIES,
         /** Version 0.2.0, which neither reads nor changes the annotations that it does not know. */
         RELEASED
     }
@@ -106,7 +109,7 @@ final class SimulatedPod extends Host implements Gate, LeaseObject, Holder.Memor
 
     @Override
     String newId() {
-        return Witness.agentId(world.unique());
+        return kind == Kind.WITHOUT_MAJORITIES ? "agent-" + world.unique() : Witness.agentId(world.unique());
     }
 
     @Override
@@ -140,12 +143,12 @@ final class SimulatedPod extends Host implements Gate, LeaseObject, Holder.Memor
 
     @Override
     boolean isWitness() {
-        return kind == Kind.CURRENT;
+        return kind == Kind.CURRENT || kind == Kind.WITHOUT_MAJORITIES;
     }
 
     @Override
     void start() throws IOException {
-        Duration tolerance = kind == Kind.CURRENT
+        Duration tolerance = isWitness()
                 ? TOLERANCE.multipliedBy(world.mistake == Mistake.NO_LIMIT ? 10 : 1)
                 : Duration.ZERO;
         AgentWitnessing current = new AgentWitnessing(new WitnessSettings("default", "lease", name, LEASE, tolerance),
@@ -193,6 +196,8 @@ final class SimulatedPod extends Host implements Gate, LeaseObject, Holder.Memor
 
     @Override
     public Optional<LeaseRecord> write(LeaseRecord next) throws IOException {
+        proposed = new WitnessedLease(next).witnesses();
+        beforeWrite.accept(next);
         Optional<LeaseRecord> written = request(() -> {
             Optional<LeaseRecord> stored = world.lease.write(sent(next));
             stored.ifPresent(afterWrite);
@@ -269,6 +274,11 @@ final class SimulatedPod extends Host implements Gate, LeaseObject, Holder.Memor
     }
 
     private LeaseRecord understood(LeaseRecord stored) {
+        if (kind == Kind.WITHOUT_MAJORITIES) {
+            return (world.mistake == Mistake.EARLIER_TAKER_READS_THE_LIST_OF_THREE
+                    ? stored.with(Field.WITNESSES, Witness.format(new WitnessedLease(stored).witnesses()))
+                    : stored).with(Field.WITNESS_QUORUM, "");
+        }
         if (kind != Kind.RELEASED) {
             return stored;
         }
@@ -283,7 +293,15 @@ final class SimulatedPod extends Host implements Gate, LeaseObject, Holder.Memor
 
     private LeaseRecord sent(LeaseRecord next) {
         LeaseRecord record = next.duration().compareTo(TOLERANCE) > 0 ? next.lasting(TOLERANCE) : next;
-        for (Field field : kind == Kind.RELEASED ? NEW_FIELDS : Set.<Field>of()) {
+        if (world.mistake == Mistake.LIST_OF_THREE_LASTS_ONE_LEASE && !next.get(Field.WITNESS_QUORUM).isEmpty()) {
+            record = record.lasting(LEASE);
+        }
+        Set<Field> unknown = switch (kind) {
+            case RELEASED -> NEW_FIELDS;
+            case WITHOUT_MAJORITIES -> Set.of(Field.WITNESS_QUORUM);
+            case CURRENT, NO_WITNESSES -> Set.of();
+        };
+        for (Field field : unknown) {
             record = record.with(field, world.lease.record.map(old -> old.get(field)).orElse(""));
         }
         return record;

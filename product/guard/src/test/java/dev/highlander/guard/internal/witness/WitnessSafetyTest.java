@@ -3,6 +3,7 @@ package dev.highlander.guard.internal.witness;
 import static dev.highlander.guard.internal.witness.SimulatedPod.Kind.CURRENT;
 import static dev.highlander.guard.internal.witness.SimulatedPod.Kind.NO_WITNESSES;
 import static dev.highlander.guard.internal.witness.SimulatedPod.Kind.RELEASED;
+import static dev.highlander.guard.internal.witness.SimulatedPod.Kind.WITHOUT_MAJORITIES;
 import static dev.highlander.guard.internal.witness.World.LEASE;
 import static dev.highlander.guard.internal.witness.World.TOLERANCE;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -11,10 +12,10 @@ import dev.highlander.guard.internal.witness.World.Mistake;
 import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.guard.lease.LeaseRecord.Field;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** The program never runs twice. More seeds: {@code scripts/it WitnessSafetyTest -Dhighlander.seeds=5000}. */
 class WitnessSafetyTest {
@@ -23,10 +24,10 @@ class WitnessSafetyTest {
 
     /** An agent of 0.2.0 that has never seen a Lease cannot know that it had witnesses, so with one, none is deleted. */
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void randomFaultsNeverMakeTwoAndOneRunsInTheEnd(boolean withReleasedAgent) {
+    @EnumSource
+    void randomFaultsNeverMakeTwoAndOneRunsInTheEnd(SimulatedPod.Kind third) {
         for (long seed = 1; seed <= SEEDS; seed++) {
-            World world = disturbed(Mistake.NONE, seed, withReleasedAgent);
+            World world = disturbed(Mistake.NONE, seed, third);
             world.heal();
             world.pass(TOLERANCE.plus(LEASE.multipliedBy(4)));
             assertThat(world.violations).as("seed %d", seed).isEmpty();
@@ -57,6 +58,9 @@ class WitnessSafetyTest {
         });
         switch (mistake) {
             case NONE, ONE_WITNESS_IS_ENOUGH, NO_LIMIT, OLD_AGENTS_SEE_ONE_LEASE -> world.isolate(holder, witness);
+            case ONE_CLEARANCE_OF_THREE, CLEARANCES_OF_TWO_VERSIONS_ADD_UP, OLD_QUORUM_IS_DROPPED, MAJORITY_OF_BOTH_LISTS_TOGETHER,
+                    EARLIER_TAKER_READS_THE_LIST_OF_THREE, LIST_OF_THREE_LASTS_ONE_LEASE ->
+                provokeMajority(mistake, world, holder, taker, List.of(witness, world.controller(false), world.controller(false)));
             case FORGED_RESPONSE_COUNTS -> world.isolate(holder);
             case DEADLINE_FROM_THE_RESPONSE -> {
                 holder.noApi = true;
@@ -147,6 +151,39 @@ class WitnessSafetyTest {
         world.pass(TOLERANCE.plus(A_WHILE));
     }
 
+    private static void provokeMajority(Mistake mistake, World world, SimulatedPod holder, SimulatedPod taker, List<Host> listed) {
+        assertThat(world.witnesses()).hasSize(3);
+        Host first = listed.get(0);
+        Host second = listed.get(1);
+        Host third = listed.get(2);
+        switch (mistake) {
+            case CLEARANCES_OF_TWO_VERSIONS_ADD_UP -> {
+                holder.noApi = true;
+                holder.unreachable.add(first);
+                world.pass(A_WHILE);
+                world.heal();
+                world.pass(A_WHILE);
+                assertThat(world.witnesses()).hasSize(3);
+                holder.noApi = true;
+                holder.unreachable.add(second);
+                taker.unreachable.add(first);
+            }
+            case OLD_QUORUM_IS_DROPPED, MAJORITY_OF_BOTH_LISTS_TOGETHER -> {
+                Host fourth = world.controller(false);
+                Host fifth = world.controller(false);
+                holder.unreachable.addAll(List.of(second, third));
+                holder.beforeWrite = next -> holder.noApi |= new WitnessedLease(next).witnesses().stream().map(Witness::name)
+                        .toList().equals(List.of(first.name, fourth.name, fifth.name));
+            }
+            case EARLIER_TAKER_READS_THE_LIST_OF_THREE, LIST_OF_THREE_LASTS_ONE_LEASE -> {
+                holder.noApi = true;
+                holder.unreachable.add(third);
+                world.pod(WITHOUT_MAJORITIES);
+            }
+            default -> world.isolate(holder, first, second);
+        }
+    }
+
     /** The taker gets its clearance, and loses the API server before it can write. */
     private static void clearAndInterrupt(World world, SimulatedPod holder, SimulatedPod taker) {
         holder.gatePaused = true;
@@ -156,11 +193,11 @@ class WitnessSafetyTest {
         assertThat(taker.noApi).isTrue();
     }
 
-    private static World disturbed(Mistake mistake, long seed, boolean withReleasedAgent) {
+    private static World disturbed(Mistake mistake, long seed, SimulatedPod.Kind third) {
         World world = new World(mistake, seed);
         world.pod(CURRENT);
         world.pod(CURRENT);
-        world.pod(withReleasedAgent ? RELEASED : NO_WITNESSES);
+        world.pod(third);
         world.controller(true);
         world.controller(false);
         LeaseRecord backup = world.record();
@@ -169,7 +206,7 @@ class WitnessSafetyTest {
             Host host = world.random.nextInt(3) == 0
                     ? holder
                     : world.hosts.get(world.random.nextInt(world.hosts.size()));
-            switch (world.random.nextInt(withReleasedAgent ? 14 : 17)) {
+            switch (world.random.nextInt(third == RELEASED ? 15 : 18)) {
                 case 0 -> world.apiDown = !world.apiDown;
                 case 1 -> host.noApi = !host.noApi;
                 case 2 -> world.isolate(host);
@@ -183,11 +220,15 @@ class WitnessSafetyTest {
                 case 7 -> host.restart();
                 case 8 -> holder.gatePaused = !holder.gatePaused;
                 case 9 -> world.pods.get(world.random.nextInt(world.pods.size())).reboot();
-                case 10 -> world.lease.edit(world.random.nextBoolean() ? Field.HOLDER : Field.WITNESSES, "");
+                case 10 -> world.lease.edit(List.of(Field.HOLDER, Field.WITNESSES, Field.WITNESS_QUORUM).get(world.random.nextInt(3)), "");
                 case 11 -> host.heal();
                 case 12, 13 -> world.heal();
-                case 14 -> world.lease.record = Optional.empty();
-                case 15 -> backup = world.lease.record.filter(record -> !record.get(Field.RECORDED_UID).isEmpty())
+                case 14 -> {
+                    holder.noApi = true;
+                    holder.unreachable.add(host);
+                }
+                case 15 -> world.lease.record = Optional.empty();
+                case 16 -> backup = world.lease.record.filter(record -> !record.get(Field.RECORDED_UID).isEmpty())
                         .orElse(backup);
                 default -> world.lease.restore(backup);
             }

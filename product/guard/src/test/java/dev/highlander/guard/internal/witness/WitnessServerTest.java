@@ -9,13 +9,20 @@ import dev.highlander.guard.lease.LeaseRecord.Field;
 import dev.highlander.ownership.time.ManualTime;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.DatagramChannel;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The messages, and their way over a real socket. */
 class WitnessServerTest {
@@ -103,6 +110,49 @@ class WitnessServerTest {
     }
 
     @Test
+    void noFuzzedDatagramPassesAsARequestOrAResponse() {
+        Random random = new Random(1);
+        byte[] request = Datagrams.request(new Request(Kind.VOUCH, World.NAME, KEY, "place", "id", 7, 3));
+        byte[] response = Datagrams.response(request, KEY, true);
+        for (int i = 0; i < 20_000; i++) {
+            assertThat(Datagrams.readRequest(fuzzed(request, random), (_, _) -> Optional.of(KEY))).isEmpty();
+            assertThat(Datagrams.readResponse(fuzzed(response, random), request, KEY)).isEmpty();
+        }
+    }
+
+    @Test
+    void aWitnessVouchesBetweenBurstsOfBadDatagramsAndRespondsToNone() throws IOException {
+        List<IOException> failures = new CopyOnWriteArrayList<>();
+        try (WitnessServer server = WitnessServer.bind(InetAddress.getLoopbackAddress(), 0);
+                DatagramChannel flood = DatagramChannel.open()) {
+            Witness witness = new Witness("name", "place", "id", server.host(), server.port(), "node", "");
+            Promises promises = new Promises(witness, time);
+            promises.observe(World.NAME, Optional.of(HELD));
+            server.start(promises, failures::add);
+            flood.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), server.port())).configureBlocking(false);
+            Random random = new Random(1);
+            byte[] clearance = Datagrams.request(new Request(Kind.CLEAR, World.NAME, KEY, "place", "id", Long.MAX_VALUE, 0));
+            for (int burst = 1; burst <= 50; burst++) {
+                for (int i = 0; i < 50; i++) {
+                    int _ = flood.write(ByteBuffer.wrap(fuzzed(clearance, random)));
+                }
+                assertThat(ask(witness, Kind.VOUCH, burst)).isTrue();
+            }
+            assertThat(flood.receive(ByteBuffer.allocate(1))).isNull();
+        }
+        assertThat(failures).isEmpty();
+    }
+
+    /** Differs from the original: it is cut or padded, also beyond the longest datagram, and has bytes replaced by separators, digits or anything. */
+    private static byte[] fuzzed(byte[] original, Random random) {
+        byte[] changed = Arrays.copyOf(original, random.nextBoolean() ? original.length : random.nextInt(2 * Datagrams.LONGEST));
+        for (int i = random.nextInt(8); i > 0 && changed.length > 0; i--) {
+            changed[random.nextInt(changed.length)] = (byte) (random.nextBoolean() ? random.nextInt() : " \n0f-".charAt(random.nextInt(5)));
+        }
+        return Arrays.equals(changed, original) ? new byte[0] : changed;
+    }
+
+    @Test
     void anAddressThatIsNoneIsAWitnessThatDoesNotRespond() throws IOException {
         assertThat(network.ask(Witness.parse("a,place,id,no-address,1,node, malformed b,place,id,::1,99999,node,"),
                 new Question(Kind.PING, World.NAME, KEY, 0, 0), TIMEOUT)).isEmpty();
@@ -113,6 +163,17 @@ class WitnessServerTest {
         assertThat(Selection.spread(Witness
                 .parse("a,a,a,h,1,n1,east b,b,b,h,1,n1,east c,c,c,h,1,n2,east d,d,d,h,1,n3,east e,e,e,h,1,n4,west")))
                 .extracting(Witness::name).containsExactly("a", "e", "c");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"a b c, 0 1 2", "a a a, 0 1 2", "- - -, 0 1 2", "a a b, 0 2", "- a b, 1 2", "- a b c, 1 2 3", "- - a, 0 2"})
+    void threeAreListedUnlessTheLossOfOneZoneCouldLeaveOnlyOne(String zones, String expected) {
+        List<Witness> offers = new ArrayList<>();
+        for (String zone : zones.split(" ", -1)) {
+            String name = Integer.toString(offers.size());
+            offers.add(new Witness(name, name, Witness.controllerId(name), "", 1, name, zone.replace("-", "")));
+        }
+        assertThat(Selection.choose(offers, offers)).extracting(Witness::name).containsExactly(expected.split(" ", -1));
     }
 
     @Test
