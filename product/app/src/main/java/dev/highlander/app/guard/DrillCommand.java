@@ -3,7 +3,9 @@ package dev.highlander.app.guard;
 import dev.highlander.app.UserError;
 import dev.highlander.app.controller.Clusters;
 import dev.highlander.app.internal.drill.DrillResult;
+import dev.highlander.app.internal.drill.DrillScope;
 import dev.highlander.app.internal.drill.FailoverDrill;
+import dev.highlander.app.internal.drill.PodReplacement;
 import dev.highlander.app.lifecycle.Printable;
 import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.guard.lease.LeaseRecord.Field;
@@ -24,6 +26,7 @@ import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -42,12 +45,17 @@ import picocli.CommandLine.Spec;
 
 /** Proves a failover on the user's own cluster. */
 @Command(name = "drill", mixinStandardHelpOptions = true, description = {
-    "Makes the holder of a guarded workload stop renewing its lease, and reports takeover time, gap and overlap.",
-    "The program is really stopped, as on a lost node. Needs only a kubeconfig."}, footer = {"", "Examples:",
+    "Makes the holder of a guarded workload stop renewing its lease, and reports how soon it is ready again.",
+    "The program is really stopped, as on a lost node. A standby takes over, or a controller replaces the pod.",
+    "Needs only a kubeconfig."}, footer = {"", "Examples:",
         "  highlander drill grafana -n monitoring", "  highlander drill queue --yes --context staging", "",
-        "Exit code 0 if a standby took over without overlap, 1 if not, 2 for a mistake or without confirmation."})
+        "Exit code 0 if another pod took over without overlap, 1 if not, 2 for a mistake or without confirmation."})
 public final class DrillCommand implements Callable<Integer> {
     private static final Duration START_ALLOWANCE = Duration.ofMinutes(2);
+    /** A new pod may wait for its images, and six minutes for a volume. */
+    private static final Duration REPLACEMENT_ALLOWANCE = Duration.ofMinutes(10);
+
+    private static final String ALLOW_SAME_NODE = ". Nothing was stopped; to drill anyway, pass --allow-same-node";
 
     @Parameters(paramLabel = "NAME", description = "The workload or injected object, as queue or default/queue.")
     String name = "";
@@ -63,13 +71,13 @@ public final class DrillCommand implements Callable<Integer> {
     @Option(names = {"-y", "--yes"}, description = "Do not ask for confirmation.")
     boolean confirmed;
 
-    @Option(names = "--without-standby", description = "Go on although no standby waits; a controller must then replace the pod.")
+    @Option(names = "--without-standby", description = "Go on without a standby although no controller is seen, or no other node can take the pod.")
     boolean withoutStandby;
 
-    @Option(names = "--allow-same-node", description = "Go on although every standby is on the holder's node, as in a cluster of one node.")
+    @Option(names = "--allow-same-node", description = "Go on although the successor is on the holder's node, as in a cluster of one node.")
     boolean allowSameNode;
 
-    @Option(names = "--timeout", paramLabel = "DURATION", converter = DurationConverter.class, description = "How long to wait for a ready successor. Default: the lease and two minutes.")
+    @Option(names = "--timeout", paramLabel = "DURATION", converter = DurationConverter.class, description = "How long to wait for a ready successor. Default: the lease and two minutes, or ten without a standby.")
     @Nullable
     Duration timeout;
 
@@ -110,31 +118,65 @@ public final class DrillCommand implements Callable<Integer> {
         FailoverDrill drill = new FailoverDrill(client, where, guarded.getKey(), time);
         LeaseRecord lease = drill.held().orElseThrow(() -> new IOException("no pod holds the lease at the moment"));
         if (!lease.get(Field.PAUSED).isEmpty()) {
-            throw new IOException(name + " is paused, so no standby would take over, and nothing was stopped; first run"
+            throw new IOException(name
+                    + " is paused, so no other pod would take over, and nothing was stopped; first run"
                     + " `highlander unpause " + (lease.get(Field.PAUSED).equals("tenant") ? "--all" : name) + "`");
         }
         String holder = lease.get(Field.HOLDER);
         List<String> standbys = guarded.getValue().stream().filter(Switchover::isAtGate)
                 .map(pod -> pod.getMetadata().getName()).filter(pod -> !pod.equals(holder)).sorted().toList();
-        if (standbys.isEmpty() && !withoutStandby) {
-            throw new IOException("no standby waits to take over from " + holder
-                    + ", so nothing was stopped; add one, or pass --without-standby");
-        }
-        Optional<String> sameNode = StandbyPlacement.of(guarded.getValue(), holder).flatMap(StandbyPlacement::warning);
-        if (sameNode.isPresent() && !allowSameNode) {
-            throw new IOException(sameNode.get() + ". Nothing was stopped; to drill anyway, pass --allow-same-node");
-        }
+        List<String> warnings = new ArrayList<>();
+        DrillScope scope = standbys.isEmpty()
+                ? checkReplacement(client, guarded.getValue(), lease, warnings)
+                : checkStandbys(guarded.getValue(), holder, warnings);
         out.println("Cluster:   " + client.getMasterUrl());
         out.println("Holder:    " + where + "/" + holder + " on " + lease.get(Field.NODE) + ", lease "
                 + Spans.format(LeaseView.durationOf(lease)));
-        out.println("Standbys:  " + (standbys.isEmpty() ? "none" : String.join(", ", standbys)));
-        sameNode.ifPresent(warning -> out.println("Warning:   " + warning));
+        out.println("Standbys:  "
+                + (standbys.isEmpty() ? "none; a controller replaces the pod" : String.join(", ", standbys)));
+        warnings.forEach(warning -> out.println("Warning:   " + warning));
         out.flush();
         confirm();
-        DrillResult result = drill.run(lease,
-                Objects.requireNonNullElse(timeout, LeaseView.durationOf(lease).plus(START_ALLOWANCE)));
+        DrillResult result = drill.run(lease, scope, Objects.requireNonNullElse(timeout,
+                LeaseView.durationOf(lease).plus(scope.standby() ? START_ALLOWANCE : REPLACEMENT_ALLOWANCE)));
         result.lines().forEach(out::println);
         return result.failure().isEmpty() ? ExitCode.OK : ExitCode.SOFTWARE;
+    }
+
+    private DrillScope checkStandbys(List<Pod> pods, String holder, List<String> warnings) throws IOException {
+        Optional<String> sameNode = StandbyPlacement.of(pods, holder).flatMap(StandbyPlacement::warning);
+        if (sameNode.isPresent() && !allowSameNode) {
+            throw new IOException(sameNode.get() + ALLOW_SAME_NODE);
+        }
+        sameNode.ifPresent(warnings::add);
+        return DrillScope.STANDBY;
+    }
+
+    private DrillScope checkReplacement(KubernetesClient client, List<Pod> pods, LeaseRecord lease,
+            List<String> warnings) throws IOException {
+        String noStandby = "no standby waits to take over from " + lease.get(Field.HOLDER);
+        Pod holder = pods.stream()
+                .filter(pod -> pod.getMetadata().getUid().equals(lease.get(Field.POD_UID))
+                        && !pod.isMarkedForDeletion())
+                .findFirst().orElseThrow(() -> new IOException(noStandby + ", which is being replaced already"));
+        if (!withoutStandby && !PodReplacement.hasController(holder, lease)) {
+            throw new IOException(noStandby + ", and its Lease shows no controller that would replace the pod, so"
+                    + " nothing was stopped; add either, or pass --without-standby if a controller follows it");
+        }
+        PodReplacement replacement = new PodReplacement(client, holder);
+        Optional<String> obstacle = replacement.obstacle();
+        if (obstacle.isPresent()) {
+            throw new IOException(noStandby + ", and no new pod could: " + obstacle.get() + ". Nothing was stopped");
+        }
+        boolean needsOtherNode = !allowSameNode && !withoutStandby;
+        Optional<String> sameNode = replacement.noOtherNode()
+                .map(why -> why + ", so the loss of " + holder.getSpec().getNodeName() + " would be an outage");
+        if (sameNode.isPresent() && needsOtherNode) {
+            throw new IOException(sameNode.get() + ALLOW_SAME_NODE);
+        }
+        sameNode.ifPresent(warnings::add);
+        warnings.addAll(replacement.warnings());
+        return replacement.scope(needsOtherNode);
     }
 
     /** The Lease and its pods. */

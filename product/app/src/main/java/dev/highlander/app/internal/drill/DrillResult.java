@@ -1,5 +1,6 @@
 package dev.highlander.app.internal.drill;
 
+import dev.highlander.workloads.guard.internal.ReadableDuration;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -10,13 +11,14 @@ import java.util.Optional;
 /**
  * What a drill has seen. Times are by the clocks of the two nodes.
  *
+ * @param node the old holder's
  * @param lastRenewal of the old holder
  * @param stopped when its program was gone; empty if that was not seen
  * @param takeover empty if no other pod took the lease
  * @param waited how long the drill waited for that
  */
-public record DrillResult(String holder, Instant lastRenewal, Optional<Instant> stopped, Optional<Takeover> takeover,
-        Duration waited) {
+public record DrillResult(DrillScope scope, String holder, String node, Instant lastRenewal, Optional<Instant> stopped,
+        Optional<Takeover> takeover, Duration waited) {
     /**
      * The new holder.
      *
@@ -27,7 +29,11 @@ public record DrillResult(String holder, Instant lastRenewal, Optional<Instant> 
     /** Why the drill has failed; empty if it has passed. */
     public Optional<String> failure() {
         if (takeover.isEmpty()) {
-            return Optional.of("no standby took over within " + seconds(waited));
+            return Optional.of(scope.standby()
+                    ? "no standby took over within " + seconds(waited)
+                    : "no new pod took over within " + ReadableDuration.format(waited) + ". If " + holder
+                            + " was not replaced, no controller follows it, and its program starts again by itself;"
+                            + " otherwise the events of the new pod say what it waits for");
         }
         if (stopped.isEmpty()) {
             return Optional
@@ -36,27 +42,43 @@ public record DrillResult(String holder, Instant lastRenewal, Optional<Instant> 
         if (gap().orElseThrow().isNegative()) {
             return Optional.of("two copies ran at once, or the clocks of the two nodes differ");
         }
-        return Optional.of(takeover.get().pod + " took over, but did not become ready")
-                .filter(_ -> takeover.get().ready.isEmpty());
+        if (takeover.get().ready.isEmpty()) {
+            return Optional.of(takeover.get().pod + " took over, but did not become ready");
+        }
+        return sameNode().filter(_ -> scope.needsOtherNode());
     }
 
-    /** The report. */
+    /** The report, which begins with what a client would have waited after the loss of the node. */
     public List<String> lines() {
         List<String> lines = new ArrayList<>();
+        lines.add("Ready:     " + takeover.flatMap(next -> next.ready.map(after -> "again after "
+                + ReadableDuration.format(Duration.between(lastRenewal, next.acquired).plus(after))
+                + ", counted from the last renewal; " + ReadableDuration.format(after) + " of that after the takeover"))
+                .orElse("no"));
         lines.add("Stopped:   " + holder + stopped
                 .map(at -> ", " + seconds(Duration.between(lastRenewal, at)) + " after its last renewal")
                 .orElse(", not seen"));
         takeover.ifPresent(next -> {
             lines.add("Takeover:  " + seconds(Duration.between(lastRenewal, next.acquired)) + " after that renewal, by "
                     + next.pod + " on " + next.node + " with epoch " + next.epoch);
-            lines.add("Ready:     " + next.ready.map(after -> seconds(after) + " after the takeover").orElse("no"));
             lines.add("Gap:       "
                     + gap().map(gap -> seconds(gap.isNegative() ? Duration.ZERO : gap)).orElse("unknown"));
             lines.add("Overlap:   "
                     + gap().map(gap -> seconds(gap.isNegative() ? gap.negated() : Duration.ZERO)).orElse("unknown"));
+            if (!next.node.equals(node)) {
+                scope.claims().forEach(
+                        claim -> lines.add("Volume:    claim " + claim + " moved from " + node + " to " + next.node));
+            }
         });
+        sameNode().filter(_ -> !scope.needsOtherNode()).ifPresent(warning -> lines.add("Warning:   " + warning));
+        scope.limits().forEach(limit -> lines.add("Unproven:  " + limit));
         lines.add(failure().map(why -> "FAILED: " + why).orElse("PASSED"));
         return lines;
+    }
+
+    private Optional<String> sameNode() {
+        return takeover.filter(next -> next.node.equals(node)).map(next -> next.pod + " took over on the same node, "
+                + node + ", so the drill does not show that the workload survives the loss of that node");
     }
 
     /** From the end of the old program to the new lease; negative for an overlap. */

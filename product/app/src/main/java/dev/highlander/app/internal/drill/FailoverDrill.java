@@ -26,7 +26,7 @@ import java.util.Optional;
  * <ol>
  * <li>An annotation of the Lease asks the holder's agent to pause; see {@link Drill}. It is removed as soon as the agent's log confirms that.
  * <li>The gate stops the program at its deadline, and the agent logs when it is gone.
- * <li>Another pod takes the Lease, and becomes ready.
+ * <li>A standby, or the pod that a controller has put in the holder's place, takes the Lease and becomes ready.
  * </ol>
  */
 public final class FailoverDrill {
@@ -64,7 +64,8 @@ public final class FailoverDrill {
      * @param timeout for the takeover and the new holder's readiness together
      * @throws IOException also if the agent does not follow; the program runs on then
      */
-    public DrillResult run(LeaseRecord before, Duration timeout) throws IOException, InterruptedException {
+    public DrillResult run(LeaseRecord before, DrillScope scope, Duration timeout)
+            throws IOException, InterruptedException {
         String holder = before.get(Field.HOLDER);
         String claim = before.get(Field.CLAIM);
         pauseAgent(holder, claim);
@@ -86,7 +87,7 @@ public final class FailoverDrill {
                     break; // the old pod has resumed
                 }
                 Optional<Duration> ready = awaitReady(next, timeout.minus(time.since(began)));
-                return new DrillResult(holder, lastRenewal,
+                return new DrillResult(scope, holder, before.get(Field.NODE), lastRenewal,
                         stopped.isPresent() ? stopped : logged(holder, Drill.STOPPED + claim),
                         Optional.of(new DrillResult.Takeover(next.get(Field.HOLDER), next.get(Field.NODE), next.epoch(),
                                 next.time(Field.ACQUIRED), ready)),
@@ -94,7 +95,8 @@ public final class FailoverDrill {
             }
             Thread.sleep(POLL);
         }
-        return new DrillResult(holder, lastRenewal, stopped, Optional.empty(), time.since(began));
+        return new DrillResult(scope, holder, before.get(Field.NODE), lastRenewal, stopped, Optional.empty(),
+                time.since(began));
     }
 
     private void pauseAgent(String holder, String claim) throws IOException, InterruptedException {

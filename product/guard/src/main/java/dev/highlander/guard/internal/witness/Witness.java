@@ -34,7 +34,7 @@ public record Witness(String name, String place, String id, String host, int por
     }
 
     /** Whether it is known to be a pod in the Lease's namespace. */
-    boolean isAgent() {
+    public boolean isAgent() {
         return id.startsWith(AGENT);
     }
 

@@ -1,0 +1,187 @@
+package dev.highlander.app.internal.drill;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.highlander.guard.internal.witness.WitnessedLease;
+import dev.highlander.guard.lease.LeaseRecord;
+import dev.highlander.workloads.guard.internal.CsiVolume;
+import dev.highlander.workloads.guard.internal.UnguardedWriters;
+import dev.highlander.workloads.internal.guard.model.NodeFit;
+import dev.highlander.workloads.internal.guard.model.NodeView;
+import dev.highlander.workloads.internal.guard.model.VolumeView;
+import dev.highlander.workloads.render.Marks;
+import dev.highlander.workloads.report.PodFacts;
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.PersistentVolume;
+import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.Volume;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.KubernetesClientException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells, before anything is stopped, whether a holder without a standby can be replaced. The drill itself moves nothing: the controller removes the pod
+ * when its lease has expired and steers the next one away, as after the loss of a node. It only prefers other nodes, so the pod can return to its own.
+ */
+public final class PodReplacement {
+    private static final int FORBIDDEN = 403;
+
+    private final KubernetesClient client;
+    private final Pod holder;
+    private final String namespace;
+    private final String node;
+    private final Set<String> warnings = new LinkedHashSet<>();
+    private final List<VolumeView> volumes;
+
+    /** Reads the volumes of a pod that is bound to a node. */
+    public PodReplacement(KubernetesClient client, Pod holder) {
+        this.client = client;
+        this.holder = holder;
+        this.namespace = holder.getMetadata().getNamespace();
+        this.node = holder.getSpec().getNodeName();
+        this.volumes = VolumeView.claimsOf(holder).stream().distinct().map(this::readVolume).toList();
+    }
+
+    /** Whether the pod is of a declared workload, or a controller has offered to be a witness of its Lease. */
+    public static boolean hasController(Pod holder, LeaseRecord lease) {
+        WitnessedLease witnessed = new WitnessedLease(lease);
+        return new PodFacts(holder).label(Marks.MANAGED_BY).equals(Marks.MANAGER) || Stream
+                .concat(witnessed.witnesses().stream(), witnessed.offers().stream())
+                .anyMatch(witness -> !witness.isAgent());
+    }
+
+    /** Why a drill could leave the workload down, or would not replace the pod. */
+    public Optional<String> obstacle() {
+        if (UnguardedWriters.areIn(holder)) {
+            return Optional.of(UnguardedWriters.warning(UnguardedWriters.of(holder)));
+        }
+        return sharedClaim().or(() -> noOtherNode().filter(_ -> !canReturn())
+                .map(why -> why + ", and " + node + " takes no new pod like it"));
+    }
+
+    /** Why the next pod would be on the same node. */
+    public Optional<String> noOtherNode() {
+        if (isPinned()) {
+            return Optional.of("no other node can take the pod, as its template names " + node);
+        }
+        return read("nodes and their pods", () -> {
+            List<NodeView> others = client.nodes().list().getItems().stream().map(PodReplacement::view)
+                    .filter(other -> !other.name().equals(node) && NodeFit.accepts(other, holder)).toList();
+            if (others.isEmpty()) {
+                return "no other node is ready and accepts the pod";
+            }
+            List<NodeView> reaching = others.stream()
+                    .filter(other -> volumes.stream().allMatch(volume -> NodeFit.reaches(other, volume))).toList();
+            if (reaching.isEmpty()) {
+                return "no other node can mount " + claims(volumes.stream()
+                        .filter(volume -> others.stream().anyMatch(other -> !NodeFit.reaches(other, volume))));
+            }
+            return reaching.stream().anyMatch(this::hasRoom) ? null : "no other node has room for the pod";
+        });
+    }
+
+    /** What the checks so far could not read. */
+    public List<String> warnings() {
+        return List.copyOf(warnings);
+    }
+
+    public DrillScope scope(boolean needsOtherNode) {
+        List<VolumeView> attached = volumes.stream().filter(volume -> !volume.needsNoDetach()).toList();
+        List<String> limits = new ArrayList<>();
+        attached.forEach(volume -> limits.add(limit("the volume of claim " + volume.claim(),
+                volume.volume().flatMap(CsiVolume::of))));
+        for (Volume volume : holder.getSpec().getVolumes()) {
+            CsiVolume.of(volume).ifPresent(disk -> limits.add(limit("volume " + volume.getName(), Optional.of(disk))));
+        }
+        Stream.concat(
+                holder.getSpec().getVolumes().stream().filter(volume -> volume.getHostPath() != null)
+                        .map(volume -> "volume " + volume.getName()),
+                volumes.stream()
+                        .filter(volume -> volume.volume().map(found -> found.getSpec().getHostPath()).isPresent())
+                        .map(volume -> "claim " + volume.claim()))
+                .forEach(name -> limits.add("that the data of " + name + " follows the pod: it is a hostPath"));
+        return new DrillScope(false, needsOtherNode, attached.stream().map(VolumeView::claim).toList(), limits);
+    }
+
+    private static String limit(String volume, Optional<CsiVolume> csi) {
+        return "that " + volume + " leaves a lost node: here a live kubelet unmounts it. Without one, "
+                + csi.map(found -> "the driver " + found.driver()).orElse("it needs a CSI driver, which")
+                + " must be listed in guard.fencingDrivers; `highlander doctor` checks that";
+    }
+
+    /** Kubernetes does not detach a volume that another pod on the node uses, so a pod on another node would wait for ever. */
+    private Optional<String> sharedClaim() {
+        List<String> exclusive = volumes.stream().filter(volume -> !volume.needsNoDetach()).map(VolumeView::claim)
+                .toList();
+        return client.pods().inNamespace(namespace).withField("spec.nodeName", node).list().getItems().stream()
+                .filter(pod -> !pod.getMetadata().getUid().equals(holder.getMetadata().getUid())
+                        && !new PodFacts(pod).ended())
+                .flatMap(pod -> VolumeView.claimsOf(pod).stream().filter(exclusive::contains)
+                        .map(claim -> "pod " + pod.getMetadata().getName() + " also uses claim " + claim
+                                + ", so its volume cannot leave " + node))
+                .findFirst();
+    }
+
+    private boolean canReturn() {
+        return isPinned() || read("nodes and their pods", () -> client.nodes().withName(node).get())
+                .map(own -> NodeFit.accepts(view(own), holder)).orElse(true);
+    }
+
+    /** A scheduled pod names its node too, so only its template tells. */
+    private boolean isPinned() {
+        return holder.getMetadata().getOwnerReferences().stream()
+                .filter(owner -> List.of("ReplicaSet", "StatefulSet").contains(owner.getKind()))
+                .flatMap(owner -> read(owner.getKind() + "s",
+                        () -> client.raw("/apis/apps/v1/namespaces/" + namespace + "/"
+                                + owner.getKind().toLowerCase(Locale.ROOT) + "s/" + owner.getName()))
+                        .stream())
+                .anyMatch(owner -> node.equals(client.getKubernetesSerialization().unmarshal(owner, JsonNode.class)
+                        .at("/spec/template/spec/nodeName").asText()));
+    }
+
+    private boolean hasRoom(NodeView other) {
+        return NodeFit.hasRoom(new NodeView(other.name(), other.node(), Duration.ZERO,
+                Optional.of(client.pods().inAnyNamespace().withField("spec.nodeName", other.name()).list().getItems())),
+                holder);
+    }
+
+    private VolumeView readVolume(String name) {
+        Optional<PersistentVolumeClaim> claim = read("PersistentVolumeClaims",
+                () -> client.persistentVolumeClaims().inNamespace(namespace).withName(name).get());
+        Optional<PersistentVolume> volume = claim.map(found -> found.getSpec().getVolumeName())
+                .flatMap(bound -> read("PersistentVolumes", () -> client.persistentVolumes().withName(bound).get()));
+        return new VolumeView(name, claim.map(found -> found.getSpec().getAccessModes()).orElse(List.of()), volume,
+                false, Optional.empty());
+    }
+
+    /** Empty, with a warning, if the user may not read it. */
+    private <T> Optional<T> read(String what, Supplier<@Nullable T> request) {
+        try {
+            return Optional.ofNullable(request.get());
+        } catch (KubernetesClientException e) {
+            if (e.getCode() != FORBIDDEN) {
+                throw e;
+            }
+            warnings.add("you may not read " + what + ", so it is not known whether another node can take the pod");
+            return Optional.empty();
+        }
+    }
+
+    private static NodeView view(Node node) {
+        return new NodeView(node.getMetadata().getName(), Optional.of(node), Duration.ZERO, Optional.empty());
+    }
+
+    private static String claims(Stream<VolumeView> some) {
+        return some.map(volume -> "claim " + volume.claim()).collect(Collectors.joining(" and "));
+    }
+}
