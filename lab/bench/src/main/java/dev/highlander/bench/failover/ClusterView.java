@@ -40,6 +40,11 @@ final class ClusterView implements AutoCloseable {
     private final Map<String, Duration> created = new ConcurrentHashMap<>();
 
     ClusterView(Path kubeconfig, Supplier<Duration> clock) {
+        this(kubeconfig, clock, new ReadyTimes());
+    }
+
+    /** The same, noting when pods are ready. */
+    ClusterView(Path kubeconfig, Supplier<Duration> clock, ReadyTimes ready) {
         Config config = Kubeconfigs.read(kubeconfig);
         config.setHttpProxy(null);
         config.setHttpsProxy(null);
@@ -53,6 +58,7 @@ final class ClusterView implements AutoCloseable {
             @Override
             public void onAdd(Pod pod) {
                 created.computeIfAbsent(pod.getMetadata().getUid(), _ -> clock.get());
+                ready.observe(pod, clock.get());
             }
 
             @Override

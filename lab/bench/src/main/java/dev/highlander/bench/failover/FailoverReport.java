@@ -3,6 +3,7 @@ package dev.highlander.bench.failover;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.highlander.workloads.guard.internal.ReadableDuration;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
@@ -14,6 +15,7 @@ import java.util.stream.Collectors;
 /** The table, targets and timeline of a run. */
 public final class FailoverReport {
     private static final String ROW = "%-22s %-19s %4s %6s %8s %15s %15s%s\n";
+    private static final String READY_ROW = "%-22s %-19s %12s %12s\n";
 
     private final Measurements run;
 
@@ -33,7 +35,7 @@ public final class FailoverReport {
         StringBuilder text = new StringBuilder(String.join("; ", run.notes));
         Target.median(run.loadAverages).ifPresent(load -> text.append(format("; load average %.1f, at most %.1f", load,
                 run.loadAverages.stream().reduce(load, Math::max))));
-        text.append("\n\n")
+        text.append("\n\n").append(readyTable())
                 .append(format(ROW, "fault", "kept running by", "runs", "starts", "overlap", "gap", "takeover", ""))
                 .append(format(ROW, "", "", "", "", "s", "median    max", "median    max", ""));
         text.append(table(run.trials));
@@ -70,6 +72,7 @@ public final class FailoverReport {
                     .put("program", trial.program()).put("asExpected", trial.asExpected())
                     .put("overlap", Target.seconds(trial.overlap())).put("gap", Target.seconds(trial.gap()));
             trial.takeover().ifPresent(takeover -> node.put("takeover", Target.seconds(takeover)));
+            run.ready.after(trial, run.trials).ifPresent(ready -> node.put("ready", Target.seconds(ready)));
             trial.podStart().ifPresent(start -> node.put("podStart", Target.seconds(start)));
             ArrayNode instances = node.putArray("instances");
             trial.instances().forEach(instance -> instances.addObject().put("node", instance.node())
@@ -93,6 +96,26 @@ public final class FailoverReport {
     /** The rows of some trials, without a header. */
     static String table(List<Trial> trials) {
         return rows(trials).stream().map(FailoverReport::row).collect(Collectors.joining());
+    }
+
+    /** The rows in which a pod has become ready. If one of their successors has not, there is no maximum. */
+    private String readyTable() {
+        StringBuilder table = new StringBuilder();
+        for (List<Trial> trials : rows(run.trials)) {
+            List<Double> seconds = trials.stream().flatMap(trial -> run.ready.after(trial, run.trials).stream())
+                    .map(Target::seconds).toList();
+            boolean all = seconds.size() == trials.stream()
+                    .filter(trial -> trial.takeover().isPresent() || trial.expected() == Trial.Expected.RESTARTS)
+                    .count();
+            Target.median(seconds).ifPresent(median -> table.append(format(READY_ROW, trials.getFirst().fault(),
+                    trials.getFirst().title(), readable(median),
+                    all ? readable(seconds.stream().reduce(median, Math::max)) : "not seen")));
+        }
+        return table.isEmpty() ? "" : format(READY_ROW, "Ready again after", "", "median", "max") + table + "\n";
+    }
+
+    private static String readable(double seconds) {
+        return ReadableDuration.format(Duration.ofMillis(Math.round(seconds * 1000)));
     }
 
     private Timeline timeline() {

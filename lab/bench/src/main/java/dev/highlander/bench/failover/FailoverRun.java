@@ -71,7 +71,7 @@ public final class FailoverRun {
 
     private void run(Testbed testbed) throws IOException, ElectionException, InterruptedException {
         CpuLoad cpu = CpuLoad.read();
-        try (ClusterView cluster = new ClusterView(testbed.kubeconfig(), witness::now);
+        try (ClusterView cluster = new ClusterView(testbed.kubeconfig(), witness::now, measured.ready);
                 Controller controller = new Controller(testbed.kubeconfig(), config, cluster.namespace(),
                         folder.resolve("controller.log"))) {
             measured.notes.add("%s (API %s), %d nodes, %d cores, lease %d s".formatted(testbed.name(),

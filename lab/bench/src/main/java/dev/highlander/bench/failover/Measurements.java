@@ -8,6 +8,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 /** What a run has measured so far. One thread writes; another may read when the run is interrupted. */
 final class Measurements {
     final List<Trial> trials = new CopyOnWriteArrayList<>();
+    final ReadyTimes ready = new ReadyTimes();
     final List<Double> agentMebibytes = new CopyOnWriteArrayList<>();
     final List<Double> controllerMebibytes = new CopyOnWriteArrayList<>();
     final List<Double> loadAverages = new CopyOnWriteArrayList<>();

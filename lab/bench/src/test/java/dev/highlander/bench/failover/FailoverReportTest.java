@@ -37,6 +37,22 @@ class FailoverReportTest {
     }
 
     @Test
+    void theReportLeadsWithTheTimeUntilTheSuccessorRunsAndIsReady() {
+        run.trials.add(trial(Subject.NO_STANDBY, "node-cut-off", Expected.RESTARTS, "a:0 a:2200 b:2700 b:3000"));
+        assertThat(report.text()).doesNotContain("Ready again");
+
+        run.ready.observe("pod", true, Duration.ofSeconds(25));
+        assertThat(report.json()).as("ready at its gate").contains("\"ready\" : 17.0");
+
+        run.ready.observe("pod", false, Duration.ofSeconds(26));
+        run.ready.observe("pod", true, Duration.ofSeconds(391));
+        assertThat(report.text())
+                .containsPattern(
+                        "^\\s*Ready again after .*\nnode-cut-off +guard, no standby +6 min 21 s +6 min 21 s\n");
+        assertThat(report.json()).contains("\"ready\" : 381.0", "\"takeover\" : 17.0");
+    }
+
+    @Test
     void aStopWithoutCauseFailsTheRun() {
         run.trials.add(trial(Subject.STANDBY, Trial.BUSY, Expected.KEEPS_RUNNING, "a:0 a:2000 b:2100 b:3000"));
 
