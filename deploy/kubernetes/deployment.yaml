@@ -173,6 +173,13 @@ rules:
   - apiGroups: [""]
     resources: ["serviceaccounts/token"]
     verbs: ["create"]
+  # For guard.prePull.
+  - apiGroups: ["apps"]
+    resources: ["daemonsets"]
+    verbs: ["get", "create", "delete"]
+  - apiGroups: [""]
+    resources: ["limitranges"]
+    verbs: ["list"]
   # To name the policy that keeps an agent from the API server.
   - apiGroups: ["networking.k8s.io"]
     resources: ["networkpolicies"]

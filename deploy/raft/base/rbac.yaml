@@ -47,6 +47,13 @@ rules:
   - apiGroups: [""]
     resources: ["persistentvolumeclaims"]
     verbs: ["get", "patch", "delete"]
+  # For guard.prePull.
+  - apiGroups: ["apps"]
+    resources: ["daemonsets"]
+    verbs: ["get", "create", "delete"]
+  - apiGroups: [""]
+    resources: ["limitranges"]
+    verbs: ["list"]
   # For guarded workloads: their Leases, and an account for each agent. No Secret is read.
   - apiGroups: ["coordination.k8s.io"]
     resources: ["leases"]

@@ -24,6 +24,7 @@ int run_main(int argc, char **argv);
 int watchdog_main(int argc, char **argv);
 int probe_main(int argc, char **argv);
 int install_main(int argc, char **argv);
+int idle_main(int argc);
 int lock_main(int argc, char **argv);
 int legacy_main(int argc, char **argv);
 

@@ -24,6 +24,9 @@ int main(int argc, char **argv) {
     if (strcmp(subcommand, "install") == 0) {
         return install_main(argc - 2, argv + 2);
     }
+    if (strcmp(subcommand, "idle") == 0) {
+        return idle_main(argc - 2);
+    }
     stay_in_memory(argv);
     prctl(PR_SET_NAME, "highlander-gate");
     if (strcmp(subcommand, "run") == 0) {
@@ -38,5 +41,5 @@ int main(int argc, char **argv) {
     if (strcmp(subcommand, "--library-path") == 0) {
         return legacy_main(argc - 2, argv + 2);
     }
-    fail("found `%s`, expected run, watchdog, probe or install; Highlander starts this program itself", subcommand);
+    fail("found `%s`, expected run, watchdog, probe, install or idle; Highlander starts this program itself", subcommand);
 }

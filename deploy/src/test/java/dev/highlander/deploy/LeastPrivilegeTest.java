@@ -66,6 +66,8 @@ class LeastPrivilegeTest {
             "delete secrets", "create serviceaccounts/token",
             "get admissionregistration.k8s.io/validatingadmissionpolicybindings",
             "list networking.k8s.io/networkpolicies",
+            // asked for guard.prePull
+            "get apps/daemonsets", "create apps/daemonsets", "delete apps/daemonsets", "list limitranges",
             // asked when an injected object gains or loses its guard
             "list apps/replicasets", "patch apps/replicasets/scale",
             // asked by older controllers, during an upgrade or a rollback

@@ -13,7 +13,8 @@ public record Guard(
         @Field(doc = "For how long witnesses on other nodes keep the program running without the API server; 15m unless set, and `0s` for no witnesses.", format = Format.DURATION) Optional<Duration> outageTolerance,
         @Field(doc = "CPU and memory of the agent. By default it has a CPU limit only if another container has, and keeps a pod Guaranteed.") Optional<ResourceAmounts> resources,
         @Field(doc = "Set to false to leave the workload unguarded, also where the controller's `guard.default` is on.") Optional<Boolean> enabled,
-        @Field(doc = "Names of sidecars and init containers that run without the lease, also in a standby. List only those that write nothing shared, such as a metrics exporter.", format = Format.NAME, max = 100) List<String> passive) {
+        @Field(doc = "Names of sidecars and init containers that run without the lease, also in a standby. List only those that write nothing shared, such as a metrics exporter.", format = Format.NAME, max = 100) List<String> passive,
+        @Field(doc = "Set to true to keep the pod's images pulled on every node that could take it, by a DaemonSet. Changing this restarts no pod.") Optional<Boolean> prePull) {
     /** The most standbys. */
     public static final int MOST_STANDBYS = 8;
     /** The shortest lease: a twentieth of it is the gate's time to kill the program. */
@@ -26,6 +27,12 @@ public record Guard(
 
     /** What {@code guard: {}} means. */
     public static final Guard DEFAULT = new Guard(Duration.ofSeconds(15), 0);
+
+    /** Without pulling images in advance. */
+    public Guard(Duration leaseDuration, int standbys, Optional<Duration> outageTolerance,
+            Optional<ResourceAmounts> resources, Optional<Boolean> enabled, List<String> passive) {
+        this(leaseDuration, standbys, outageTolerance, resources, enabled, passive, Optional.empty());
+    }
 
     /** Without passive containers. */
     public Guard(Duration leaseDuration, int standbys, Optional<Duration> outageTolerance,

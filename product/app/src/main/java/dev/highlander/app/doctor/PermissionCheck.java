@@ -21,6 +21,7 @@ public record PermissionCheck(KubernetesClient client, HighlanderConfig config) 
     private static final String RBAC = "rbac.authorization.k8s.io";
     private static final String COORDINATION = "coordination.k8s.io";
     private static final String GUARD = "guarded workloads";
+    private static final String PRE_PULL = "guard.prePull";
 
     /**
      * Verbs on resources, each separated by spaces.
@@ -93,7 +94,9 @@ public record PermissionCheck(KubernetesClient client, HighlanderConfig config) 
                 new Rule(COORDINATION, "leases", "get list watch create update patch", in).onlyFor(GUARD),
                 new Rule("", "serviceaccounts secrets", "create", in).onlyFor(GUARD),
                 new Rule(RBAC, "roles", "create update", in).onlyFor(GUARD),
-                new Rule(RBAC, "rolebindings", "create", in).onlyFor(GUARD));
+                new Rule(RBAC, "rolebindings", "create", in).onlyFor(GUARD),
+                new Rule("apps", "daemonsets", "get create delete", in).onlyFor(PRE_PULL),
+                new Rule("", "limitranges", "list", in).onlyFor(PRE_PULL));
     }
 
     private Optional<Finding> missing(Rule rule) {

@@ -59,6 +59,9 @@ public final class InjectCommand extends ManifestCommand implements Callable<Int
     @Option(names = "--no-anti-affinity", description = "Leave out the rule that keeps guarded and unguarded pods apart. Scale to 0 yourself before you add or remove the guard.")
     boolean noAntiAffinity;
 
+    @Option(names = "--pre-pull", description = "Add a DaemonSet that keeps each object's images pulled on the nodes that could take its pod.")
+    boolean prePull;
+
     @Mixin
     RegistryOptions registry = new RegistryOptions();
 
@@ -75,7 +78,7 @@ public final class InjectCommand extends ManifestCommand implements Callable<Int
                 new InjectOptions(agent.checked(), leaseDuration, Optional.ofNullable(outageTolerance),
                         Set.copyOf(only),
                         Optional.ofNullable(container), Optional.ofNullable(standbys), entrypoint,
-                        registry.architecture(), Optional.ofNullable(tenant), keepReplicas, !noAntiAffinity),
+                        registry.architecture(), Optional.ofNullable(tenant), keepReplicas, !noAntiAffinity, prePull),
                 registry.source(System.getenv()), warnings).inject(manifest);
     }
 

@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -40,6 +41,17 @@ class StaticGateTest extends GateContract {
         rig.grant(1, HOUR);
         rig.awaitFile("started");
         assertThat(rig.read("log")).contains("/missing.so");
+    }
+
+    @Test
+    void anIdleGateEndsOnTheStopSignalOfAnyImage() throws Exception {
+        Process idle = rig.start(List.of(rig.container(IDLE).getFirst(), "idle"));
+        // A process that does not wait for SIGWINCH ignores it.
+        eventually().until(() -> {
+            signal(idle.pid(), "WINCH");
+            return idle.waitFor(1, TimeUnit.SECONDS);
+        });
+        assertThat(idle.exitValue()).isZero();
     }
 
     @Test

@@ -25,6 +25,7 @@ import dev.highlander.workloads.internal.guard.provision.GuardOwners;
 import dev.highlander.workloads.internal.guard.provision.GuardProvisioner;
 import dev.highlander.workloads.internal.guard.provision.GuardSetUp;
 import dev.highlander.workloads.internal.guard.provision.ImageConfigs;
+import dev.highlander.workloads.internal.guard.provision.PrePuller;
 import dev.highlander.workloads.internal.guard.provision.SidecarImages;
 import dev.highlander.workloads.internal.guard.status.GuardEvents;
 import dev.highlander.workloads.internal.injected.InjectedReconciler;
@@ -97,6 +98,7 @@ record LeaderComponents(WorkloadReconciler declared, InjectedReconciler injected
                                 context.watchedLeases, context.time),
                         new ImageConfigs(leader, owners, context.registries, architectures, context.time),
                         new SidecarImages(leader, owners, context.registries, architectures)),
+                new PrePuller(leader, owners, architectures, context.time),
                 guards,
                 new PlanExecutor(leader, context.pending, context.tracker, context.records, placement, context.metrics,
                         context.listener),

@@ -13,6 +13,7 @@ import dev.highlander.workloads.internal.apply.Supervision;
 import dev.highlander.workloads.internal.desired.Predecessors;
 import dev.highlander.workloads.internal.guard.GuardReconciler;
 import dev.highlander.workloads.internal.guard.provision.GuardSetUp;
+import dev.highlander.workloads.internal.guard.provision.PrePuller;
 import dev.highlander.workloads.internal.guard.provision.ReplacementCheck;
 import dev.highlander.workloads.internal.observe.ConfigMapDigests;
 import dev.highlander.workloads.internal.observe.SnapshotReader;
@@ -42,7 +43,8 @@ import java.util.function.Supplier;
  * </ol>
  */
 record WorkloadReconciler(ApiWriter api, SnapshotReader snapshots, ConfigMapDigests configMaps, Restores restores,
-        Predecessors predecessors, Bookkeeper books, GuardSetUp setUp, GuardReconciler guards, PlanExecutor executor,
+        Predecessors predecessors, Bookkeeper books, GuardSetUp setUp, PrePuller prePuller, GuardReconciler guards,
+        PlanExecutor executor,
         Map<WorkloadKind, KindSupervisor> supervisors, StatusWriter status, MetricsRecorder metrics,
         Consumer<WorkloadKey> forget) {
     /** Returns when to reconcile again. After an exception the caller retries, or calls {@link #reportError}. */
@@ -104,9 +106,12 @@ record WorkloadReconciler(ApiWriter api, SnapshotReader snapshots, ConfigMapDige
                 () -> guards.apply(guard, snapshot.subject(), snapshot.previous().guard()));
         Plan plan = applyToObjects(snapshot, ReplacementCheck.apply(snapshot, planned, api));
         Supervision supervision = plan.changesObjects() ? Supervision.NONE : supervise(snapshot, plan);
+        PrePuller.Result prePull = prePuller.reconcile(snapshot);
         status.write(snapshot, KindStrategies.of(snapshot.key()).status(snapshot, plan,
-                supervision.fault().or(config::fault).or(applied::rejection).or(guard.report()::fault)));
+                supervision.fault().or(config::fault).or(applied::rejection).or(guard.report()::fault)),
+                prePull.warning());
         return plan.requeue(applied.requeueAfter()).requeue(supervision.requeueAfter()).requeue(config.pollAfter())
+                .requeue(prePull.requeueAfter())
                 .requeue(supervision.fault().map(_ -> Plan.RESYNC)).requeueAfter();
     }
 

@@ -72,7 +72,7 @@ class InjectedCommandsTest {
                 false);
         new Injector(
                 new InjectOptions(agent, Duration.ofSeconds(15), Optional.empty(), Set.of(), Optional.empty(),
-                        Optional.empty(), List.of(), Optional.empty(), Optional.empty(), true, true),
+                        Optional.empty(), List.of(), Optional.empty(), Optional.empty(), true, true, false),
                 (_, _) -> new ImageConfig("sha256:" + "a".repeat(64), List.of("/start"), List.of(), ""), _ -> {})
                 .inject(manifest);
         client.load(stream(manifest.text())).inNamespace("default").create();

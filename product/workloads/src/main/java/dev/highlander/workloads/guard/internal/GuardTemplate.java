@@ -20,6 +20,7 @@ import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.ResourceRequirements;
 import io.fabric8.kubernetes.api.model.SeccompProfile;
 import io.fabric8.kubernetes.api.model.SecurityContext;
+import io.fabric8.kubernetes.api.model.SecurityContextBuilder;
 import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.api.model.VolumeBuilder;
 import io.fabric8.kubernetes.api.model.VolumeMount;
@@ -239,17 +240,21 @@ public final class GuardTemplate {
         return agent;
     }
 
-    /** Has the main container's user, and a seccomp profile only if that has one of its own, so it passes whatever policy that passes. */
     private ContainerBuilder container(String name, String subcommand) {
-        SecurityContext user = requireNonNullElse(main.getSecurityContext(), new SecurityContext());
         return new ContainerBuilder().withName(name).withImage(settings.image()).withCommand(PROGRAM, subcommand)
-                .withResources(resources).withNewSecurityContext().withRunAsNonRoot(user.getRunAsNonRoot())
+                .withResources(resources).withSecurityContext(securityContext(main));
+    }
+
+    /** Has a container's user, and a seccomp profile only if that has one of its own, so it passes whatever policy that passes. */
+    static SecurityContext securityContext(Container like) {
+        SecurityContext user = requireNonNullElse(like.getSecurityContext(), new SecurityContext());
+        return new SecurityContextBuilder().withRunAsNonRoot(user.getRunAsNonRoot())
                 .withRunAsUser(user.getRunAsUser()).withRunAsGroup(user.getRunAsGroup())
                 .withAllowPrivilegeEscalation(false).withReadOnlyRootFilesystem(true).withNewCapabilities()
                 .withDrop("ALL").endCapabilities()
                 .withSeccompProfile(
                         user.getSeccompProfile() == null ? null : new SeccompProfile(null, "RuntimeDefault"))
-                .endSecurityContext();
+                .build();
     }
 
     private List<Volume> volumes() {

@@ -34,9 +34,14 @@ public record StatusWriter(LeaderApi leader, InformerCache cache, StatusCache st
             Reason.NotReady, Reason.WaitingForLease, Reason.Restoring);
 
     public void write(Snapshot snapshot, WorkloadStatus derived) {
+        write(snapshot, derived, Optional.empty());
+    }
+
+    /** The same with a further warning about its guard. */
+    public void write(Snapshot snapshot, WorkloadStatus derived, Optional<String> warning) {
         WorkloadStatus before = snapshot.previous();
         GuardReport guard = snapshot.tracked().guard();
-        GuardCoverage coverage = GuardCoverage.of(snapshot, guard.status().holder());
+        GuardCoverage coverage = GuardCoverage.of(snapshot, guard.status().holder()).withWarning(warning);
         WorkloadStatus status = statuses.put(snapshot.key(),
                 new GuardedStatus(snapshot.key().kind(), snapshot.observed().pods(), guard, before, snapshot.now())
                         .addTo(derived, coverage));

@@ -16,7 +16,7 @@ import java.util.function.Function;
 final class Annotations {
     static final String PREFIX = "inject.highlander.plexobject.io/";
     private static final List<String> NAMES = List.of("enabled", "lease-duration", "outage-tolerance", "standbys",
-            "container", "entrypoint", "tenant", "keep-old-pod", "passive");
+            "container", "entrypoint", "tenant", "keep-old-pod", "passive", "pre-pull");
 
     private final ManifestObject object;
     private final Map<String, String> values = new TreeMap<>();
@@ -39,6 +39,10 @@ final class Annotations {
 
     Optional<Boolean> keepOldPod() {
         return flag("keep-old-pod");
+    }
+
+    Optional<Boolean> prePull() {
+        return flag("pre-pull");
     }
 
     Optional<Duration> leaseDuration() {

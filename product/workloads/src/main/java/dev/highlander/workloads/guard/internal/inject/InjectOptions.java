@@ -17,10 +17,11 @@ import java.util.Set;
  * @param tenant whose controllers follow the objects
  * @param keepReplicas whether {@code spec.replicas} includes the standbys, instead of a second object
  * @param antiAffinity whether guarded and unguarded pods exclude each other
+ * @param prePull whether to keep the images pulled on other nodes
  */
 public record InjectOptions(Agent agent, Duration leaseDuration, Optional<Duration> outageTolerance, Set<String> only,
         Optional<String> container, Optional<Integer> standbys, List<String> entrypoint, Optional<String> architecture,
-        Optional<String> tenant, boolean keepReplicas, boolean antiAffinity) {
+        Optional<String> tenant, boolean keepReplicas, boolean antiAffinity, boolean prePull) {
     /**
      * The containers that are added.
      *

@@ -66,8 +66,8 @@ public final class Injector {
      */
     public void inject(Manifest manifest) {
         List<ManifestObject> all = manifest.objects();
-        List<ManifestObject> chosen = Selection.of(manifest, options.only(), MOST_UNASKED_REPLICAS, warnings).stream()
-                .filter(object -> !object.isGuarded()).toList();
+        List<ManifestObject> selected = Selection.of(manifest, options.only(), MOST_UNASKED_REPLICAS, warnings);
+        List<ManifestObject> chosen = selected.stream().filter(object -> !object.isGuarded()).toList();
         Entrypoints entrypoints = new Entrypoints(options, all.stream().filter(ManifestObject::isWorkload).toList(),
                 registries);
         List<Target> targets = new ArrayList<>();
@@ -83,6 +83,7 @@ public final class Injector {
             all.stream().filter(other -> Standbys.belongsTo(other, target.object)).forEach(manifest::remove);
             manifest.replace(target.object, guard(target, entrypoints, all));
         });
+        forEach(selected, object -> PrePulls.update(manifest, object, options, sharedMetadata(object), warnings));
     }
 
     private static <T> void forEach(List<T> items, Consumer<T> action) {

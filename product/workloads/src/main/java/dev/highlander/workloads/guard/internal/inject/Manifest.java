@@ -73,6 +73,12 @@ public final class Manifest {
         replacements.put(object.tree(), by.stream().<JsonNode>map(ManifestObject::tree).toList());
     }
 
+    /** Writes an object after another, or after what replaces that. */
+    void append(ManifestObject object, ManifestObject added) {
+        replacements.put(object.tree(),
+                Stream.concat(replaced(object.tree()).stream(), Stream.of(added.tree())).toList());
+    }
+
     void remove(ManifestObject object) {
         replace(object, List.of());
     }

@@ -34,6 +34,7 @@ public final class Uninjector {
             Consumer<String> warnings) {
         Original.restore(object);
         HolderServices.selectAll(object, all);
+        PrePulls.remove(manifest, object, warnings);
         all.stream().filter(right -> right.namespace().equals(object.namespace())
                 && right.texts("/metadata/labels").containsKey(InjectedMarks.INJECTED) && object.guardName()
                         .equals(right.texts("/metadata/annotations").getOrDefault(Injector.RIGHTS_OF, right.name())))

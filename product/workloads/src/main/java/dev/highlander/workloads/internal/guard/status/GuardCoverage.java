@@ -52,6 +52,11 @@ public record GuardCoverage(List<String> guarded, List<String> passive, List<Str
         return of(pods, object, holder, List.of(), () -> object, INJECT_AGAIN);
     }
 
+    public GuardCoverage withWarning(Optional<String> warning) {
+        return new GuardCoverage(guarded, passive, unguarded,
+                Stream.concat(warnings.stream(), warning.stream()).toList(), placement);
+    }
+
     /** A status with this coverage. */
     public GuardStatus addTo(GuardStatus status) {
         return status.withContainers(guarded, passive, unguarded,

@@ -22,11 +22,13 @@ public final class Manifests {
     Set<String> only = Set.of();
     List<String> entrypoint = List.of();
     boolean keepReplicas;
+    boolean prePull;
 
     public String inject(String text) {
         Manifest manifest = Manifest.read("chart.yaml", text);
         new Injector(new InjectOptions(AGENT, Duration.ofSeconds(15), Optional.empty(), only, Optional.empty(),
-                Optional.empty(), entrypoint, Optional.empty(), Optional.empty(), keepReplicas, true), this::read,
+                Optional.empty(), entrypoint, Optional.empty(), Optional.empty(), keepReplicas, true, prePull),
+                this::read,
                 warnings::add).inject(manifest);
         return manifest.text();
     }
