@@ -161,7 +161,7 @@ public final class PodReplacement {
         Optional<PersistentVolume> volume = claim.map(found -> found.getSpec().getVolumeName())
                 .flatMap(bound -> read("PersistentVolumes", () -> client.persistentVolumes().withName(bound).get()));
         return new VolumeView(name, claim.map(found -> found.getSpec().getAccessModes()).orElse(List.of()), volume,
-                false, Optional.empty());
+                false, List.of());
     }
 
     /** Empty, with a warning, if the user may not read it. */
