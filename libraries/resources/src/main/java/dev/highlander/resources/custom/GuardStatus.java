@@ -24,7 +24,9 @@ public record GuardStatus(
         @Field(doc = "The containers that run only under the lease.") @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> guardedContainers,
         @Field(doc = "The containers that are declared to run without the lease.") @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> passiveContainers,
         @Field(doc = "The other containers that run without the lease, such as those that a webhook adds.") @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> unguardedContainers,
-        @Field(doc = "What the guard does not provide for this workload, and what to do.") @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> warnings) {
+        @Field(doc = "What the guard does not provide for this workload, and what to do.") @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> warnings,
+        @Field(doc = "From the old holder's release or last renewal until the new holder was ready, such as `6 min 21 s`. Absent until then, and if no controller saw it.") @JsonInclude(JsonInclude.Include.NON_EMPTY) String lastFailoverOutage,
+        @Field(doc = "The same in milliseconds.", min = 0, max = Long.MAX_VALUE) @JsonInclude(JsonInclude.Include.NON_DEFAULT) long lastFailoverOutageMillis) {
     /** Of a workload without a guard. */
     public static final GuardStatus NONE = new GuardStatus("", 0, 0, "", "", 0);
 
@@ -42,6 +44,17 @@ public record GuardStatus(
         passiveContainers = List.copyOf(requireNonNullElse(passiveContainers, List.of()));
         unguardedContainers = List.copyOf(requireNonNullElse(unguardedContainers, List.of()));
         warnings = List.copyOf(requireNonNullElse(warnings, List.of()));
+        lastFailoverOutage = requireNonNullElse(lastFailoverOutage, "");
+    }
+
+    /** Without the outage. */
+    public GuardStatus(String holder, long epoch, int standbys, String lastFailoverTime, String lastFailoverCause,
+            long lastFailoverGapMillis, List<String> outdatedPods, String remedy, String protection,
+            String protectionMessage, List<String> witnesses, List<String> guardedContainers,
+            List<String> passiveContainers, List<String> unguardedContainers, List<String> warnings) {
+        this(holder, epoch, standbys, lastFailoverTime, lastFailoverCause, lastFailoverGapMillis, outdatedPods, remedy,
+                protection, protectionMessage, witnesses, guardedContainers, passiveContainers, unguardedContainers,
+                warnings, "", 0);
     }
 
     /** Without containers and warnings. */
@@ -69,13 +82,21 @@ public record GuardStatus(
     public GuardStatus withProtection(String state, String message, List<String> names) {
         return new GuardStatus(holder, epoch, standbys, lastFailoverTime, lastFailoverCause, lastFailoverGapMillis,
                 outdatedPods, remedy, state, message, names, guardedContainers, passiveContainers, unguardedContainers,
-                warnings);
+                warnings, lastFailoverOutage, lastFailoverOutageMillis);
     }
 
     /** The same with these containers and warnings. */
     public GuardStatus withContainers(List<String> guarded, List<String> passive, List<String> unguarded,
             List<String> messages) {
         return new GuardStatus(holder, epoch, standbys, lastFailoverTime, lastFailoverCause, lastFailoverGapMillis,
-                outdatedPods, remedy, protection, protectionMessage, witnesses, guarded, passive, unguarded, messages);
+                outdatedPods, remedy, protection, protectionMessage, witnesses, guarded, passive, unguarded, messages,
+                lastFailoverOutage, lastFailoverOutageMillis);
+    }
+
+    /** The same with that outage of the last failover. */
+    public GuardStatus withOutage(String text, long millis) {
+        return new GuardStatus(holder, epoch, standbys, lastFailoverTime, lastFailoverCause, lastFailoverGapMillis,
+                outdatedPods, remedy, protection, protectionMessage, witnesses, guardedContainers, passiveContainers,
+                unguardedContainers, warnings, text, millis);
     }
 }

@@ -40,6 +40,14 @@ final class GuardMetrics {
         gauge("guard_last_gap_seconds",
                 "For how long a guarded workload's lease had no live holder when it last changed hands.", _ -> true,
                 (_, guard) -> guard.lastFailover().gap().toMillis() * 0.001);
+        GaugeWithCallback.builder().name(HighlanderMetrics.PREFIX + "guard_last_outage_seconds")
+                .help("From the old holder's last sign of life until the new one was ready, when a guarded workload's lease last changed hands.")
+                .labelNames("type", "name", "namespace").callback(gauge -> workloads.get().forEach(workload -> {
+                    if (workload.details().get("lastFailoverOutageMillis") instanceof Number millis) {
+                        gauge.call(millis.doubleValue() / 1000, workload.kind().type(), workload.name(),
+                                workload.namespace());
+                    }
+                })).register(registry);
         gauge("guard_vacant", "Whether a guarded workload should run, and no pod holds its lease.", _ -> true,
                 (workload, guard) -> isVacant(workload, guard) ? 1 : 0);
         GaugeWithCallback.builder().name(HighlanderMetrics.PREFIX + "guard_holder")

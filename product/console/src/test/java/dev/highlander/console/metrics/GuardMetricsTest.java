@@ -36,6 +36,13 @@ class GuardMetricsTest {
         assertThat(samples(workload(Kind.PROCESS, "Pending", Optional.empty()), "guard_vacant")).isEmpty();
     }
 
+    @Test
+    void theOutageHasASampleOnlyIfItWasMeasured() {
+        assertThat(samples(workload(Kind.PROCESS, "Running", Optional.empty()), "guard_last_outage_seconds")).isEmpty();
+        assertThat(samples(new WorkloadStatusView(Kind.PROCESS, "n", "w", true, true, "Running", 0, Optional.empty(), "", "",
+                Map.of("lastFailoverOutageMillis", 24_500L)), "guard_last_outage_seconds")).containsExactly(24.5);
+    }
+
     private static WorkloadStatusView workload(Kind kind, String phase, Optional<GuardView> guard) {
         return new WorkloadStatusView(kind, "n", "w", false, false, phase, 0, Optional.empty(), "", "", Map.of(),
                 guard);

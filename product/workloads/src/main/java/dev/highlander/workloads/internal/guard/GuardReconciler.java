@@ -17,6 +17,7 @@ import dev.highlander.workloads.internal.guard.status.GuardReports;
 import dev.highlander.workloads.internal.plan.Plan;
 import dev.highlander.workloads.internal.snapshot.EventSubject;
 import dev.highlander.workloads.report.Fault;
+import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Map;
@@ -38,6 +39,7 @@ public final class GuardReconciler implements LeaseWatch.Listener {
     private final GuardCache cache;
     private final GuardExecutor executor;
     private final GuardEvents events;
+    private final OutageRecorder outages;
     private final Consumer<WorkloadKey> requeue;
     /** By a Lease's namespace and name. */
     private final Map<String, WorkloadKey> owners = new ConcurrentHashMap<>();
@@ -60,6 +62,9 @@ public final class GuardReconciler implements LeaseWatch.Listener {
         this.cache = cache;
         this.executor = executor;
         this.events = events;
+        this.outages = new OutageRecorder((pod, patch) -> {
+            Pod _ = executor.api().patchWithoutEpoch(pod, patch);
+        });
         this.requeue = requeue;
     }
 
@@ -89,6 +94,7 @@ public final class GuardReconciler implements LeaseWatch.Listener {
         } finally {
             events.report(planned.snapshot, plan.blocked(), subject, stored, executor.api().epoch());
         }
+        outages.record(planned.snapshot);
         if (rejection.isPresent()) {
             cache.put(planned.snapshot, planned.report.with(rejection.get()));
             return new Applied(rejection,
@@ -112,6 +118,7 @@ public final class GuardReconciler implements LeaseWatch.Listener {
 
     /** Stops following the Leases of a workload that is gone. */
     public void forget(WorkloadKey key) {
+        outages.forget(key);
         Stream.ofNullable(leases.remove(key)).flatMap(Set::stream).forEach(lease -> owners.remove(lease, key));
     }
 

@@ -3,6 +3,7 @@ package dev.highlander.workloads.internal.guard.status;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.custom.GuardStatus;
 import dev.highlander.workloads.WorkloadListener;
+import dev.highlander.workloads.guard.internal.Durations;
 import dev.highlander.workloads.internal.apply.EventRecorder;
 import dev.highlander.workloads.internal.cache.WorkloadMemory;
 import dev.highlander.workloads.internal.guard.model.GuardSnapshot;
@@ -79,7 +80,7 @@ public final class GuardEvents {
     private void reportFailover(EventSubject subject, LeaseView.Handover handover, long leaseEpoch, long leaderEpoch) {
         String message = "pod " + handover.to() + " holds the lease with epoch " + leaseEpoch
                 + (handover.from().isEmpty() ? "" : ", after " + handover.from()) + "; cause " + handover.cause().text()
-                + ", gap " + handover.gap().toMillis() + " ms";
+                + ", gap " + Durations.readable(handover.gap());
         listener.failedOver(subject.key(), handover.cause().text(), handover.gap());
         switch (handover.cause()) {
             case RENEWAL_FAILED -> events.warning(subject, Reason.RenewalFailed,

@@ -4,6 +4,7 @@ import dev.highlander.guard.agent.PodLayout;
 import dev.highlander.resources.custom.GuardStatus;
 import dev.highlander.workloads.guard.GuardedPod;
 import dev.highlander.workloads.guard.Switchover;
+import dev.highlander.workloads.guard.internal.Durations;
 import dev.highlander.workloads.guard.internal.GateVersion;
 import dev.highlander.workloads.guard.internal.UnguardedWriters;
 import dev.highlander.workloads.internal.guard.model.FailoverCause;
@@ -67,7 +68,7 @@ public final class GuardReports {
     private static GuardStatus status(GuardSnapshot snapshot, List<LeaseView> views) {
         GuardTarget target = snapshot.target();
         Optional<LeaseView.Handover> failover = views.stream().flatMap(view -> view.handover().stream())
-                .filter(handover -> handover.isFailover(target.key().kind()) && !mayBeFirstStart(target, handover))
+                .filter(handover -> isFailover(target, handover))
                 .max(Comparator.comparing(handover -> Timestamps.orEpoch(handover.time())));
         List<String> outdated = snapshot.leases().stream().flatMap(lease -> lease.pods().stream())
                 .filter(GateVersion::isBash)
@@ -80,8 +81,15 @@ public final class GuardReports {
                 failover.map(LeaseView.Handover::time).orElse(""), failover.map(last -> last.cause().text()).orElse(""),
                 failover.map(last -> last.gap().toMillis()).orElse(0L), outdated,
                 outdated.isEmpty() ? "" : remedy(target));
-        return Protection.addTo(status,
+        return Protection.addTo(Recovery.of(snapshot).stream()
+                .filter(recovery -> failover.equals(Optional.of(recovery.failover()))).findFirst()
+                .flatMap(Recovery::recorded)
+                .map(outage -> status.withOutage(Durations.readable(outage), outage.toMillis())).orElse(status),
                 snapshot.leases().stream().flatMap(lease -> Protection.of(lease).stream()).toList());
+    }
+
+    static boolean isFailover(GuardTarget target, LeaseView.Handover handover) {
+        return handover.isFailover(target.key().kind()) && !mayBeFirstStart(target, handover);
     }
 
     /** Nobody creates an injected workload's Lease in advance, so its first holder finds it missing. */

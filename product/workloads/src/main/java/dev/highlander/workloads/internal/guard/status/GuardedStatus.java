@@ -83,16 +83,23 @@ public record GuardedStatus(WorkloadKind kind, List<Pod> pods, GuardReport guard
         details.put("lastFailoverTime", guard.lastFailoverTime());
         details.put("lastFailoverCause", guard.lastFailoverCause());
         details.put("lastFailoverGapMillis", guard.lastFailoverGapMillis());
+        if (!guard.lastFailoverOutage().isEmpty()) {
+            details.put("lastFailoverOutage", guard.lastFailoverOutage());
+            details.put("lastFailoverOutageMillis", guard.lastFailoverOutageMillis());
+        }
         return details;
     }
 
-    /** A Lease shows a failover only until its next release. */
+    /** A Lease shows a failover only until its next release, and its outage goes with the holder's pod. */
     private GuardStatus withLastFailover() {
         GuardStatus status = guard.status();
         GuardStatus failover = status.lastFailoverTime().isEmpty() ? previous.guard() : status;
+        GuardStatus outage = failover.lastFailoverOutage().isEmpty()
+                && failover.lastFailoverTime().equals(previous.guard().lastFailoverTime()) ? previous.guard() : failover;
         return new GuardStatus(status.holder(), status.epoch(), status.standbys(), failover.lastFailoverTime(),
                 failover.lastFailoverCause(), failover.lastFailoverGapMillis(), status.outdatedPods(), status.remedy(),
-                status.protection(), status.protectionMessage(), status.witnesses());
+                status.protection(), status.protectionMessage(), status.witnesses())
+                .withOutage(outage.lastFailoverOutage(), outage.lastFailoverOutageMillis());
     }
 
     private WorkloadStatus withHolder(WorkloadStatus workload) {
