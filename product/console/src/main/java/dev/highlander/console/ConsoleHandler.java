@@ -108,6 +108,9 @@ final class ConsoleHandler extends Handler.Abstract {
             Fields query = Request.extractQueryParameters(request);
             aside(request, response, callback,
                     () -> send(request, response, callback, workloads.timeline(path, query)));
+        } else if (WorkloadRoutes.isOutage(path)) {
+            Fields query = Request.extractQueryParameters(request);
+            aside(request, response, callback, () -> send(request, response, callback, workloads.outage(path, query)));
         } else if (workloads.isDetail(path)) {
             Fields query = Request.extractQueryParameters(request);
             aside(request, response, callback, () -> send(request, response, callback, workloads.detail(path, query)));

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +25,8 @@ import java.util.stream.Collectors;
 
 /** The documents of the status API: the shapes that clients know, filled from the source. */
 final class StatusDocuments {
+    private static final int MOST_FAILOVERS = 10;
+
     private final StatusSource source;
     private final InstantSource clock;
 
@@ -54,6 +57,10 @@ final class StatusDocuments {
                 .filter(workload -> workload.details().containsKey("outdatedPods")).map(this::workload).toList();
         if (!outdated.isEmpty()) {
             status.put("outdatedWorkloads", outdated);
+        }
+        List<Map<String, Object>> failedOver = failedOver(workloads);
+        if (!failedOver.isEmpty()) {
+            status.put("failedOverWorkloads", failedOver);
         }
         source.tenantPause().ifPresent(pause -> status.put("tenantPause", pause));
         List<PausedWorkload> paused = pausedWorkloads(workloads);
@@ -116,6 +123,15 @@ final class StatusDocuments {
                     new ActiveIn(workload.active(), workload.namespace()));
         }
         return kinds;
+    }
+
+    /** The workloads with the latest failovers of the last hour, the newest first. */
+    private List<Map<String, Object>> failedOver(List<WorkloadStatusView> workloads) {
+        Instant now = clock.instant();
+        return workloads.stream().filter(workload -> WorkloadRow.of(workload, now).failedOver())
+                .sorted(Comparator.comparing((WorkloadStatusView workload) -> workload.guard()
+                        .flatMap(guard -> guard.lastFailover().at()).orElseThrow()).reversed())
+                .limit(MOST_FAILOVERS).map(this::workload).toList();
     }
 
     private record ActiveIn(boolean active, String namespace) {}

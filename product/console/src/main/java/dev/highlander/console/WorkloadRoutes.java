@@ -51,6 +51,7 @@ final class WorkloadRoutes {
     private static final Pattern DETAIL = Pattern.compile("/api/workloads/" + NAME + "/detail");
     private static final Pattern LOG = Pattern.compile("/api/logs/" + NAME);
     private static final Pattern TIMELINE = Pattern.compile("/api/timeline/" + NAME);
+    private static final Pattern OUTAGE = Pattern.compile("/api/expected-outage/" + NAME);
     private static final Pattern TEXT = Pattern.compile("[a-z0-9][-a-z0-9.]{0,252}");
     private static final int MOST = 10_000_000;
 
@@ -98,6 +99,10 @@ final class WorkloadRoutes {
         return TIMELINE.matcher(path).matches();
     }
 
+    static boolean isOutage(String path) {
+        return OUTAGE.matcher(path).matches();
+    }
+
     /** Whether a path asks for a workload's detail, and is not the full name of a workload called {@code detail}. */
     boolean isDetail(String path) {
         Matcher matcher = DETAIL.matcher(path);
@@ -122,6 +127,11 @@ final class WorkloadRoutes {
                         TimelineSvg.draw(workload, source.detail(workload).timeline(), clock.instant())
                                 .getBytes(StandardCharsets.UTF_8),
                         false));
+    }
+
+    /** Apart from the detail, which needs no request to the cluster. */
+    Answer outage(String path, Fields query) {
+        return show(OUTAGE, path, query, workload -> Answer.success(control.expectedOutage(workload.fullName())));
     }
 
     private Answer show(Pattern pattern, String path, Fields query, Function<WorkloadStatusView, Answer> answer) {

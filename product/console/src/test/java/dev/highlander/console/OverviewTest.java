@@ -36,6 +36,14 @@ class OverviewTest {
     }
 
     @Test
+    void theStatusNamesAFailoverForAnHour() {
+        assertThat(Json.tree(new StatusDocuments(source, InstantSource.fixed(SampleSource.NOW)).status())
+                .at("/failedOverWorkloads/0/details/lastFailoverOutage").asText()).isEqualTo("24 s");
+        assertThat(new StatusDocuments(source, InstantSource.fixed(SampleSource.NOW.plusSeconds(3600))).status())
+                .doesNotContainKey("failedOverWorkloads");
+    }
+
+    @Test
     void theResponseStaysSmallWithFiveThousandWorkloads() {
         source.addWorkers(5000);
         assertThat(overview.answer(new Fields()).body().length).isLessThan(20_000);

@@ -83,7 +83,7 @@ class PagesTest {
         shows("#said", "Ignored in the address: health: expected one of");
         shows("h1", "3 of 9 workloads are unhealthy");
         shows("tr[data-key$=id-generator]",
-                "id-generator-b guarded · 1 standby failed over 10 min ago expired, gap 15 s");
+                "id-generator-b guarded · 1 standby failed over 10 min ago ready again after 24 s, expired, gap 15 s");
         shows("tr[data-key$=mailer]", "Deployment injected", "cg7pj guarded · no standby handed over 1 min ago");
         assertThat(browser.wrapped("#workloads a .name, #pods .name")).isEmpty();
 
@@ -126,6 +126,14 @@ class PagesTest {
         open(GUARDED);
         assertThat(browser.texts(".facts dd")).contains("main, migrate", "mesh");
         assertThat(browser.texts(".cause.care")).contains("Warning: container mesh is not guarded");
+    }
+
+    @Test
+    void aGuardedWorkloadShowsItsLastAndItsExpectedOutage() {
+        open(GUARDED);
+        shows("#status .facts", "Last outage", "24 s 10 min ago, expired, gap 15 s");
+        shows("#outage-panel", "6 min 15 s, plus an unknown time", "6 min or more", "guard.fencingDrivers");
+        audit();
     }
 
     @Test

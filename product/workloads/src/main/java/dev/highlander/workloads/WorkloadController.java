@@ -230,6 +230,11 @@ public final class WorkloadController implements AutoCloseable {
         return context.injectedReports.inspect(key).orElseGet(() -> inspectOwn(key));
     }
 
+    /** What the loss of a guarded workload's node would take, as a JSON tree; empty without a guarded pod. Waits for the API server. */
+    public Map<String, Object> expectedOutage(WorkloadKey key) {
+        return context.outages.of(key);
+    }
+
     private WorkloadInspection inspectOwn(WorkloadKey key) {
         Snapshot snapshot = context.snapshots.readOrBare(key, OptionalLong.empty());
         return new WorkloadInspection(context.reports.of(key), snapshot.rendering().map(Rendering::spec),

@@ -70,6 +70,30 @@ class NodeLossTest {
         }
     }
 
+    @Test
+    void theLeaderRecordsHowLongTheWorkloadWasNotReady() throws Exception {
+        try (WorkloadCluster cluster = new WorkloadCluster()) {
+            cluster.configure(guarded("job"));
+            cluster.lead();
+            cluster.until("the pod runs", () -> pod(cluster, "job")
+                    .filter(pod -> "Running".equals(pod.getStatus().getPhase())).isPresent());
+            hold(cluster, "job", "node-1").release("claim", Outcome.STOPPED, Duration.ZERO);
+            cluster.pass(Duration.ofSeconds(20));
+            hold(cluster, "job", "node-1");
+            cluster.client.resource(pod(cluster, "job").orElseThrow()).editStatus(pod -> {
+                pod.getStatus().getConditions().stream().filter(condition -> "Ready".equals(condition.getType()))
+                        .forEach(ready -> ready.setLastTransitionTime(cluster.clock.instant().plusSeconds(4).toString()));
+                return pod;
+            });
+
+            cluster.until("it is told", () -> !cluster.status("job").guard().lastFailoverOutage().isEmpty());
+            assertThat(cluster.status("job").guard().lastFailoverOutageMillis())
+                    .isBetween(23_000L, 24_000L);
+            assertThat(cluster.leader().expectedOutage(guarded("job").key())).extractingByKey("parts").asString()
+                    .contains("part=lease, time=1 h");
+        }
+    }
+
     private static List<String> leaseEvents(WorkloadCluster cluster) {
         return cluster.client.v1().events().inNamespace("default").list().getItems().stream()
                 .filter(event -> event.getMessage().contains("holds the lease"))

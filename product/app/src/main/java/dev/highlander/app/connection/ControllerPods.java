@@ -104,7 +104,8 @@ public final class ControllerPods {
                         .orElse(name)));
     }
 
-    private static List<Pod> list(KubernetesClient client, Optional<String> namespace) {
+    /** The pods of all tenants' controllers, in one namespace or in all. */
+    public static List<Pod> list(KubernetesClient client, Optional<String> namespace) {
         var pods = namespace.isPresent() ? client.pods().inNamespace(namespace.get()) : client.pods().inAnyNamespace();
         return Stream.concat(pods.withLabel(TENANT_LABEL).list().getItems().stream(),
                 pods.withLabel(NAME_LABEL, "highlander").withoutLabel(TENANT_LABEL).list().getItems().stream()
@@ -121,7 +122,8 @@ public final class ControllerPods {
                 .or(() -> variable(pod, "HIGHLANDER_TENANT")).orElse("default");
     }
 
-    private static Container container(Pod pod) {
+    /** The controller's container. */
+    public static Container container(Pod pod) {
         List<Container> all = pod.getSpec().getContainers();
         return all.stream().filter(container -> container.getName().equals("controller")).findFirst()
                 .orElseGet(all::getFirst);

@@ -10,6 +10,7 @@ import dev.highlander.workloads.WorkloadLogs;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -55,6 +56,11 @@ public final class ControllerOrders implements WorkloadControl {
         return refusing(() -> workload.isPresent()
                 ? workloads.orders().unpause(key(workload.get()))
                 : workloads.orders().unpauseTenant());
+    }
+
+    @Override
+    public Map<String, Object> expectedOutage(Name workload) {
+        return workloads.expectedOutage(key(workload));
     }
 
     @Override

@@ -29,10 +29,12 @@ import picocli.CommandLine.Spec;
 /** Checks the set-up that a controller with the same options would meet. */
 @Command(name = "doctor", mixinStandardHelpOptions = true, description = {
     "Checks a controller's store, permissions, CRDs, fencing and certificates, and gives a remedy for each finding.",
+    "Estimates the outage of each guarded workload after the loss of its node.",
     "Takes the options of `controller`. Run it where the controller runs, with its credentials."}, footer = {"",
         "Examples:",
         "  highlander doctor --config my.yaml --kubeconfig ~/.kube/config",
         "  highlander doctor --singletons",
+        "  highlander doctor --failover --kubeconfig ~/.kube/config",
         "  kubectl exec -n k8-highlander deploy/k8-highlander -- highlander doctor", "",
         "Exit code 0 if nothing failed (there may be warnings), 1 if a check failed, 2 if the configuration is invalid."})
 public final class DoctorCommand implements Callable<Integer> {
@@ -42,6 +44,9 @@ public final class DoctorCommand implements Callable<Integer> {
 
     @Option(names = "--singletons", description = "List the cluster's unguarded one-replica workloads instead: what a node loss does to each, and whether it can be guarded. Takes --kubeconfig and --namespace.")
     boolean singletons;
+
+    @Option(names = "--failover", description = "Only estimate the outages of guarded workloads, which needs no access to the controller's store.")
+    boolean failoverOnly;
 
     @Mixin
     ConfigOptions options = new ConfigOptions();
@@ -60,6 +65,12 @@ public final class DoctorCommand implements Callable<Integer> {
         LoadedConfig loaded = options.load(file, storage.given());
         HighlanderConfig config = loaded.config();
         Report report = new Report(spec.commandLine().getOut());
+        if (failoverOnly) {
+            try (KubernetesClient client = Clusters.connect(config.cluster())) {
+                checkFailover(loaded, client, report);
+            }
+            return report.finish() ? 0 : 1;
+        }
         report.run("config", () -> Finding.orOk(loaded.warnings().stream()
                 .map(warning -> Finding.warn(warning.toString(), "change or remove that setting")).toList(),
                 loaded.file().map(Path::toString).orElse("no file") + ", tenant " + config.tenant()));
@@ -68,6 +79,9 @@ public final class DoctorCommand implements Callable<Integer> {
             Optional<KubernetesClient> client = checkCluster(config, report, closing);
             checkStore(config, client, time, report, closing);
             report.run("certificates", new CertificateCheck(config, InstantSource.system()));
+            if (client.isPresent()) {
+                checkFailover(loaded, client.get(), report);
+            }
         }
         return report.finish() ? 0 : 1;
     }
@@ -101,6 +115,12 @@ public final class DoctorCommand implements Callable<Integer> {
         report.run("fencing", new FencingCheck(client, config.namespace(), config.tenant()));
         report.run("gates", new GateCheck(client, config.namespace()));
         return Optional.of(client);
+    }
+
+    private static void checkFailover(LoadedConfig loaded, KubernetesClient client, Report report)
+            throws InterruptedException {
+        report.run("failover", new FailoverCheck(client, loaded.config().namespace(),
+                loaded.file().map(_ -> loaded.config()), InstantSource.system().instant()));
     }
 
     private static void checkStore(HighlanderConfig config, Optional<KubernetesClient> client, SystemTime time,

@@ -3,9 +3,6 @@ package dev.highlander.app.doctor;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.workloads.guard.internal.GateVersion;
 import dev.highlander.workloads.render.MarkedObject;
-import dev.highlander.workloads.report.PodFacts;
-import io.fabric8.kubernetes.api.model.ListOptions;
-import io.fabric8.kubernetes.api.model.ListOptionsBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodList;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -19,7 +16,6 @@ import java.util.Optional;
 
 /** No pod has the Bash gate of version 0.2.0, whether it belongs to a workload or to a manifest that {@code inject} wrote. */
 record GateCheck(KubernetesClient client, String namespace) implements Check {
-    private static final long PAGE_SIZE = 500;
     private static final String INJECTED = "scale their Deployment or StatefulSet to 0, wait until the pods are gone"
             + " and their grace period has passed, inject the original manifest with the current image, apply it,"
             + " and scale up; a CronJob needs no scaling";
@@ -36,7 +32,7 @@ record GateCheck(KubernetesClient client, String namespace) implements Check {
     private static Optional<List<Finding>> check(Listable<PodList> pods, String scope) {
         Map<String, List<String>> namesByRemedy = new LinkedHashMap<>();
         try {
-            for (Pod pod : outdated(pods)) {
+            for (Pod pod : LivePods.matching(pods, GateVersion::isBash)) {
                 Optional<WorkloadKey> workload = new MarkedObject(pod).workload();
                 namesByRemedy
                         .computeIfAbsent(workload.map(GateVersion::remedy).orElse(INJECTED), _ -> new ArrayList<>())
@@ -52,17 +48,5 @@ record GateCheck(KubernetesClient client, String namespace) implements Check {
                 .map(entry -> Finding.warn("the gate of version 0.2.0, which can let a program run twice, is still in "
                         + String.join(", ", entry.getValue()), entry.getKey()))
                 .toList(), "no pod" + scope + " has the gate of version 0.2.0"));
-    }
-
-    private static List<Pod> outdated(Listable<PodList> pods) {
-        List<Pod> outdated = new ArrayList<>();
-        ListOptions options = new ListOptionsBuilder().withLimit(PAGE_SIZE).build();
-        do {
-            PodList page = pods.list(options);
-            page.getItems().stream().filter(pod -> GateVersion.isBash(pod) && !new PodFacts(pod).ended())
-                    .forEach(outdated::add);
-            options = new ListOptionsBuilder(options).withContinue(page.getMetadata().getContinue()).build();
-        } while (options.getContinue() != null && !options.getContinue().isEmpty());
-        return outdated;
     }
 }

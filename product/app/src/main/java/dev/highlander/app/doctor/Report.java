@@ -1,6 +1,7 @@
 package dev.highlander.app.doctor;
 
 import dev.highlander.app.UserError;
+import dev.highlander.app.lifecycle.Printable;
 import dev.highlander.reconcile.MissingPermission;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.io.PrintWriter;
@@ -37,9 +38,7 @@ final class Report {
     void add(String name, Finding finding) {
         findings.add(finding);
         out.printf("%-4s  %-12s  %s%n", finding.level(), name, finding.message().replaceAll("\\s*\\R\\s*", " "));
-        if (!finding.remedy().isEmpty()) {
-            out.printf("%20s-> %s%n", "", finding.remedy());
-        }
+        finding.remedy().lines().forEach(line -> out.printf("%20s-> %s%n", "", Printable.line(line)));
         out.flush();
     }
 

@@ -1,15 +1,19 @@
 package dev.highlander.app.operate;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.app.UserError;
+import dev.highlander.console.Json;
+import dev.highlander.workloads.guard.internal.outage.OutageEstimate;
 import java.io.IOException;
+import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** Shows everything about one workload. */
-@Command(name = "describe", mixinStandardHelpOptions = true, description = "Shows a workload's state and its cause, spec, pods, cron runs and events, and a timeline of who ran it, with gaps and overlaps.", footer = {
+@Command(name = "describe", mixinStandardHelpOptions = true, description = "Shows a workload's state and its cause, spec, pods, cron runs and events, its last and expected outage, and a timeline of who ran it, with gaps and overlaps.", footer = {
     "", "Examples:", "  highlander describe heartbeat",
     "  highlander describe heartbeat -o json | jq .timeline.verdict",
     "  highlander describe billing/importer --context production", "",
@@ -28,7 +32,7 @@ public final class DescribeCommand extends ConsoleCommand {
     int ask(ConsoleClient console) throws IOException, InterruptedException {
         JsonNode detail;
         try {
-            detail = choice.detail(console, name);
+            detail = withExpectedOutage(console, choice.detail(console, name));
         } catch (UserError unknown) {
             detail = target.<JsonNode>inCluster(unknown, name, choice, InjectedInCluster::detail);
         }
@@ -38,5 +42,24 @@ public final class DescribeCommand extends ConsoleCommand {
             new Description(out()).print(detail);
         }
         return ExitCode.OK;
+    }
+
+    private static JsonNode withExpectedOutage(ConsoleClient console, JsonNode detail)
+            throws IOException, InterruptedException {
+        if (!detail.path("guarded").asBoolean()) {
+            return detail;
+        }
+        ObjectNode document = (ObjectNode) detail;
+        try {
+            JsonNode outage = console.get("api/expected-outage/" + detail.path("name").asText(),
+                    Map.of("namespace", detail.path("namespace").asText(), "kind", detail.path("type").asText()));
+            if (!outage.isEmpty()) {
+                document.set(Description.EXPECTED_OUTAGE, outage);
+            }
+        } catch (ConsoleClient.RefusedException e) {
+            document.set(Description.EXPECTED_OUTAGE, Json.tree(OutageEstimate
+                    .unknown(e.code() == 404 ? "the controller is too old to tell" : String.valueOf(e.getMessage()))));
+        }
+        return document;
     }
 }

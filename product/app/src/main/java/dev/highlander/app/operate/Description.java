@@ -2,6 +2,8 @@ package dev.highlander.app.operate;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.highlander.app.lifecycle.Printable;
+import dev.highlander.workloads.guard.internal.Durations;
+import dev.highlander.workloads.report.Timestamps;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.Duration;
@@ -17,6 +19,9 @@ import java.util.stream.Collectors;
 
 /** Prints a workload's detail in the style of {@code kubectl describe}. */
 final class Description {
+    /** The field of a detail that holds the estimate. */
+    static final String EXPECTED_OUTAGE = "expectedOutage";
+
     private static final int LOG_LINES = 10;
     private static final int POD_EVENTS = 15;
 
@@ -43,6 +48,7 @@ final class Description {
             field("Paused", detail.at("/details/pauseMessage").asText("yes"));
         }
         field("Restarts", text(detail, "restarts"));
+        lastFailover(detail).ifPresent(text -> field("Last outage", text));
         outdatedPods(detail).ifPresent(text -> field("Old gate", text));
         if (detail.path("details").has("protection")) {
             field("API outage", protection(detail.path("details")));
@@ -51,6 +57,9 @@ final class Description {
         field("Times in", ZoneId.systemDefault().getId());
         if (detail.hasNonNull("lastExit")) {
             lastExit(detail.path("lastExit"));
+        }
+        if (detail.has(EXPECTED_OUTAGE)) {
+            expectedOutage(detail.path(EXPECTED_OUTAGE));
         }
         out.println("Spec:");
         OutputOptions.yaml(detail.path("spec")).lines().filter(line -> !line.equals("---"))
@@ -76,6 +85,27 @@ final class Description {
         containers("Passive", details.path("passiveContainers"));
         containers("Unguarded", details.path("unguardedContainers"));
         details.path("warnings").forEach(warning -> field("Warning", warning.asText()));
+    }
+
+    private void expectedOutage(JsonNode outage) {
+        field("Node loss", text(outage, "summary"));
+        for (JsonNode part : outage.path("parts")) {
+            out.printf("  %-13s%s%n", text(part, "part"), Printable.line(text(part, "time") + ": " + text(part, "cause")));
+            if (!part.path("remedy").asText().isEmpty()) {
+                out.printf("%15s-> %s%n", "", Printable.line(text(part, "remedy")));
+            }
+        }
+    }
+
+    /** A workload's last change of holder, beginning with how long it was not ready. */
+    static Optional<String> lastFailover(JsonNode workload) {
+        JsonNode details = workload.path("details");
+        return Timestamps.parse(details.path("lastFailoverTime").asText())
+                .map(time -> (details.has("lastFailoverOutage")
+                        ? text(details, "lastFailoverOutage") + " until ready again"
+                        : workload.path("healthy").asBoolean() ? "not measured" : "not ready yet, or not measured")
+                        + " (" + text(details, "lastFailoverCause") + ", new holder at " + Ages.local(time.toString())
+                        + " after a gap of " + Durations.readable(Duration.ofMillis(details.path("lastFailoverGapMillis").asLong())) + ")");
     }
 
     private void containers(String title, JsonNode names) {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.app.UserError;
 import dev.highlander.app.console.WorkloadDetails;
+import dev.highlander.app.internal.outage.InstalledControllers;
 import dev.highlander.console.Json;
 import dev.highlander.console.model.EventView;
 import dev.highlander.console.model.WorkloadStatusView;
@@ -13,8 +14,10 @@ import dev.highlander.resources.WorkloadKey;
 import dev.highlander.workloads.WorkloadReport;
 import dev.highlander.workloads.history.HolderHistory;
 import dev.highlander.workloads.internal.apply.ApiReader;
+import dev.highlander.workloads.internal.guard.model.GuardTarget;
 import dev.highlander.workloads.internal.guard.model.LeaseView;
 import dev.highlander.workloads.internal.injected.InjectedWorkload;
+import dev.highlander.workloads.internal.outage.OutageReader;
 import dev.highlander.workloads.render.MarkedObject;
 import dev.highlander.workloads.report.Timestamps;
 import io.fabric8.kubernetes.api.model.Event;
@@ -72,6 +75,11 @@ record InjectedInCluster(KubernetesClient client, InstantSource clock) {
         if (view.lastError().isEmpty()) {
             document.remove("lastError");
         }
+        GuardTarget target = workload.target(List.of(), "", Optional.empty());
+        target.pods().stream().findFirst()
+                .flatMap(pod -> new OutageReader(client, now).estimate(target,
+                        new InstalledControllers(client, Optional.empty()).of(pod)))
+                .ifPresent(estimate -> document.set(Description.EXPECTED_OUTAGE, Json.tree(estimate.document())));
         return document.setAll((ObjectNode) Json.tree(WorkloadDetails.of(view,
                 workload.inspection(report, HolderHistory.ofLease(lease, now)), "",
                 about -> events(workload.key().namespace(), about), Optional.empty())));

@@ -81,6 +81,10 @@ public final class StatusCommand extends ConsoleCommand {
         line("cluster", status.path("clusterName").asText()
                 + (status.path("clusterHealth").asBoolean() ? ", reachable" : ", unreachable"));
         line("workloads", workloads(status));
+        for (JsonNode workload : status.path("failedOverWorkloads")) {
+            Description.lastFailover(workload).ifPresent(text -> line("failover",
+                    workload.path("namespace").asText() + "/" + workload.path("name").asText() + ": " + text));
+        }
         if (status.has("tenantPause")) {
             line("paused", "the whole tenant" + pause(status.path("tenantPause")));
         }

@@ -45,6 +45,17 @@ class DescriptionTest {
         assertThat(out.toString()).containsPattern("Paused: +disk check");
     }
 
+    @Test
+    void theLastFailoverBeginsWithTheTimeUntilReady() {
+        ObjectNode detail = JsonNodeFactory.instance.objectNode().put("healthy", true);
+        ObjectNode details = detail.putObject("details").put("lastFailoverTime", "2026-01-01T12:00:00.500000Z")
+                .put("lastFailoverCause", "expired").put("lastFailoverGapMillis", 381_000);
+        assertThat(Description.lastFailover(detail).orElseThrow()).startsWith("not measured (expired")
+                .endsWith("gap of 6 min 21 s)");
+        details.put("lastFailoverOutage", "6 min 30 s");
+        assertThat(Description.lastFailover(detail).orElseThrow()).startsWith("6 min 30 s until ready again");
+    }
+
     private static EventView event(String component, String reason, int second) {
         return WorkloadDetails.view(new EventBuilder().withReason(reason).withNewSource(component, "")
                 .withNewInvolvedObject().withKind("Pod").withNamespace("default").withName("p-pod").endInvolvedObject()

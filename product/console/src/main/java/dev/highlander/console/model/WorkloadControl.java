@@ -2,6 +2,7 @@ package dev.highlander.console.model;
 
 import java.io.InputStream;
 import java.time.Instant;
+import java.util.Map;
 import java.util.Optional;
 
 /** What the console may be asked to do about workloads. May wait for the cluster: it is called on threads of its own. */
@@ -77,6 +78,11 @@ public interface WorkloadControl {
      */
     default String unpause(Optional<Name> workload) {
         throw new RefusedException("this controller cannot pause");
+    }
+
+    /** What the loss of a guarded workload's node would take, as a JSON tree; empty without a guarded pod. */
+    default Map<String, Object> expectedOutage(Name workload) {
+        return Map.of();
     }
 
     /**

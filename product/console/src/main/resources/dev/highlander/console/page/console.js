@@ -42,7 +42,8 @@ function guard({ type, phase, recent, details: d }) {
     holders.length ? h('span', { class: 'name', title: `Holder: ${holders.join(', ')}` }, holders[0]) : badge(idle ? '' : 'care', 'no holder'),
     h('span', { class: 'note' }, holders.length > 1 ? ` and ${holders.length - 1} more · ` : ' ', `guarded · ${standbys}`),
     recent ? h('span', { class: failover ? 'note failover' : 'note' }, failover ? ' failed over ' : ' handed over ', sinceText(d.lastFailoverTime, 'ago'),
-      h('span', { class: 'why' }, failover ? ` ${d.lastFailoverCause},` : '', ` gap ${duration(d.lastFailoverGapMillis)}`)) : ''];
+      h('span', { class: 'why' }, d.lastFailoverOutage ? ` ready again after ${d.lastFailoverOutage},` : '',
+        failover ? ` ${d.lastFailoverCause},` : '', ` gap ${duration(d.lastFailoverGapMillis)}`)) : ''];
 }
 
 async function load() {

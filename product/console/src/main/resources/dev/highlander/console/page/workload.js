@@ -12,8 +12,10 @@ const [type, namespace, name] = location.pathname.split('/').slice(2).map(decode
 const HEALTHY = { Running: 'Healthy.', Scheduled: 'Waiting for its next run.', Completed: 'It has finished and is not started again.' };
 const EXIT_LINES = 5;
 const RUN_TONES = { Succeeded: 'good', Running: 'care', Waiting: 'care', Failed: 'bad' };
+const OUTAGE_INTERVAL = 30000;
 
 let shown = null;
+let outageAskedAt = -Infinity;
 let timelinePage = 1;
 
 async function load() {
@@ -31,7 +33,9 @@ function draw(w) {
   for (const panel of document.querySelectorAll('[data-detail]')) panel.hidden = Boolean(w.missing);
   $('cron-panel').hidden = !w.cron;
   children($('status'), [w.missing ? notFound(w.missing) : status(w)]);
+  if (w.missing || !w.guarded) $('outage-panel').hidden = true;
   if (w.missing) return;
+  if (w.guarded) loadOutage();
   children($('cron'), w.cron ? cron(w.cron) : []);
   drawTimeline();
   children($('pods'), [pods(w)]);
@@ -41,6 +45,22 @@ function draw(w) {
   setText('origin', w.origin ? `from ${w.origin}` : '');
   setText('spec', Object.keys(w.spec).length ? yaml(w.spec).join('\n') : 'No valid spec is available.');
   followLog(w);
+}
+
+/** Beside the page's polling, and less often, because the controller asks the API server for it. */
+async function loadOutage() {
+  if (performance.now() - outageAskedAt < OUTAGE_INTERVAL) return;
+  outageAskedAt = performance.now();
+  const { summary, parts = [] } = await api(`/api/expected-outage/${encodeURIComponent(name)}?${new URLSearchParams({ namespace, kind: type })}`)
+    .catch((error) => ({ summary: `unknown: ${error.message}` }));
+  $('outage-panel').hidden = !summary;
+  setText('outage-summary', summary ?? '');
+  children($('outage'), parts.length ? [table([
+    { title: 'Part', cell: (part) => part.part },
+    { title: 'Time', style: 'badge', cell: (part) => badge(part.large ? 'care' : '', part.time) },
+    { title: 'Cause', style: 'full', cell: (part) => part.cause },
+    { title: 'Remedy', style: 'full', cell: (part) => part.remedy || '–' }],
+  parts, { caption: 'Parts of the expected outage' })] : []);
 }
 
 function drawTimeline() {
@@ -80,6 +100,7 @@ function status(w) {
     h('dl', { class: 'facts' },
       fact('Last change', sinceText(w.lastTransition, 'ago')),
       fact('Restarts', String(w.restarts)),
+      w.details.lastFailoverTime ? lastFailover(w.details) : '',
       // Each replica of a persistent set has a holder of its own: the pods' table names them.
       w.guarded && (w.type !== 'persistent' || w.details.injected) ? [
         fact('Holder', holder?.name ?? 'none', { more: holder?.node ? `on ${holder.node}` : '' }),
@@ -90,6 +111,11 @@ function status(w) {
         { more: w.details.witnesses?.length ? `by ${w.details.witnesses.join(', ')}` : '' }) : '',
       fact('Ran twice?', verdict(w.timeline).answer, { bad: w.timeline.verdict === 'overlap',
         more: w.timeline.verdict === 'no-overlap' && w.timeline.knownSince ? ['in the last ', sinceText(w.timeline.knownSince, 'span')] : '' })));
+}
+
+function lastFailover(d) {
+  return fact('Last outage', d.lastFailoverOutage ?? 'unknown',
+    { more: [sinceText(d.lastFailoverTime, 'ago'), `, ${d.lastFailoverCause}, gap ${duration(d.lastFailoverGapMillis)}`] });
 }
 
 function lastExit({ pod, exitCode, at, log }) {

@@ -7,6 +7,7 @@ import dev.highlander.workloads.WorkloadListener;
 import dev.highlander.workloads.WorkloadSettings;
 import dev.highlander.workloads.guard.LeaseWatch;
 import dev.highlander.workloads.guard.internal.ImageConfig;
+import dev.highlander.workloads.guard.internal.outage.OutageFacts;
 import dev.highlander.workloads.history.HolderHistory;
 import dev.highlander.workloads.internal.apply.MetricsRecorder;
 import dev.highlander.workloads.internal.apply.RecordStore;
@@ -23,6 +24,8 @@ import dev.highlander.workloads.internal.injected.InjectedReports;
 import dev.highlander.workloads.internal.injected.InjectedWorkload;
 import dev.highlander.workloads.internal.injected.InjectedWorkloads;
 import dev.highlander.workloads.internal.observe.SnapshotReader;
+import dev.highlander.workloads.internal.outage.OutageEstimates;
+import dev.highlander.workloads.internal.outage.OutageReader;
 import dev.highlander.workloads.internal.snapshot.Tracker;
 import dev.highlander.workloads.internal.status.StatusCache;
 import dev.highlander.workloads.internal.timeline.TimelineRecords;
@@ -65,6 +68,7 @@ public final class ControllerContext implements AutoCloseable {
     public final WorkloadReports reports;
     public final InjectedWorkloads injected;
     public final InjectedReports injectedReports;
+    public final OutageEstimates outages;
     /** Set before the controller leads, if it may ask any. */
     public volatile ImageConfig.Source registries = (_, _) -> {
         throw new IOException("this controller asks no registry");
@@ -99,6 +103,9 @@ public final class ControllerContext implements AutoCloseable {
         reports = new WorkloadReports(snapshots, statuses, watchedLeases);
         injected = new InjectedWorkloads(client, settings, desired, overrides, holders, listener);
         injectedReports = new InjectedReports(injected, guards, watchedLeases, holders, clock);
+        outages = new OutageEstimates(key -> new OutageReader(client, clock.instant()).estimate(
+                injected.get(key).isPresent() ? injected.target(key) : snapshots.guardTarget(key),
+                new OutageFacts.Controller.Present(settings.guard().fencingDrivers())), time);
     }
 
     /** The pods of an injected workload, or else those of the controller's own with that key. */

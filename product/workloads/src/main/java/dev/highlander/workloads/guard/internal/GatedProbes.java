@@ -105,6 +105,17 @@ public final class GatedProbes {
                 .map(Duration::ofSeconds);
     }
 
+    /**
+     * For how long a container of a guarded pod is unready because of {@code initialDelaySeconds}.
+     *
+     * @param waiting whether the container has started long before its program, so that the kubelet's own delays are over
+     */
+    public static Duration initialDelay(Container container, boolean waiting) {
+        return Duration.ofSeconds(
+                Stream.concat(Stream.ofNullable(container.getStartupProbe()), Stream.ofNullable(container.getReadinessProbe()))
+                        .mapToInt(probe -> Math.max(waiting ? 0 : delay(probe), wrappedDelay(probe))).max().orElse(0));
+    }
+
     /** The port of the pod to which the readiness probe of a container that is not gated yet connects. */
     static Optional<String> readinessPort(Container main) {
         return Optional.ofNullable(main.getReadinessProbe()).map(probe -> request(probe, main))
@@ -227,6 +238,13 @@ public final class GatedProbes {
 
     private static int delay(Probe probe) {
         return requireNonNullElse(probe.getInitialDelaySeconds(), 0);
+    }
+
+    private static int wrappedDelay(Probe probe) {
+        return isWrapped(probe)
+                ? probe.getExec().getCommand().stream().skip(WRAPPER_WORDS - 2).limit(1)
+                        .filter(word -> word.matches("[0-9]{1,9}")).mapToInt(Integer::parseInt).sum()
+                : 0;
     }
 
     private static int period(Probe probe) {

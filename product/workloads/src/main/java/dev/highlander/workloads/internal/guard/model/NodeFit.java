@@ -7,6 +7,7 @@ import io.fabric8.kubernetes.api.model.Affinity;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeSelector;
 import io.fabric8.kubernetes.api.model.NodeSelectorRequirement;
+import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.Quantity;
@@ -55,6 +56,12 @@ public final class NodeFit {
     public static boolean reaches(NodeView view, VolumeView volume) {
         return view.node().filter(node -> matches(node, volume.volume().map(found -> found.getSpec().getNodeAffinity())
                 .map(affinity -> affinity.getRequired()))).isPresent();
+    }
+
+    /** Whether a volume's node affinity allows a node. */
+    public static boolean reaches(Node node, PersistentVolume volume) {
+        return matches(node,
+                Optional.ofNullable(volume.getSpec().getNodeAffinity()).map(affinity -> affinity.getRequired()));
     }
 
     public static boolean tolerates(Pod pod, Taint taint) {

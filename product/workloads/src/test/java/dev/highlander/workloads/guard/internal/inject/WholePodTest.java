@@ -49,7 +49,7 @@ class WholePodTest {
         assertThat(pod.getInitContainers()).as("with one, some kubelets restart no container")
                 .allMatch(container -> container.getStartupProbe() == null);
         assertThat(pod.getInitContainers().getLast().getLivenessProbe().getExec()).isNotNull();
-        assertThat(manifests.warnings).isEmpty();
+        assertThat(manifests.warnings).singleElement().asString().contains("volume data is a hostPath");
     }
 
     @Test
@@ -76,7 +76,7 @@ class WholePodTest {
         String injected = manifests.inject(plain);
         assertThat(find(injected, "web").podSpec().getContainers().getFirst().getCommand()).endsWith("--", "serve");
         assertThat(coverage(find(injected, "web")).unguarded()).isEmpty();
-        assertThat(manifests.warnings).isEmpty();
+        assertThat(manifests.warnings).singleElement().asString().contains("volume data is a hostPath");
         assertThat(find(manifests.uninject(injected), "web").podSpec()).isEqualTo(find(plain, "web").podSpec());
     }
 
@@ -102,7 +102,8 @@ class WholePodTest {
         assertThat(objects(injected)).map(ManifestObject::kind).containsExactly("ServiceAccount", "Role", "RoleBinding",
                 "Deployment", "Service");
         assertThat(injected).contains("replicas: 1", "maxSurge: 0").endsWith(SERVICE);
-        assertThat(manifests.warnings).singleElement().asString().contains("no standby", "migrate, cron",
+        assertThat(manifests.warnings).hasSize(2).last().asString().contains("volume data is a hostPath");
+        assertThat(manifests.warnings).first().asString().contains("no standby", "migrate, cron",
                 Annotations.PREFIX + "passive");
     }
 

@@ -1,0 +1,82 @@
+package dev.highlander.app.doctor;
+
+import dev.highlander.app.internal.outage.InstalledControllers;
+import dev.highlander.resources.WorkloadKey;
+import dev.highlander.resources.config.HighlanderConfig;
+import dev.highlander.workloads.guard.GuardedPod;
+import dev.highlander.workloads.guard.internal.outage.OutageEstimate;
+import dev.highlander.workloads.guard.internal.outage.OutagePart;
+import dev.highlander.workloads.internal.apply.ApiReader;
+import dev.highlander.workloads.internal.guard.model.GuardTarget;
+import dev.highlander.workloads.internal.injected.InjectedWorkload;
+import dev.highlander.workloads.internal.outage.OutageReader;
+import dev.highlander.workloads.render.MarkedObject;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * What the loss of its node would take, for each guarded workload that has a pod.
+ *
+ * @param given the configuration, if it comes from a file
+ */
+record FailoverCheck(KubernetesClient client, String namespace, Optional<HighlanderConfig> given, Instant now)
+        implements Check {
+    @Override
+    public List<Finding> run() {
+        Predicate<Pod> guarded = pod -> GuardedPod.isGuarded(pod.getSpec());
+        return OutageReader.ifAllowed(() -> LivePods.matching(client.pods().inAnyNamespace(), guarded))
+                .map(pods -> check(pods, ""))
+                .or(() -> OutageReader.ifAllowed(() -> LivePods.matching(client.pods().inNamespace(namespace), guarded))
+                        .map(pods -> check(pods, " of namespace " + namespace)))
+                .orElseGet(() -> List.of(Finding.skip("the account cannot list pods", "allow that and run this again")));
+    }
+
+    private List<Finding> check(List<Pod> pods, String scope) {
+        Map<WorkloadKey, List<Pod>> workloads = new TreeMap<>();
+        pods.forEach(pod -> new MarkedObject(pod).workload().or(() -> injectedKey(pod))
+                .ifPresent(key -> workloads.computeIfAbsent(key, _ -> new ArrayList<>()).add(pod)));
+        InstalledControllers controllers = new InstalledControllers(client, given);
+        OutageReader reader = new OutageReader(client, now);
+        List<Finding> findings = new ArrayList<>();
+        workloads.forEach((key, its) -> reader.estimate(target(key, its), controllers.of(its.getFirst()))
+                .ifPresent(estimate -> findings.add(finding(key, estimate))));
+        return Finding.orOk(findings, "no guarded workload" + scope + " has a pod that could fail over");
+    }
+
+    private static Optional<WorkloadKey> injectedKey(Pod pod) {
+        return InjectedWorkload.keyOf(pod).filter(_ -> new MarkedObject(pod).workload().isEmpty());
+    }
+
+    private GuardTarget target(WorkloadKey key, List<Pod> pods) {
+        return new GuardTarget(key, pods,
+                injectedKey(pods.getFirst()).map(_ -> new GuardTarget.Injected(Optional.empty(), true, List.of(), "")),
+                Optional.empty(), () -> isPinned(pods.getFirst()));
+    }
+
+    /** A scheduled pod names its node too, so only its owner's template tells. */
+    private boolean isPinned(Pod pod) {
+        return pod.getMetadata().getOwnerReferences().stream()
+                .filter(owner -> "apps/v1".equals(owner.getApiVersion()))
+                .map(owner -> "/apis/apps/v1/namespaces/" + pod.getMetadata().getNamespace() + "/"
+                        + owner.getKind().toLowerCase(Locale.ROOT) + "s/" + owner.getName())
+                .flatMap(path -> OutageReader.ifAllowed(() -> new ApiReader(client).json(path)).flatMap(found -> found).stream())
+                .anyMatch(owner -> !owner.at("/spec/template/spec/nodeName").asText().isEmpty());
+    }
+
+    private static Finding finding(WorkloadKey key, OutageEstimate estimate) {
+        return new Finding(estimate.parts().stream().anyMatch(OutagePart::large) ? Finding.Level.WARN : Finding.Level.OK,
+                key + " after a node's loss: " + estimate.summary(),
+                estimate.parts().stream()
+                        .map(part -> part.kind().text() + ", " + part.delay().text() + ": " + part.explanation())
+                        .collect(Collectors.joining("\n")));
+    }
+}

@@ -1,0 +1,127 @@
+package dev.highlander.app.internal.outage;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import dev.highlander.app.connection.ControllerPods;
+import dev.highlander.resources.config.ConfigSources;
+import dev.highlander.resources.config.HighlanderConfig;
+import dev.highlander.resources.config.Setting;
+import dev.highlander.workloads.guard.internal.PodContainers;
+import dev.highlander.workloads.guard.internal.outage.OutageFacts.Controller;
+import dev.highlander.workloads.internal.apply.ApiReader;
+import dev.highlander.workloads.internal.outage.OutageReader;
+import dev.highlander.workloads.render.MarkedObject;
+import dev.highlander.workloads.render.Marks;
+import dev.highlander.workloads.report.PodFacts;
+import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The controllers that run in a cluster, with the settings that their pods and ConfigMaps show. */
+public final class InstalledControllers {
+    private static final String DEFAULT = "default";
+
+    private final List<Settings> known = new ArrayList<>();
+    /** Why there may be others. */
+    private final List<String> gaps = new ArrayList<>();
+
+    private record Settings(String tenant, String namespace, boolean allNamespaces, List<String> fencingDrivers) {
+        boolean serves(Pod pod) {
+            String label = new MarkedObject(pod).label(Marks.TENANT);
+            return label.isEmpty() ? allNamespaces || namespace.equals(pod.getMetadata().getNamespace()) : label.equals(tenant);
+        }
+    }
+
+    /**
+     * Reads them.
+     *
+     * @param given the configuration of a controller that may run elsewhere; it counts for what none in the cluster is known to serve
+     */
+    public InstalledControllers(KubernetesClient client, Optional<HighlanderConfig> given) {
+        OutageReader.ifAllowed(() -> ControllerPods.list(client, Optional.empty())).ifPresentOrElse(
+                pods -> pods.stream().filter(pod -> new PodFacts(pod).phase().equals("Running"))
+                        .forEach(pod -> read(client, pod)),
+                () -> gaps.add("this account may not list the pods of all namespaces"));
+        given.ifPresent(config -> known.add(new Settings(config.tenant(), config.namespace(), config.allNamespaces(),
+                config.guard().fencingDrivers())));
+    }
+
+    /** The one that serves a guarded pod. */
+    public Controller of(Pod pod) {
+        return known.stream().filter(settings -> settings.serves(pod)).findFirst()
+                .<Controller>map(settings -> new Controller.Present(settings.fencingDrivers))
+                .orElseGet(() -> gaps.isEmpty()
+                        ? new Controller.Absent()
+                        : new Controller.Unknown("the controller and its guard.fencingDrivers are unknown: " + gaps.getFirst()));
+    }
+
+    private void read(KubernetesClient client, Pod pod) {
+        Container container = ControllerPods.container(pod);
+        String name = pod.getMetadata().getNamespace() + "/" + pod.getMetadata().getName();
+        if (!container.getEnvFrom().isEmpty() || container.getEnv().stream().anyMatch(variable -> variable.getValueFrom() != null
+                && Setting.GUARD_FENCING_DRIVERS.variable().equals(variable.getName()))) {
+            gaps.add("pod " + name + " takes variables from another object");
+            return;
+        }
+        file(client, pod, name).ifPresent(file -> known.add(new Settings(
+                setting(pod, Setting.TENANT).orElse(file.path("tenant").asText(DEFAULT)),
+                setting(pod, Setting.NAMESPACE).orElse(file.path("namespace").asText(DEFAULT)),
+                setting(pod, Setting.ALL_NAMESPACES).map(Boolean::parseBoolean).orElse(file.path("allNamespaces").asBoolean()),
+                setting(pod, Setting.GUARD_FENCING_DRIVERS).map(list -> List.copyOf(PodContainers.split(list)))
+                        .orElseGet(() -> drivers(file.at("/guard/fencingDrivers"))))));
+    }
+
+    /** The config file, where the Helm chart and the manifests mount it. */
+    private Optional<JsonNode> file(KubernetesClient client, Pod pod, String name) {
+        Path path = ConfigSources.DEFAULT_FILE;
+        Container container = ControllerPods.container(pod);
+        Optional<String> source = container.getVolumeMounts().stream()
+                .filter(mount -> Path.of(mount.getMountPath()).equals(path.getParent()))
+                .flatMap(mount -> pod.getSpec().getVolumes().stream().filter(volume -> volume.getName().equals(mount.getName())))
+                .flatMap(volume -> Stream.ofNullable(volume.getConfigMap())).map(map -> map.getName()).findFirst();
+        if (source.isEmpty()) {
+            gaps.add("pod " + name + " does not take " + path + " from a ConfigMap");
+            return Optional.empty();
+        }
+        String namespace = pod.getMetadata().getNamespace();
+        String map = "ConfigMap " + namespace + "/" + source.get();
+        Optional<String> text = OutageReader.ifAllowed(() -> new ApiReader(client).get(ConfigMap.class, namespace, source.get()))
+                .flatMap(found -> found).map(found -> found.getData().get(String.valueOf(path.getFileName())));
+        if (text.isEmpty()) {
+            gaps.add("this account cannot read " + path.getFileName() + " in " + map);
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(Objects.requireNonNullElse(client.getKubernetesSerialization().unmarshal(text.get(), JsonNode.class),
+                    MissingNode.getInstance()));
+        } catch (RuntimeException _) {
+            // The parser's exceptions have no common type, and their messages quote the file, which may hold passwords.
+            gaps.add(map + " holds no valid YAML");
+            return Optional.empty();
+        }
+    }
+
+    /** A flag goes before a variable. */
+    private static Optional<String> setting(Pod pod, Setting setting) {
+        List<String> words = ControllerPods.container(pod).getArgs().stream()
+                .flatMap(word -> Stream.of(word.split("=", 2))).toList();
+        int flag = setting.flag().isEmpty() ? -1 : words.indexOf(setting.flag());
+        if (flag < 0) {
+            return ControllerPods.variable(pod, setting.variable());
+        }
+        return Optional.of(words.stream().skip(flag + 1L).findFirst().filter(value -> !value.startsWith("--")).orElse("true"));
+    }
+
+    private static List<String> drivers(JsonNode value) {
+        return value.isArray()
+                ? value.valueStream().map(JsonNode::asText).toList()
+                : List.copyOf(PodContainers.split(value.asText("")));
+    }
+}
