@@ -77,16 +77,25 @@ final class ScenarioSource extends SampleSource {
                 ? w
                 : new WorkloadStatusView(w.kind(), w.namespace(), w.name(), w.active(), w.healthy(), w.phase(),
                         w.restarts(), w.lastTransition(), w.lastError(), w.origin(),
-                        Map.ofEntries(Map.entry("guarded", true), Map.entry("holder", "id-generator-b"), Map.entry("epoch", 3), Map.entry("standbys", 1), Map.entry("lastFailoverTime", now.minusSeconds(600).toString()), Map.entry("lastFailoverCause", "expired"), Map.entry("lastFailoverGapMillis", 15_000), Map.entry("lastFailoverOutage", "24 s"), Map.entry("lastFailoverOutageMillis", 24_000), Map.entry("guardedContainers", List.of("main", "migrate")), Map.entry("unguardedContainers", List.of("mesh")), Map.entry("warnings", List.of("container mesh is not guarded"))));
+                        Map.ofEntries(Map.entry("guarded", true), Map.entry("holder", "id-generator-b"),
+                                Map.entry("epoch", 3), Map.entry("standbys", 1),
+                                Map.entry("lastFailoverTime", now.minusSeconds(600).toString()),
+                                Map.entry("lastFailoverCause", "expired"), Map.entry("lastFailoverGapMillis", 15_000),
+                                Map.entry("lastFailoverOutage", "24 s"), Map.entry("lastFailoverOutageMillis", 24_000),
+                                Map.entry("guardedContainers", List.of("main", "migrate")),
+                                Map.entry("unguardedContainers", List.of("mesh")),
+                                Map.entry("warnings", List.of("container mesh is not guarded"))));
     }
 
     @Override
     public Map<String, Object> expectedOutage(Name workload) {
         return Map.of("summary", "6 min 15 s, plus an unknown time (volume, start)", "parts", List.of(
-                Map.of("part", "lease", "time", "15 s", "large", false, "cause", "the lost holder's lease has to expire", "remedy", ""),
+                Map.of("part", "lease", "time", "15 s", "large", false, "cause",
+                        "the lost holder's lease has to expire", "remedy", ""),
                 Map.of("part", "volume", "time", "6 min or more", "large", true, "cause",
                         "claim data of driver disk.example.com stays on the lost node, because that driver is not listed as fencing",
-                        "remedy", "if the driver's detach stops all writes of a lost node, list it in the controller's guard.fencingDrivers")));
+                        "remedy",
+                        "if the driver's detach stops all writes of a lost node, list it in the controller's guard.fencingDrivers")));
     }
 
     @Override

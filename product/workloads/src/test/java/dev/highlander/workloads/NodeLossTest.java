@@ -82,7 +82,8 @@ class NodeLossTest {
             hold(cluster, "job", "node-1");
             cluster.client.resource(pod(cluster, "job").orElseThrow()).editStatus(pod -> {
                 pod.getStatus().getConditions().stream().filter(condition -> "Ready".equals(condition.getType()))
-                        .forEach(ready -> ready.setLastTransitionTime(cluster.clock.instant().plusSeconds(4).toString()));
+                        .forEach(ready -> ready
+                                .setLastTransitionTime(cluster.clock.instant().plusSeconds(4).toString()));
                 return pod;
             });
 

@@ -29,7 +29,8 @@ import java.util.stream.Collectors;
  * @param given the configuration, if it comes from a file
  */
 record FailoverCheck(KubernetesClient client, String namespace, Optional<HighlanderConfig> given, Instant now)
-        implements Check {
+        implements
+            Check {
     @Override
     public List<Finding> run() {
         Predicate<Pod> guarded = pod -> GuardedPod.isGuarded(pod.getSpec());
@@ -37,7 +38,8 @@ record FailoverCheck(KubernetesClient client, String namespace, Optional<Highlan
                 .map(pods -> check(pods, ""))
                 .or(() -> OutageReader.ifAllowed(() -> LivePods.matching(client.pods().inNamespace(namespace), guarded))
                         .map(pods -> check(pods, " of namespace " + namespace)))
-                .orElseGet(() -> List.of(Finding.skip("the account cannot list pods", "allow that and run this again")));
+                .orElseGet(
+                        () -> List.of(Finding.skip("the account cannot list pods", "allow that and run this again")));
     }
 
     private List<Finding> check(List<Pod> pods, String scope) {
@@ -68,12 +70,14 @@ record FailoverCheck(KubernetesClient client, String namespace, Optional<Highlan
                 .filter(owner -> "apps/v1".equals(owner.getApiVersion()))
                 .map(owner -> "/apis/apps/v1/namespaces/" + pod.getMetadata().getNamespace() + "/"
                         + owner.getKind().toLowerCase(Locale.ROOT) + "s/" + owner.getName())
-                .flatMap(path -> OutageReader.ifAllowed(() -> new ApiReader(client).json(path)).flatMap(found -> found).stream())
+                .flatMap(path -> OutageReader.ifAllowed(() -> new ApiReader(client).json(path)).flatMap(found -> found)
+                        .stream())
                 .anyMatch(owner -> !owner.at("/spec/template/spec/nodeName").asText().isEmpty());
     }
 
     private static Finding finding(WorkloadKey key, OutageEstimate estimate) {
-        return new Finding(estimate.parts().stream().anyMatch(OutagePart::large) ? Finding.Level.WARN : Finding.Level.OK,
+        return new Finding(
+                estimate.parts().stream().anyMatch(OutagePart::large) ? Finding.Level.WARN : Finding.Level.OK,
                 key + " after a node's loss: " + estimate.summary(),
                 estimate.parts().stream()
                         .map(part -> part.kind().text() + ", " + part.delay().text() + ": " + part.explanation())

@@ -90,7 +90,8 @@ final class Description {
     private void expectedOutage(JsonNode outage) {
         field("Node loss", text(outage, "summary"));
         for (JsonNode part : outage.path("parts")) {
-            out.printf("  %-13s%s%n", text(part, "part"), Printable.line(text(part, "time") + ": " + text(part, "cause")));
+            out.printf("  %-13s%s%n", text(part, "part"),
+                    Printable.line(text(part, "time") + ": " + text(part, "cause")));
             if (!part.path("remedy").asText().isEmpty()) {
                 out.printf("%15s-> %s%n", "", Printable.line(text(part, "remedy")));
             }
@@ -105,7 +106,8 @@ final class Description {
                         ? text(details, "lastFailoverOutage") + " until ready again"
                         : workload.path("healthy").asBoolean() ? "not measured" : "not ready yet, or not measured")
                         + " (" + text(details, "lastFailoverCause") + ", new holder at " + Ages.local(time.toString())
-                        + " after a gap of " + Durations.readable(Duration.ofMillis(details.path("lastFailoverGapMillis").asLong())) + ")");
+                        + " after a gap of "
+                        + Durations.readable(Duration.ofMillis(details.path("lastFailoverGapMillis").asLong())) + ")");
     }
 
     private void containers(String title, JsonNode names) {

@@ -62,7 +62,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class FailoverCheckTest {
     private static final String DISK = "csi: {driver: disk.example.com, volumeHandle: one}";
     private static final String ATTACHED = "kubernetes.io/csi/disk.example.com^one";
-    private static final List<String> IMAGES = List.of("docker.io/library/postgres:17", "docker.io/library/highlander:1");
+    private static final List<String> IMAGES = List.of("docker.io/library/postgres:17",
+            "docker.io/library/highlander:1");
 
     @AutoClose
     private final TestCluster cluster = TestCluster.start();
@@ -80,7 +81,8 @@ class FailoverCheckTest {
         controller("[other.example.com]");
         Finding unlisted = finding(client);
         assertThat(unlisted.level()).isEqualTo(Finding.Level.WARN);
-        assertThat(unlisted.message()).contains("default/db").endsWith("6 min 20 s, plus an unknown time (volume, start)");
+        assertThat(unlisted.message()).contains("default/db")
+                .endsWith("6 min 20 s, plus an unknown time (volume, start)");
         assertThat(unlisted.remedy()).contains("lease, 15 s", "probe, 5 s",
                 "volume, 6 min or more: claim data of driver disk.example.com", "guard.fencingDrivers");
 
@@ -96,16 +98,19 @@ class FailoverCheckTest {
         database("StatefulSet", DISK);
         controller("[]");
         String kubeconfig = cluster.kubeconfig().toString();
-        assertThat(run("doctor", "--failover", "--kubeconfig", kubeconfig)).containsPattern("WARN +failover .*6 min 20 s").contains("-> volume, 6 min or more");
+        assertThat(run("doctor", "--failover", "--kubeconfig", kubeconfig))
+                .containsPattern("WARN +failover .*6 min 20 s").contains("-> volume, 6 min or more");
         client.pods().inNamespace("default").withName("controller").withGracePeriod(0).delete();
-        assertThat(run("describe", "db", "--kubeconfig", kubeconfig)).containsPattern("Node loss: +until the node is back")
+        assertThat(run("describe", "db", "--kubeconfig", kubeconfig))
+                .containsPattern("Node loss: +until the node is back")
                 .containsPattern("replacement +indefinite: no controller");
     }
 
     @Test
     void aDeclaredWorkloadNeedsAControllerOfItsTenant() {
         database("ReplicaSet", DISK, pod -> pod.getMetadata().getLabels().putAll(
-                Map.of(Marks.APP, "queue", Marks.MANAGED_BY, Marks.MANAGER, Marks.KIND, "service", Marks.TENANT, "other")));
+                Map.of(Marks.APP, "queue", Marks.MANAGED_BY, Marks.MANAGER, Marks.KIND, "service", Marks.TENANT,
+                        "other")));
         controller("[disk.example.com]");
         assertThat(finding(client).message()).contains("default/queue");
         assertThat(finding(client).remedy()).contains("guard.leaseDuration", "replacement, indefinite: no controller");
@@ -116,26 +121,35 @@ class FailoverCheckTest {
         Pod pod = database("StatefulSet", DISK);
         Definitions.install(client, CustomResources.GROUP);
         Instant grant = Instant.now().truncatedTo(ChronoUnit.SECONDS);
-        LeaseRecord held = new LeaseRecord("", Map.of(Field.HOLDER, "db-0", Field.POD_UID, pod.getMetadata().getUid(), Field.EPOCH, "2",
-                Field.CAUSE, "expired", Field.GAP_MILLIS, "21000", Field.DURATION_MILLIS, "3600000",
-                Field.ACQUIRED, grant.toString().replace("Z", ".000000Z")));
-        assertThat(new RemoteLeaseObject(new ClientApi(client, Duration.ofMinutes(1)), "default", "guard.statefulset.db")
-                .write(held.with(Field.RENEWED, held.get(Field.ACQUIRED)))).isPresent();
+        LeaseRecord held = new LeaseRecord("",
+                Map.of(Field.HOLDER, "db-0", Field.POD_UID, pod.getMetadata().getUid(), Field.EPOCH, "2",
+                        Field.CAUSE, "expired", Field.GAP_MILLIS, "21000", Field.DURATION_MILLIS, "3600000",
+                        Field.ACQUIRED, grant.toString().replace("Z", ".000000Z")));
+        assertThat(
+                new RemoteLeaseObject(new ClientApi(client, Duration.ofMinutes(1)), "default", "guard.statefulset.db")
+                        .write(held.with(Field.RENEWED, held.get(Field.ACQUIRED))))
+                .isPresent();
         Path file = Files.writeString(folder.resolve("config.yaml"), "guard: {fencingDrivers: [disk.example.com]}");
         HighlanderConfig config = Configuration.load(file, Map.of("--port", "0", "--storage-type", "lease")).config();
         for (int readyAfter : List.of(3, 12)) {
-            client.resource(pod).editStatus(now -> new PodBuilder(now).editStatus().withConditions(List.of()).addNewCondition()
-                    .withType("Ready").withStatus("True").withLastTransitionTime(grant.plusSeconds(readyAfter).toString())
-                    .endCondition().endStatus().build());
+            client.pods().inNamespace("default").withName("db-0")
+                    .editStatus(now -> new PodBuilder(now).editStatus().withConditions(List.of()).addNewCondition()
+                            .withType("Ready").withStatus("True")
+                            .withLastTransitionTime(grant.plusSeconds(readyAfter).toString())
+                            .endCondition().endStatus().build());
             try (Closing closing = new Closing()) {
                 SystemTime time = closing.add("time", new SystemTime("test-time"));
-                OwnershipStore store = closing.add("store", OwnershipStores.open(config, () -> client, time, InstantSource.system()));
-                String url = closing.add("controller", RunningController.start(new RunningController.Place(client, false, store, Optional::empty),
-                        config, time, InstantSource.system(), _ -> {}, _ -> {})).consoleUrl();
+                OwnershipStore store = closing.add("store",
+                        OwnershipStores.open(config, () -> client, time, InstantSource.system()));
+                String url = closing.add("controller",
+                        RunningController.start(new RunningController.Place(client, false, store, Optional::empty),
+                                config, time, InstantSource.system(), _ -> {}, _ -> {}))
+                        .consoleUrl();
                 await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> assertThat(run("status", "--url", url))
                         .containsPattern("failover +default/db: 24 s until ready again"));
-                await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> assertThat(run("describe", "db", "--url", url))
-                        .contains("Last outage: 24 s", "Node loss:   22 s to 32 s"));
+                await().atMost(Duration.ofMinutes(1))
+                        .untilAsserted(() -> assertThat(run("describe", "db", "--url", url))
+                                .contains("Last outage: 24 s", "Node loss:   22 s to 32 s"));
             }
         }
     }
@@ -157,8 +171,9 @@ class FailoverCheckTest {
     @ParameterizedTest
     @CsvSource({"kubernetes.io/hostname,local: {path: /data}", "topology.topolvm.io/node,'" + DISK + "'"})
     void aVolumeOfOneNodeIsNamed(String key, String source) {
-        database("StatefulSet", source + ", nodeAffinity: {required: {nodeSelectorTerms: [{matchExpressions: [{key: " + key
-                + ", operator: In, values: [a]}]}]}}");
+        database("StatefulSet",
+                source + ", nodeAffinity: {required: {nodeSelectorTerms: [{matchExpressions: [{key: " + key
+                        + ", operator: In, values: [a]}]}]}}");
         controller("[disk.example.com]");
         assertThat(finding(client).message()).endsWith("until the node is back or somebody acts (volume)");
         assertThat(finding(client).remedy()).contains("claim data ties the pod to its node");
@@ -181,7 +196,8 @@ class FailoverCheckTest {
     @Test
     void anUnguardedWriterKeepsPodAndVolumeOnTheLostNode() {
         database("StatefulSet", DISK, pod -> pod.getSpec().getContainers().add(new ContainerBuilder().withName("backup")
-                .withImage("postgres:17").addNewVolumeMount().withName("data").withMountPath("/data").endVolumeMount().build()));
+                .withImage("postgres:17").addNewVolumeMount().withName("data").withMountPath("/data").endVolumeMount()
+                .build()));
         controller("[disk.example.com]");
         assertThat(finding(client).message()).endsWith("(replacement, volume)");
         assertThat(finding(client).remedy()).contains("backup can write a volume without the lease");
@@ -193,17 +209,20 @@ class FailoverCheckTest {
         controller("[disk.example.com]");
         node("c", IntStream.range(0, 50).mapToObj(i -> "other:" + i).toList(), List.of());
         assertThat(finding(client).level()).isEqualTo(Finding.Level.OK);
-        assertThat(finding(client).remedy()).contains("image postgres:17 may be missing on node c", "imagePullPolicy Always");
+        assertThat(finding(client).remedy()).contains("image postgres:17 may be missing on node c",
+                "imagePullPolicy Always");
 
         node("d", List.of("docker.io/library/postgres:16", "docker.io/library/highlander:1"), List.of());
         assertThat(finding(client).level()).isEqualTo(Finding.Level.WARN);
-        assertThat(finding(client).remedy()).contains("image postgres:17 has to be pulled on node d", "inject --pre-pull");
+        assertThat(finding(client).remedy()).contains("image postgres:17 has to be pulled on node d",
+                "inject --pre-pull");
     }
 
     @Test
     void aStandbyNeedsNeitherAControllerNorAMove() {
         Pod holder = database("StatefulSet", DISK);
-        start(new PodBuilder(holder).editMetadata().withName("db-1").withResourceVersion(null).withUid(null).endMetadata()
+        start(new PodBuilder(holder).editMetadata().withName("db-1").withResourceVersion(null).withUid(null)
+                .endMetadata()
                 .editSpec().withNodeName("b").endSpec().build());
         assertThat(finding(client).message()).endsWith("20 s, plus an unknown time (start)");
     }
@@ -244,17 +263,20 @@ class FailoverCheckTest {
     }
 
     private Pod database(String owner, String volume, Consumer<Pod> admission) {
-        Manifest manifest = Manifest.read("db.yaml", """
-                ---
-                {apiVersion: apps/v1, kind: StatefulSet, metadata: {name: db}, spec: {selector: {matchLabels: {app: db}},
-                  template: {metadata: {labels: {app: db}}, spec: {volumes: [{name: data, persistentVolumeClaim: {claimName: data}}],
-                    containers: [{name: db, image: 'postgres:17', command: [postgres], readinessProbe: {tcpSocket: {port: 5432}, initialDelaySeconds: 5}}]}}}}
-                """);
+        Manifest manifest = Manifest.read("db.yaml",
+                """
+                        ---
+                        {apiVersion: apps/v1, kind: StatefulSet, metadata: {name: db}, spec: {selector: {matchLabels: {app: db}},
+                          template: {metadata: {labels: {app: db}}, spec: {volumes: [{name: data, persistentVolumeClaim: {claimName: data}}],
+                            containers: [{name: db, image: 'postgres:17', command: [postgres], readinessProbe: {tcpSocket: {port: 5432}, initialDelaySeconds: 5}}]}}}}
+                        """);
         InjectOptions.Agent agent = new InjectOptions.Agent("highlander:1",
-                new ResourceAmounts(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty()), List.of(), false);
+                new ResourceAmounts(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty()), List.of(),
+                false);
         new Injector(new InjectOptions(agent, Duration.ofSeconds(15), Optional.empty(), Set.of(), Optional.empty(),
                 Optional.empty(), List.of(), Optional.empty(), Optional.empty(), false, true),
-                (_, _) -> new ImageConfig("sha256:" + "a".repeat(64), List.of(), List.of(), ""), _ -> {}).inject(manifest);
+                (_, _) -> new ImageConfig("sha256:" + "a".repeat(64), List.of(), List.of(), ""), _ -> {})
+                .inject(manifest);
         apply(manifest.text());
         apply("""
                 ---
@@ -262,10 +284,13 @@ class FailoverCheckTest {
                   spec: {accessModes: [ReadWriteOnce], volumeName: disk, resources: {requests: {storage: 1Gi}}}}
                 ---
                 {apiVersion: v1, kind: PersistentVolume, metadata: {name: disk}, spec: {accessModes: [ReadWriteOnce], capacity: {storage: 1Gi}, %s}}
-                """.formatted(volume));
-        PodTemplateSpec template = client.apps().statefulSets().inNamespace("default").withName("db").require().getSpec().getTemplate();
+                """
+                .formatted(volume));
+        PodTemplateSpec template = client.apps().statefulSets().inNamespace("default").withName("db").require()
+                .getSpec().getTemplate();
         Pod pod = new PodBuilder().withNewMetadataLike(template.getMetadata()).withName("db-0").addNewOwnerReference()
-                .withApiVersion("apps/v1").withKind(owner).withName("db").withUid("owner").endOwnerReference().endMetadata()
+                .withApiVersion("apps/v1").withKind(owner).withName("db").withUid("owner").endOwnerReference()
+                .endMetadata()
                 .withNewSpecLike(template.getSpec()).withNodeName("a").addNewToleration()
                 .withKey("node.kubernetes.io/unreachable").withOperator("Exists").withEffect("NoExecute")
                 .withTolerationSeconds(300L).endToleration().endSpec().build();
@@ -275,16 +300,21 @@ class FailoverCheckTest {
 
     /** As the Helm chart installs it. */
     private void controller(String drivers) {
-        client.resource(new ConfigMapBuilder().withNewMetadata().withName("controller").withNamespace("default").endMetadata()
-                .addToData("config.yaml", "tenant: default\nnamespace: default\nguard:\n  fencingDrivers: " + drivers).build())
+        client.resource(
+                new ConfigMapBuilder().withNewMetadata().withName("controller").withNamespace("default").endMetadata()
+                        .addToData("config.yaml",
+                                "tenant: default\nnamespace: default\nguard:\n  fencingDrivers: " + drivers)
+                        .build())
                 .createOr(NonDeletingOperation::update);
         if (client.pods().inNamespace("default").withName("controller").get() == null) {
-            start(client.getKubernetesSerialization().unmarshal("""
-                    ---
-                    {apiVersion: v1, kind: Pod, metadata: {name: controller, labels: {highlander.plexobject.io/controls: default}},
-                      spec: {volumes: [{name: config, configMap: {name: controller}}], containers: [{name: controller, image: 'highlander:1',
-                        args: [controller], volumeMounts: [{name: config, mountPath: /etc/k8-highlander}]}]}}
-                    """, Pod.class));
+            start(client.getKubernetesSerialization().unmarshal(
+                    """
+                            ---
+                            {apiVersion: v1, kind: Pod, metadata: {name: controller, labels: {highlander.plexobject.io/controls: default}},
+                              spec: {volumes: [{name: config, configMap: {name: controller}}], containers: [{name: controller, image: 'highlander:1',
+                                args: [controller], volumeMounts: [{name: config, mountPath: /etc/k8-highlander}]}]}}
+                            """,
+                    Pod.class));
         }
     }
 
@@ -292,17 +322,23 @@ class FailoverCheckTest {
         PodBuilder running = new PodBuilder(client.resource(pod).inNamespace("default").create()).withNewStatus()
                 .withPhase("Running").endStatus();
         pod.getSpec().getInitContainers().forEach(container -> running.editStatus().addNewInitContainerStatus()
-                .withName(container.getName()).withNewState().withNewRunning().endRunning().endState().endInitContainerStatus().endStatus());
+                .withName(container.getName()).withNewState().withNewRunning().endRunning().endState()
+                .endInitContainerStatus().endStatus());
         pod.getSpec().getContainers().forEach(container -> running.editStatus().addNewContainerStatus()
-                .withName(container.getName()).withNewState().withNewRunning().endRunning().endState().endContainerStatus().endStatus());
+                .withName(container.getName()).withNewState().withNewRunning().endRunning().endState()
+                .endContainerStatus().endStatus());
         return client.resource(running.build()).updateStatus();
     }
 
     private void node(String name, List<String> images, List<String> volumes) {
-        Node node = client.resource(new NodeBuilder().withNewMetadata().withName(name).addToLabels("kubernetes.io/hostname", name)
-                .addToLabels("topology.topolvm.io/node", name).addToLabels("kubernetes.io/os", "linux").endMetadata().build()).create();
+        Node node = client
+                .resource(new NodeBuilder().withNewMetadata().withName(name).addToLabels("kubernetes.io/hostname", name)
+                        .addToLabels("topology.topolvm.io/node", name).addToLabels("kubernetes.io/os", "linux")
+                        .endMetadata().build())
+                .create();
         node.getSpec().setTaints(List.of());
-        client.resource(new NodeBuilder(client.resource(node).update()).withNewStatus().addNewCondition().withType("Ready").withStatus("True").endCondition()
+        client.resource(new NodeBuilder(client.resource(node).update()).withNewStatus().addNewCondition()
+                .withType("Ready").withStatus("True").endCondition()
                 .withImages(images.stream().map(image -> new ContainerImageBuilder().withNames(image).build()).toList())
                 .withVolumesInUse(volumes).endStatus().build()).updateStatus();
     }
@@ -314,7 +350,8 @@ class FailoverCheckTest {
                 ---
                 {apiVersion: rbac.authorization.k8s.io/v1, kind: ClusterRoleBinding, metadata: {name: user},
                   roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: user}, subjects: [{kind: User, name: user}]}
-                """.formatted(String.join(", ", resources)));
+                """
+                .formatted(String.join(", ", resources)));
     }
 
     private void apply(String objects) {

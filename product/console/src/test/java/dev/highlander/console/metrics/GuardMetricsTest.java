@@ -39,8 +39,10 @@ class GuardMetricsTest {
     @Test
     void theOutageHasASampleOnlyIfItWasMeasured() {
         assertThat(samples(workload(Kind.PROCESS, "Running", Optional.empty()), "guard_last_outage_seconds")).isEmpty();
-        assertThat(samples(new WorkloadStatusView(Kind.PROCESS, "n", "w", true, true, "Running", 0, Optional.empty(), "", "",
-                Map.of("lastFailoverOutageMillis", 24_500L)), "guard_last_outage_seconds")).containsExactly(24.5);
+        assertThat(samples(
+                new WorkloadStatusView(Kind.PROCESS, "n", "w", true, true, "Running", 0, Optional.empty(), "", "",
+                        Map.of("lastFailoverOutageMillis", 24_500L)),
+                "guard_last_outage_seconds")).containsExactly(24.5);
     }
 
     private static WorkloadStatusView workload(Kind kind, String phase, Optional<GuardView> guard) {

@@ -35,7 +35,9 @@ public final class InstalledControllers {
     private record Settings(String tenant, String namespace, boolean allNamespaces, List<String> fencingDrivers) {
         boolean serves(Pod pod) {
             String label = new MarkedObject(pod).label(Marks.TENANT);
-            return label.isEmpty() ? allNamespaces || namespace.equals(pod.getMetadata().getNamespace()) : label.equals(tenant);
+            return label.isEmpty()
+                    ? allNamespaces || namespace.equals(pod.getMetadata().getNamespace())
+                    : label.equals(tenant);
         }
     }
 
@@ -59,21 +61,24 @@ public final class InstalledControllers {
                 .<Controller>map(settings -> new Controller.Present(settings.fencingDrivers))
                 .orElseGet(() -> gaps.isEmpty()
                         ? new Controller.Absent()
-                        : new Controller.Unknown("the controller and its guard.fencingDrivers are unknown: " + gaps.getFirst()));
+                        : new Controller.Unknown(
+                                "the controller and its guard.fencingDrivers are unknown: " + gaps.getFirst()));
     }
 
     private void read(KubernetesClient client, Pod pod) {
         Container container = ControllerPods.container(pod);
         String name = pod.getMetadata().getNamespace() + "/" + pod.getMetadata().getName();
-        if (!container.getEnvFrom().isEmpty() || container.getEnv().stream().anyMatch(variable -> variable.getValueFrom() != null
-                && Setting.GUARD_FENCING_DRIVERS.variable().equals(variable.getName()))) {
+        if (!container.getEnvFrom().isEmpty()
+                || container.getEnv().stream().anyMatch(variable -> variable.getValueFrom() != null
+                        && Setting.GUARD_FENCING_DRIVERS.variable().equals(variable.getName()))) {
             gaps.add("pod " + name + " takes variables from another object");
             return;
         }
         file(client, pod, name).ifPresent(file -> known.add(new Settings(
                 setting(pod, Setting.TENANT).orElse(file.path("tenant").asText(DEFAULT)),
                 setting(pod, Setting.NAMESPACE).orElse(file.path("namespace").asText(DEFAULT)),
-                setting(pod, Setting.ALL_NAMESPACES).map(Boolean::parseBoolean).orElse(file.path("allNamespaces").asBoolean()),
+                setting(pod, Setting.ALL_NAMESPACES).map(Boolean::parseBoolean)
+                        .orElse(file.path("allNamespaces").asBoolean()),
                 setting(pod, Setting.GUARD_FENCING_DRIVERS).map(list -> List.copyOf(PodContainers.split(list)))
                         .orElseGet(() -> drivers(file.at("/guard/fencingDrivers"))))));
     }
@@ -84,7 +89,8 @@ public final class InstalledControllers {
         Container container = ControllerPods.container(pod);
         Optional<String> source = container.getVolumeMounts().stream()
                 .filter(mount -> Path.of(mount.getMountPath()).equals(path.getParent()))
-                .flatMap(mount -> pod.getSpec().getVolumes().stream().filter(volume -> volume.getName().equals(mount.getName())))
+                .flatMap(mount -> pod.getSpec().getVolumes().stream()
+                        .filter(volume -> volume.getName().equals(mount.getName())))
                 .flatMap(volume -> Stream.ofNullable(volume.getConfigMap())).map(map -> map.getName()).findFirst();
         if (source.isEmpty()) {
             gaps.add("pod " + name + " does not take " + path + " from a ConfigMap");
@@ -92,14 +98,16 @@ public final class InstalledControllers {
         }
         String namespace = pod.getMetadata().getNamespace();
         String map = "ConfigMap " + namespace + "/" + source.get();
-        Optional<String> text = OutageReader.ifAllowed(() -> new ApiReader(client).get(ConfigMap.class, namespace, source.get()))
+        Optional<String> text = OutageReader
+                .ifAllowed(() -> new ApiReader(client).get(ConfigMap.class, namespace, source.get()))
                 .flatMap(found -> found).map(found -> found.getData().get(String.valueOf(path.getFileName())));
         if (text.isEmpty()) {
             gaps.add("this account cannot read " + path.getFileName() + " in " + map);
             return Optional.empty();
         }
         try {
-            return Optional.of(Objects.requireNonNullElse(client.getKubernetesSerialization().unmarshal(text.get(), JsonNode.class),
+            return Optional.of(Objects.requireNonNullElse(
+                    client.getKubernetesSerialization().unmarshal(text.get(), JsonNode.class),
                     MissingNode.getInstance()));
         } catch (RuntimeException _) {
             // The parser's exceptions have no common type, and their messages quote the file, which may hold passwords.
@@ -116,7 +124,8 @@ public final class InstalledControllers {
         if (flag < 0) {
             return ControllerPods.variable(pod, setting.variable());
         }
-        return Optional.of(words.stream().skip(flag + 1L).findFirst().filter(value -> !value.startsWith("--")).orElse("true"));
+        return Optional
+                .of(words.stream().skip(flag + 1L).findFirst().filter(value -> !value.startsWith("--")).orElse("true"));
     }
 
     private static List<String> drivers(JsonNode value) {

@@ -112,7 +112,8 @@ public final class GatedProbes {
      */
     public static Duration initialDelay(Container container, boolean waiting) {
         return Duration.ofSeconds(
-                Stream.concat(Stream.ofNullable(container.getStartupProbe()), Stream.ofNullable(container.getReadinessProbe()))
+                Stream.concat(Stream.ofNullable(container.getStartupProbe()),
+                        Stream.ofNullable(container.getReadinessProbe()))
                         .mapToInt(probe -> Math.max(waiting ? 0 : delay(probe), wrappedDelay(probe))).max().orElse(0));
     }
 

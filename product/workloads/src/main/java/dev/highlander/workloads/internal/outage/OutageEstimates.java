@@ -35,7 +35,8 @@ public final class OutageEstimates {
 
     /** A workload's {@link OutageEstimate#document}; empty if it has none. Waits a few seconds at most, as people also ask while the API server is away. */
     public Map<String, Object> of(WorkloadKey key) {
-        readings.values().removeIf(reading -> reading.result.isDone() && time.since(reading.startedAt).compareTo(VALIDITY) >= 0);
+        readings.values()
+                .removeIf(reading -> reading.result.isDone() && time.since(reading.startedAt).compareTo(VALIDITY) >= 0);
         try {
             return readings.computeIfAbsent(key, this::start).result.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                     .map(OutageEstimate::document).orElse(Map.of());

@@ -77,13 +77,15 @@ public final class OutageReader {
         List<Claim> claims = VolumeView.claimsOf(holder).stream().distinct().filter(_ -> standby.isEmpty())
                 .map(name -> claim(holder, name, accepting)).toList();
         return Optional.of(new OutageFacts(holder, standby, target.injected().isPresent(),
-                target.pause().isPresent() || lease.filter(view -> !view.record().get(LeaseRecord.Field.PAUSED).isEmpty()).isPresent(),
+                target.pause().isPresent()
+                        || lease.filter(view -> !view.record().get(LeaseRecord.Field.PAUSED).isEmpty()).isPresent(),
                 target.pinned().getAsBoolean(), controller, claims, candidates(accepting, claims)));
     }
 
     private Claim claim(Pod holder, String name, List<Node> accepting) {
         Optional<Optional<PersistentVolumeClaim>> claim = ifAllowed(
-                () -> new ApiReader(client).get(PersistentVolumeClaim.class, holder.getMetadata().getNamespace(), name));
+                () -> new ApiReader(client).get(PersistentVolumeClaim.class, holder.getMetadata().getNamespace(),
+                        name));
         if (claim.flatMap(found -> found).isEmpty()) {
             return new Claim.Unknown(name, List.of(),
                     claim.isEmpty() ? "this account may not get persistentvolumeclaims" : "it does not exist");
@@ -93,7 +95,8 @@ public final class OutageReader {
                 .filter(bound -> !bound.isEmpty()).map(bound -> client.persistentVolumes().withName(bound).get()));
         return read.flatMap(found -> found)
                 .<Claim>map(volume -> new Claim.Bound(name, spec.getAccessModes(), volume, isAttached(holder, volume),
-                        isSample() || accepting.isEmpty() || accepting.stream().anyMatch(node -> NodeFit.reaches(node, volume))))
+                        isSample() || accepting.isEmpty()
+                                || accepting.stream().anyMatch(node -> NodeFit.reaches(node, volume))))
                 .orElseGet(() -> new Claim.Unknown(name, spec.getAccessModes(),
                         read.isEmpty() ? "this account may not get persistentvolumes" : "it has no volume"));
     }
@@ -114,7 +117,8 @@ public final class OutageReader {
             return new Candidates.Unknown("this account may not list nodes");
         }
         List<Node> fitting = accepting.stream().filter(node -> claims.stream()
-                .allMatch(claim -> !(claim instanceof Claim.Bound bound) || NodeFit.reaches(node, bound.volume()))).toList();
+                .allMatch(claim -> !(claim instanceof Claim.Bound bound) || NodeFit.reaches(node, bound.volume())))
+                .toList();
         return fitting.isEmpty() && isSample()
                 ? new Candidates.Unknown("only the first " + MOST_NODES + " nodes were read")
                 : new Candidates.Known(fitting);

@@ -105,7 +105,8 @@ class OutageRecorderTest {
     }
 
     private void observe(boolean ready, int since, int now) {
-        pod.setStatus(new PodBuilder().withNewStatus().addNewCondition().withType("Ready").withStatus(ready ? "True" : "False")
+        pod.setStatus(new PodBuilder().withNewStatus().addNewCondition().withType("Ready")
+                .withStatus(ready ? "True" : "False")
                 .withLastTransitionTime(at(since).toString()).endCondition().endStatus().build().getStatus());
         recorder.record(snapshot(at(now)));
     }
@@ -127,7 +128,8 @@ class OutageRecorderTest {
         return new GuardSnapshot(
                 new GuardTarget(new WorkloadKey(WorkloadKind.SERVICE, "default", "db"), List.of(pod), Optional.empty(),
                         Optional.empty(), () -> false),
-                List.of(new ObservedLease("lease", List.of(pod), LeaseView.of(LEASE, Duration.ofSeconds(15), false))), now);
+                List.of(new ObservedLease("lease", List.of(pod), LeaseView.of(LEASE, Duration.ofSeconds(15), false))),
+                now);
     }
 
     private static Instant at(int second) {

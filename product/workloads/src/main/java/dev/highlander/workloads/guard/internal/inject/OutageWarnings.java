@@ -40,7 +40,9 @@ final class OutageWarnings {
                         new Controller.Unknown("the manifest does not show the controller's settings"), claims,
                         new Candidates.Unknown("the manifest shows no node")))
                 .parts().stream().filter(part -> part.large() && part.kind() != Kind.REPLACEMENT)
-                .map(part -> (part.delay().least().isPositive() ? "a failover takes " + part.delay().text() + " longer: " : "")
+                .map(part -> (part.delay().least().isPositive()
+                        ? "a failover takes " + part.delay().text() + " longer: "
+                        : "")
                         + part.explanation())
                 .toList();
     }

@@ -29,13 +29,16 @@ final class ImageDelays {
         List<Container> containers = facts.standby().map(ImageDelays::notStarted)
                 .orElseGet(() -> PodContainers.all(facts.holder().getSpec())).toList();
         List<OutagePart> parts = new ArrayList<>();
-        String prePull = facts.injected() ? "pull in advance with `inject --pre-pull`" : "pull in advance with `guard.prePull: true`";
+        String prePull = facts.injected()
+                ? "pull in advance with `inject --pre-pull`"
+                : "pull in advance with `guard.prePull: true`";
         switch (facts.candidates()) {
             case Candidates.Known(List<Node> nodes) ->
                 images(containers.stream()).forEach(image -> missing(image, nodes, prePull).ifPresent(parts::add));
             case Candidates.Unknown(String why) -> {
                 if (!containers.isEmpty()) {
-                    parts.add(new OutagePart(Kind.IMAGE, Delay.UNKNOWN, false, "the next node may lack an image: " + why, prePull));
+                    parts.add(new OutagePart(Kind.IMAGE, Delay.UNKNOWN, false,
+                            "the next node may lack an image: " + why, prePull));
                 }
             }
         }
@@ -48,7 +51,8 @@ final class ImageDelays {
 
     private static Optional<OutagePart> missing(String image, List<Node> nodes, String remedy) {
         List<Node> without = nodes.stream().filter(node -> listed(node).stream()
-                .flatMap(entry -> entry.getNames().stream()).map(ImageDelays::identity).noneMatch(identity(image)::equals))
+                .flatMap(entry -> entry.getNames().stream()).map(ImageDelays::identity)
+                .noneMatch(identity(image)::equals))
                 .toList();
         List<Node> lacking = without.stream()
                 .filter(node -> !listed(node).isEmpty() && listed(node).size() < MOST_LISTED).toList();
@@ -90,7 +94,8 @@ final class ImageDelays {
 
     private static String names(List<Node> nodes) {
         return (nodes.size() == 1 ? "node " : "nodes ")
-                + nodes.stream().limit(MOST_NAMED).map(node -> node.getMetadata().getName()).collect(Collectors.joining(", "))
+                + nodes.stream().limit(MOST_NAMED).map(node -> node.getMetadata().getName())
+                        .collect(Collectors.joining(", "))
                 + (nodes.size() > MOST_NAMED ? " and " + (nodes.size() - MOST_NAMED) + " more" : "");
     }
 }

@@ -20,7 +20,8 @@ public record OutageEstimate(List<OutagePart> parts) {
             return "until the node is back or somebody acts (" + String.join(", ", indefinite) + ")";
         }
         List<String> unknown = kindsWith(OutagePart.Rest.UNKNOWN);
-        return total().figures() + (unknown.isEmpty() ? "" : ", plus an unknown time (" + String.join(", ", unknown) + ")");
+        return total().figures()
+                + (unknown.isEmpty() ? "" : ", plus an unknown time (" + String.join(", ", unknown) + ")");
     }
 
     public OutagePart.Delay total() {

@@ -88,7 +88,8 @@ public final class OutageEstimator {
                     "install one that serves this namespace or tenant"));
             case Controller.Unknown(String why) -> parts.add(new OutagePart(Kind.REPLACEMENT, Delay.UNKNOWN, false,
                     "only a controller removes the lost pod at once, and " + why, ""));
-            case Controller.Present _ -> {}
+            case Controller.Present _ -> {
+            }
         }
         return parts;
     }

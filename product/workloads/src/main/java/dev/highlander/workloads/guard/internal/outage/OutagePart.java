@@ -41,7 +41,8 @@ public record OutagePart(Kind kind, Delay delay, boolean large, String cause, St
         public String text() {
             return switch (rest) {
                 case NONE -> most.isZero() ? "none" : figures();
-                case UNKNOWN -> most.isZero() ? "unknown" : figures() + (least.equals(most) ? " or more" : ", plus unknown");
+                case UNKNOWN ->
+                    most.isZero() ? "unknown" : figures() + (least.equals(most) ? " or more" : ", plus unknown");
                 case INDEFINITE -> "indefinite";
             };
         }

@@ -40,7 +40,8 @@ final class VolumeDelays {
                 .map(volume -> leftBehind("volume " + volume.getName()));
         Stream<OutagePart> disks = pod.getVolumes().stream().filter(volume -> CsiVolume.of(volume).isPresent())
                 .map(volume -> part(OutageEstimator.staysOnLostNode(facts) ? Delay.INDEFINITE : FORCED_DETACH, true,
-                        "volume " + volume.getName() + " is a disk without a claim", "use it through a claim, and " + LIST_IT));
+                        "volume " + volume.getName() + " is a disk without a claim",
+                        "use it through a claim, and " + LIST_IT));
         return Stream.concat(hostPaths, Stream.concat(facts.claims().stream().map(claim -> of(claim, facts)), disks)
                 .filter(_ -> facts.standby().isEmpty())).toList();
     }
@@ -90,8 +91,11 @@ final class VolumeDelays {
             return part(Delay.UNKNOWN, true, named + ": " + UNLESS_LISTED + ", and " + why, LIST_IT);
         }
         return facts.controller() instanceof Controller.Present(List<String> listed) && listed.contains(driver.get())
-                ? part(MOVE, false, named + " is moved when the lease has expired; the driver's own detach and attach come on top", "")
-                : part(FORCED_DETACH, true, named + " stays on the lost node, because that driver is not listed as fencing", LIST_IT);
+                ? part(MOVE, false,
+                        named + " is moved when the lease has expired; the driver's own detach and attach come on top",
+                        "")
+                : part(FORCED_DETACH, true,
+                        named + " stays on the lost node, because that driver is not listed as fencing", LIST_IT);
     }
 
     private static OutagePart noDetach(String subject) {
@@ -99,7 +103,8 @@ final class VolumeDelays {
     }
 
     private static OutagePart leftBehind(String subject) {
-        return part(Delay.NONE, true, subject + " is a hostPath, which ties its data to the node: a pod on another starts without it",
+        return part(Delay.NONE, true,
+                subject + " is a hostPath, which ties its data to the node: a pod on another starts without it",
                 "if the data matters, keep it on a volume that other nodes can attach");
     }
 
@@ -115,7 +120,8 @@ final class VolumeDelays {
     private static boolean isWritten(PodSpec pod, Volume volume) {
         return Stream.of("Socket", "CharDevice").noneMatch(type -> type.equals(volume.getHostPath().getType()))
                 && PodContainers.all(pod).flatMap(container -> container.getVolumeMounts().stream()).anyMatch(
-                        mount -> Objects.equals(volume.getName(), mount.getName()) && !Boolean.TRUE.equals(mount.getReadOnly()));
+                        mount -> Objects.equals(volume.getName(), mount.getName())
+                                && !Boolean.TRUE.equals(mount.getReadOnly()));
     }
 
     private static boolean namesOneHost(PersistentVolume volume) {
@@ -123,7 +129,8 @@ final class VolumeDelays {
                 .flatMap(affinity -> Stream.ofNullable(affinity.getRequired()))
                 .flatMap(required -> required.getNodeSelectorTerms().stream())
                 .map(term -> Stream.concat(term.getMatchExpressions().stream(), term.getMatchFields().stream())
-                        .filter(rule -> HOST_KEYS.contains(String.valueOf(rule.getKey())) && "In".equals(rule.getOperator()))
+                        .filter(rule -> HOST_KEYS.contains(String.valueOf(rule.getKey()))
+                                && "In".equals(rule.getOperator()))
                         .flatMap(rule -> rule.getValues().stream()).toList())
                 .distinct().toList();
         return hosts.size() == 1 && hosts.getFirst().size() == 1;

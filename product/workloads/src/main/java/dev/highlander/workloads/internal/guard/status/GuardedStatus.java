@@ -95,7 +95,9 @@ public record GuardedStatus(WorkloadKind kind, List<Pod> pods, GuardReport guard
         GuardStatus status = guard.status();
         GuardStatus failover = status.lastFailoverTime().isEmpty() ? previous.guard() : status;
         GuardStatus outage = failover.lastFailoverOutage().isEmpty()
-                && failover.lastFailoverTime().equals(previous.guard().lastFailoverTime()) ? previous.guard() : failover;
+                && failover.lastFailoverTime().equals(previous.guard().lastFailoverTime())
+                        ? previous.guard()
+                        : failover;
         return new GuardStatus(status.holder(), status.epoch(), status.standbys(), failover.lastFailoverTime(),
                 failover.lastFailoverCause(), failover.lastFailoverGapMillis(), status.outdatedPods(), status.remedy(),
                 status.protection(), status.protectionMessage(), status.witnesses())

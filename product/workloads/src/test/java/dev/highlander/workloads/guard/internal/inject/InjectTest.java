@@ -235,7 +235,8 @@ class InjectTest {
         String injected = inject(claim == null ? plain : withClaim(plain, claim));
         assertThat(injected.contains("maxSurge: 1\n")).isEqualTo(kept);
         assertThat(injected.contains("highlander-adopt-web")).isEqualTo(kept);
-        assertThat(warnings).hasSize("ReadWriteOnce".equals(claim) ? 1 : 0).allMatch(warning -> warning.contains("claim data is ReadWriteOnce"));
+        assertThat(warnings).hasSize("ReadWriteOnce".equals(claim) ? 1 : 0)
+                .allMatch(warning -> warning.contains("claim data is ReadWriteOnce"));
     }
 
     @Test

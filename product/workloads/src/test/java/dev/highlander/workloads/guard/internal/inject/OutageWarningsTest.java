@@ -14,7 +14,8 @@ class OutageWarningsTest {
     @ParameterizedTest
     @CsvSource({"readinessProbe,1", "startupProbe,1", "readinessProbe,2", "startupProbe,2"})
     void aLongInitialDelayIsNamedWithOrWithoutAStandby(String probe, int replicas) {
-        inject("Deployment", "replicas: " + replicas + ",", probe + ": {httpGet: {port: 80}, initialDelaySeconds: 30}", "");
+        inject("Deployment", "replicas: " + replicas + ",", probe + ": {httpGet: {port: 80}, initialDelaySeconds: 30}",
+                "");
         assertThat(manifests.warnings).last().asString().contains("a failover takes 30 s longer",
                 "container app", "initialDelaySeconds", "failureThreshold");
     }
@@ -36,11 +37,12 @@ class OutageWarningsTest {
 
     @Test
     void aLocalVolumeInTheManifestTiesThePod() {
-        inject("StatefulSet", CLAIM.formatted("ReadWriteOnce"), "", """
-                ---
-                {apiVersion: v1, kind: PersistentVolume, metadata: {name: disk}, spec: {local: {path: /data}, nodeAffinity: {required:
-                  {nodeSelectorTerms: [{matchExpressions: [{key: kubernetes.io/hostname, operator: In, values: [a]}]}]}}}}
-                """);
+        inject("StatefulSet", CLAIM.formatted("ReadWriteOnce"), "",
+                """
+                        ---
+                        {apiVersion: v1, kind: PersistentVolume, metadata: {name: disk}, spec: {local: {path: /data}, nodeAffinity: {required:
+                          {nodeSelectorTerms: [{matchExpressions: [{key: kubernetes.io/hostname, operator: In, values: [a]}]}]}}}}
+                        """);
         assertThat(manifests.warnings).singleElement().asString().contains("claim data ties the pod to its node");
     }
 
