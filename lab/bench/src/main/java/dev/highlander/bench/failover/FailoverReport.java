@@ -3,7 +3,7 @@ package dev.highlander.bench.failover;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.highlander.workloads.guard.internal.ReadableDuration;
+import dev.highlander.workloads.guard.internal.Durations;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
@@ -115,7 +115,7 @@ public final class FailoverReport {
     }
 
     private static String readable(double seconds) {
-        return ReadableDuration.format(Duration.ofMillis(Math.round(seconds * 1000)));
+        return Durations.readable(Duration.ofMillis(Math.round(seconds * 1000)));
     }
 
     private Timeline timeline() {

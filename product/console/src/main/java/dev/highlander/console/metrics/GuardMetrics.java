@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleBiFunction;
+import java.util.stream.Stream;
 
 /** The gauges of guarded workloads. */
 final class GuardMetrics {
@@ -62,8 +63,15 @@ final class GuardMetrics {
 
     /** A cron job needs a holder only while a run waits at its gate, where it counts as a standby. */
     private static boolean isVacant(WorkloadStatusView workload, GuardView guard) {
-        return guard.holder().isEmpty() && !IDLE_PHASES.contains(workload.phase())
+        int holders = guard.holder().isEmpty() ? 0 : guard.holder().split(",", -1).length;
+        return holders < leases(workload) && !IDLE_PHASES.contains(workload.phase())
                 && (workload.kind() != WorkloadStatusView.Kind.CRON_JOB || guard.standbys() > 0);
+    }
+
+    /** Each pod of a persistent set has a lease of its own. During an update this counts the pods of one revision. */
+    private static int leases(WorkloadStatusView workload) {
+        return Stream.of("currentReplicas", "updatedReplicas").filter(_ -> workload.kind() == WorkloadStatusView.Kind.PERSISTENT)
+                .mapToInt(name -> workload.details().get(name) instanceof Number count ? count.intValue() : 0).reduce(1, Math::max);
     }
 
     private void protection(String name, String help, Set<Protection> states) {

@@ -25,6 +25,14 @@ class GuardMetricsTest {
         assertThat(samples(workload(kind, phase, Optional.of(guard)), "guard_vacant")).containsExactly(vacant);
     }
 
+    @ParameterizedTest
+    @CsvSource({"PERSISTENT, db-0, 1", "PERSISTENT, 'db-0,db-1', 0", "SERVICE, web, 0"})
+    void aPersistentSetIsVacantIfOneOfItsPodsHoldsNoLease(Kind kind, String holders, double vacant) {
+        GuardView guard = new GuardView(holders, 3, 0, GuardView.Protection.Off, GuardView.Failover.of("", "", 0));
+        assertThat(samples(new WorkloadStatusView(kind, "n", "w", true, false, "Running", 0, Optional.empty(), "", "",
+                Map.of("updatedReplicas", 2), Optional.of(guard)), "guard_vacant")).containsExactly(vacant);
+    }
+
     @Test
     void theGaugesComeFromTheTypedView() {
         WorkloadStatusView workload = workload(Kind.PROCESS, "Running", Optional.of(new GuardView("a", 3, 1,

@@ -1,6 +1,6 @@
 package dev.highlander.app.internal.drill;
 
-import dev.highlander.workloads.guard.internal.ReadableDuration;
+import dev.highlander.workloads.guard.internal.Durations;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -31,7 +31,7 @@ public record DrillResult(DrillScope scope, String holder, String node, Instant 
         if (takeover.isEmpty()) {
             return Optional.of(scope.standby()
                     ? "no standby took over within " + seconds(waited)
-                    : "no new pod took over within " + ReadableDuration.format(waited) + ". If " + holder
+                    : "no new pod took over within " + Durations.readable(waited) + ". If " + holder
                             + " was not replaced, no controller follows it, and its program starts again by itself;"
                             + " otherwise the events of the new pod say what it waits for");
         }
@@ -52,8 +52,8 @@ public record DrillResult(DrillScope scope, String holder, String node, Instant 
     public List<String> lines() {
         List<String> lines = new ArrayList<>();
         lines.add("Ready:     " + takeover.flatMap(next -> next.ready.map(after -> "again after "
-                + ReadableDuration.format(Duration.between(lastRenewal, next.acquired).plus(after))
-                + ", counted from the last renewal; " + ReadableDuration.format(after) + " of that after the takeover"))
+                + Durations.readable(Duration.between(lastRenewal, next.acquired).plus(after))
+                + ", counted from the last renewal; " + Durations.readable(after) + " of that after the takeover"))
                 .orElse("no"));
         lines.add("Stopped:   " + holder + stopped
                 .map(at -> ", " + seconds(Duration.between(lastRenewal, at)) + " after its last renewal")

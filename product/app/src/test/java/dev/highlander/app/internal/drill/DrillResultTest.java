@@ -33,7 +33,7 @@ class DrillResultTest {
     void theReportLeadsWithTheTimeUntilReadyAndNamesWhatIsUnproven() {
         assertThat(replacement("node-2", true).lines())
                 .startsWith(
-                        "Ready:     again after 6 min 21 s, counted from the last renewal; 3.0 s of that after the takeover")
+                        "Ready:     again after 6 min 21 s, counted from the last renewal; 3 s of that after the takeover")
                 .endsWith("Volume:    claim data moved from node-1 to node-2", "Unproven:  that it leaves", "PASSED");
     }
 
