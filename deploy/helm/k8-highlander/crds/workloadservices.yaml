@@ -3585,6 +3585,10 @@ spec:
                         maxLength: 63
                       description: Names of sidecars and init containers that run without the lease, also in a standby. List
                         only those that write nothing shared, such as a metrics exporter.
+                    prePull:
+                      type: boolean
+                      description: Set to true to keep the pod's images pulled on every node that could take it, by a DaemonSet.
+                        Changing this restarts no pod.
                   description: Makes the workload hold a lease itself, so that it fails over from a lost node and never runs
                     twice.
                 restartOnChange:
@@ -3822,6 +3826,16 @@ spec:
                         type: string
                         maxLength: 65536
                       description: What the guard does not provide for this workload, and what to do.
+                    lastFailoverOutage:
+                      type: string
+                      maxLength: 65536
+                      description: From the old holder's release or last renewal until the new holder was ready, such as `6
+                        min 21 s`. Absent until then, and if no controller saw it.
+                    lastFailoverOutageMillis:
+                      type: integer
+                      format: int64
+                      minimum: 0
+                      description: The same in milliseconds.
                   description: 'For a guarded workload: the state of its lease.'
               description: The observed state.
               default:

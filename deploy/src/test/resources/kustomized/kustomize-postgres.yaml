@@ -1,5 +1,5 @@
 # Rendered by `kubectl kustomize` from files with this digest; with -Dhighlander.deploy=write the test does it anew.
-# 4716021f0f8822925411110c7bc31886af2bd5bb161c29493554ea6994baff1b
+# b7874eb432d4ef35e5cbb8052d8c955f341caf923fa02032dfd95eaf8a3ae7c2
 apiVersion: v1
 kind: Namespace
 metadata:
@@ -134,6 +134,12 @@ rules:
   - token.guard.highlander.plexobject.io
   resources:
   - validatingadmissionpolicybindings
+  verbs:
+  - get
+- apiGroups:
+  - ""
+  resources:
+  - persistentvolumes
   verbs:
   - get
 - apiGroups:
@@ -305,6 +311,20 @@ rules:
   - serviceaccounts/token
   verbs:
   - create
+- apiGroups:
+  - apps
+  resources:
+  - daemonsets
+  verbs:
+  - get
+  - create
+  - delete
+- apiGroups:
+  - ""
+  resources:
+  - limitranges
+  verbs:
+  - list
 - apiGroups:
   - networking.k8s.io
   resources:

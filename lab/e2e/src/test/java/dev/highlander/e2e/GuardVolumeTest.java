@@ -30,7 +30,8 @@ class GuardVolumeTest {
     private static final String CONTROLLER = "--as=system:serviceaccount:" + NAMESPACE + "-system:" + NAMESPACE;
     /** Each has a volume of its name. That of "shared" has another user, by another PersistentVolume; that of "vol-1" is in-tree. */
     private static final List<String> WORKLOADS = List.of("fenced", "vol-1", "shared", "unlisted", "fallback");
-    private static final Map<String, String> DRIVERS = Map.of("vol-1", "ebs.csi.aws.com", "unlisted", "unlisted.example.com");
+    private static final Map<String, String> DRIVERS = Map.of("vol-1", "ebs.csi.aws.com", "unlisted",
+            "unlisted.example.com");
     private static final String DRIVER = "disk.example.com";
 
     private final Cluster cluster;
@@ -60,7 +61,8 @@ class GuardVolumeTest {
             await("the driver is asked to detach").atMost(Duration.ofSeconds(20))
                     .until(() -> isDetaching("fenced") && isDetaching("vol-1"));
             assertThat(volumesInUse()).containsExactly(entry("shared"), entry("unlisted"), entry("fallback"));
-            assertThat(cluster.kubectl("get pods -l highlander.plexobject.io/stale-mount -o jsonpath={..nodeName} -n " + NAMESPACE))
+            assertThat(cluster.kubectl(
+                    "get pods -l highlander.plexobject.io/stale-mount -o jsonpath={..nodeName} -n " + NAMESPACE))
                     .isEqualTo(LOST + " " + LOST);
             await("the driver's finalizer is respected").during(Duration.ofSeconds(5))
                     .until(() -> isDetaching("fenced") && attachment("fenced", Cluster.NODE).isEmpty());
@@ -98,7 +100,8 @@ class GuardVolumeTest {
                 .hasMessageContaining("may change only");
         assertThatThrownBy(() -> patchAsController("{'op':'remove','path':'/status/volumesInUse/3'}"))
                 .hasMessageContaining("may only remove");
-        assertThatThrownBy(() -> patchAsController("{'op':'add','path':'/status/volumesInUse/-','value':'" + entry("new") + "'}"))
+        assertThatThrownBy(
+                () -> patchAsController("{'op':'add','path':'/status/volumesInUse/-','value':'" + entry("new") + "'}"))
                 .hasMessageContaining("may only remove");
         patchAsController("{'op':'remove','path':'/status/volumesInUse/0'}");
     }
@@ -111,12 +114,15 @@ class GuardVolumeTest {
     private void expire(List<String> workloads) {
         workloads.forEach(this::holdLeaseOnce);
         await("the leases expire, and the pods move").until(() -> workloads.stream()
-                .allMatch(name -> pod(name).filter(pod -> Cluster.NODE.equals(pod.getSpec().getNodeName())).isPresent()));
+                .allMatch(
+                        name -> pod(name).filter(pod -> Cluster.NODE.equals(pod.getSpec().getNodeName())).isPresent()));
     }
 
     private void beat(Instant at) {
-        cluster.client().leases().inNamespace("kube-node-lease").resource(new LeaseBuilder().withNewMetadata().withName(LOST)
-                .endMetadata().withNewSpec().withLeaseDurationSeconds(40).withRenewTime(at.atZone(ZoneOffset.UTC)).endSpec().build())
+        cluster.client().leases().inNamespace("kube-node-lease")
+                .resource(new LeaseBuilder().withNewMetadata().withName(LOST)
+                        .endMetadata().withNewSpec().withLeaseDurationSeconds(40)
+                        .withRenewTime(at.atZone(ZoneOffset.UTC)).endSpec().build())
                 .serverSideApply();
     }
 
@@ -172,25 +178,27 @@ class GuardVolumeTest {
                                 ? "awsElasticBlockStore: {volumeID: 'aws://zone-a/NAME'}"
                                 : "csi: {driver: DRIVER, volumeHandle: NAME}")
                         .replace("DRIVER", DRIVERS.getOrDefault(name, DRIVER)).replace("NAME", name)));
-        release.apply("""
-                apiVersion: v1
-                kind: PersistentVolume
-                metadata: {name: alias}
-                spec: {capacity: {storage: 1Gi}, accessModes: [ReadWriteOnce], csi: {driver: disk.example.com, volumeHandle: shared}}
-                ---
-                apiVersion: v1
-                kind: PersistentVolumeClaim
-                metadata: {name: alias}
-                spec: {volumeName: alias, accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
-                ---
-                apiVersion: v1
-                kind: Pod
-                metadata: {name: other-user}
-                spec:
-                  nodeName: %s
-                  volumes: [{name: data, persistentVolumeClaim: {claimName: alias}}]
-                  containers: [{name: main, image: 'busybox:1.36', volumeMounts: [{name: data, mountPath: /data}]}]
-                """.formatted(LOST));
+        release.apply(
+                """
+                        apiVersion: v1
+                        kind: PersistentVolume
+                        metadata: {name: alias}
+                        spec: {capacity: {storage: 1Gi}, accessModes: [ReadWriteOnce], csi: {driver: disk.example.com, volumeHandle: shared}}
+                        ---
+                        apiVersion: v1
+                        kind: PersistentVolumeClaim
+                        metadata: {name: alias}
+                        spec: {volumeName: alias, accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
+                        ---
+                        apiVersion: v1
+                        kind: Pod
+                        metadata: {name: other-user}
+                        spec:
+                          nodeName: %s
+                          volumes: [{name: data, persistentVolumeClaim: {claimName: alias}}]
+                          containers: [{name: main, image: 'busybox:1.36', volumeMounts: [{name: data, mountPath: /data}]}]
+                        """
+                        .formatted(LOST));
         await("pods and volumes are on that node").until(() -> {
             setReady("True");
             return WORKLOADS.stream().allMatch(name -> attachment(name, LOST).isPresent()
@@ -203,7 +211,8 @@ class GuardVolumeTest {
             cluster.kubectl(patch + " --subresource=status", "-p", "{\"status\":{\"attached\":true}}");
         }
         await("they are attached").until(
-                () -> cluster.client().nodes().withName(LOST).require().getStatus().getVolumesAttached().size() == WORKLOADS.size());
+                () -> cluster.client().nodes().withName(LOST).require().getStatus().getVolumesAttached()
+                        .size() == WORKLOADS.size());
     }
 
     private void holdLeaseOnce(String name) {
@@ -237,7 +246,8 @@ class GuardVolumeTest {
     private Optional<VolumeAttachment> attachment(String volume, String node) {
         return cluster.client().resources(VolumeAttachment.class).list().getItems().stream()
                 .filter(found -> found.getSpec().getNodeName().equals(node)
-                        && volume.equals(found.getSpec().getSource().getPersistentVolumeName().replace("alias", "shared")))
+                        && volume.equals(
+                                found.getSpec().getSource().getPersistentVolumeName().replace("alias", "shared")))
                 .findFirst();
     }
 

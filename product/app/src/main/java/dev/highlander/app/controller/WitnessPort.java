@@ -41,7 +41,9 @@ final class WitnessPort {
             String place = pod.map(own -> own.getMetadata().getUid())
                     .orElse(id + "@" + node + "@" + server.host() + ":" + server.port());
             Promises promises = new Promises(
-                    new Witness(id, place, Witness.controllerId(Datagrams.random()), server.host(), server.port(), node, zone), time);
+                    new Witness(id, place, Witness.controllerId(Datagrams.random()), server.host(), server.port(), node,
+                            zone),
+                    time);
             server.start(promises, e -> LOG.warn("cannot respond as a witness error=\"{}\"", e.getMessage()));
             closing.add("witness", workloads.serveAsWitness(promises));
             LOG.info("listening as a witness address={} udpPort={}", server.host(), server.port());

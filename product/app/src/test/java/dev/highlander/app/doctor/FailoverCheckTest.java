@@ -274,7 +274,7 @@ class FailoverCheckTest {
                 new ResourceAmounts(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty()), List.of(),
                 false);
         new Injector(new InjectOptions(agent, Duration.ofSeconds(15), Optional.empty(), Set.of(), Optional.empty(),
-                Optional.empty(), List.of(), Optional.empty(), Optional.empty(), false, true),
+                Optional.empty(), List.of(), Optional.empty(), Optional.empty(), false, true, false),
                 (_, _) -> new ImageConfig("sha256:" + "a".repeat(64), List.of(), List.of(), ""), _ -> {})
                 .inject(manifest);
         apply(manifest.text());

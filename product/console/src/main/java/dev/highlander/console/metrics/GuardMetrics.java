@@ -70,8 +70,10 @@ final class GuardMetrics {
 
     /** Each pod of a persistent set has a lease of its own. During an update this counts the pods of one revision. */
     private static int leases(WorkloadStatusView workload) {
-        return Stream.of("currentReplicas", "updatedReplicas").filter(_ -> workload.kind() == WorkloadStatusView.Kind.PERSISTENT)
-                .mapToInt(name -> workload.details().get(name) instanceof Number count ? count.intValue() : 0).reduce(1, Math::max);
+        return Stream.of("currentReplicas", "updatedReplicas")
+                .filter(_ -> workload.kind() == WorkloadStatusView.Kind.PERSISTENT)
+                .mapToInt(name -> workload.details().get(name) instanceof Number count ? count.intValue() : 0)
+                .reduce(1, Math::max);
     }
 
     private void protection(String name, String help, Set<Protection> states) {

@@ -77,7 +77,9 @@ final class ControllerPod extends PodModel implements ClusterReads {
     void startContainers() {
         if (main.start()) {
             promises = Optional.of(new Promises(
-                    new Witness(name, name, Witness.controllerId(cluster.unique()), name, 1, node().name, "zone-" + node().zone), cluster));
+                    new Witness(name, name, Witness.controllerId(cluster.unique()), name, 1, node().name,
+                            "zone-" + node().zone),
+                    cluster));
             seen = Optional.empty();
         }
     }

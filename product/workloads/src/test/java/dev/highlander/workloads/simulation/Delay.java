@@ -77,7 +77,8 @@ enum Delay {
         List<Witness> witnesses = cluster.witnesses();
         Machine node = cluster.node(cluster.lease().get(Field.NODE)).orElse(null);
         if (node == null || witnesses.isEmpty()
-                || 2 * witnesses.stream().filter(witness -> cluster.reach(Set.of(), witness).isPresent()).count() >= witnesses.size()) {
+                || 2 * witnesses.stream().filter(witness -> cluster.reach(Set.of(), witness).isPresent())
+                        .count() >= witnesses.size()) {
             return false;
         }
         boolean rebooted = node.connected && Evidence.hasRebooted(cluster.lease(), node.name, node.bootId);

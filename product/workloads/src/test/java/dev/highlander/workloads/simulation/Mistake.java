@@ -44,7 +44,8 @@ enum Mistake {
                 ? new LeaseView(LeaseView.State.EXPIRED, real.view().record(), real.view().obstacle())
                 : real.view();
         return new ObservedLease(real.name(), real.pods(), view, real.recovering(),
-                this == IGNORES_OUT_OF_SERVICE ? Duration.ZERO : real.outOfServiceFor(), real.admissionFailure(), real.pollAfter());
+                this == IGNORES_OUT_OF_SERVICE ? Duration.ZERO : real.outOfServiceFor(), real.admissionFailure(),
+                real.pollAfter());
     }
 
     /** The leader's way to the witnesses. */

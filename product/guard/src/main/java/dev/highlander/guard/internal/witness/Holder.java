@@ -56,13 +56,16 @@ public final class Holder {
      * @param renewedAt before the last write that is known to have happened, by the machine's monotonic clock
      * @param lists that write's witnesses, and those of every write that may have landed since; none if one of them is empty
      */
-    private record State(String claim, String key, long epoch, long version, long renewedAt, List<List<Witness>> lists) {
+    private record State(String claim, String key, long epoch, long version, long renewedAt,
+            List<List<Witness>> lists) {
         static Optional<State> parse(String text) {
             String[] lines = text.split("\n", -1);
             // The sixth line has witnesses that are all needed, as version 0.3.0 wrote them.
             return lines.length >= 6
                     ? Optional.of(new State(lines[0], lines[1], Long.parseLong(lines[2]), Long.parseLong(lines[3]),
-                            Long.parseLong(lines[4]), Stream.concat(Witness.parse(lines[5]).stream().map(List::of), Stream.of(lines).skip(6).map(Witness::parse)).toList()))
+                            Long.parseLong(lines[4]),
+                            Stream.concat(Witness.parse(lines[5]).stream().map(List::of),
+                                    Stream.of(lines).skip(6).map(Witness::parse)).toList()))
                     : Optional.empty();
         }
 
@@ -106,10 +109,13 @@ public final class Holder {
             save(Optional.of(new State(next.get(Field.CLAIM), keys.get(), 0, 0, 0, List.of())));
         }
         State before = state.orElseThrow();
-        List<Witness> listed = unconfirmed.or(() -> chosen).orElseGet(() -> before.lists.isEmpty() ? List.of() : before.lists.getLast());
+        List<Witness> listed = unconfirmed.or(() -> chosen)
+                .orElseGet(() -> before.lists.isEmpty() ? List.of() : before.lists.getLast());
         unconfirmed = Optional.of(listed);
         save(Optional.of(new State(before.claim, before.key, before.epoch, before.version, before.renewedAt,
-                before.lists.isEmpty() || listed.isEmpty() ? List.of() : Stream.concat(before.lists.stream(), Stream.of(listed)).distinct().toList())));
+                before.lists.isEmpty() || listed.isEmpty()
+                        ? List.of()
+                        : Stream.concat(before.lists.stream(), Stream.of(listed)).distinct().toList())));
         return new WitnessedLease(next).with(new Terms(before.claim, settings.lease(), before.key), listed,
                 listed.isEmpty() ? settings.lease() : settings.tolerance());
     }
@@ -125,7 +131,9 @@ public final class Holder {
             WitnessedLease lease = new WitnessedLease(written);
             // A holder that is asked to hand over does so even if the API server goes away.
             save(Optional.of(new State(claim, before.get().key, epoch, lease.version(), sentAt,
-                    written.get(Field.SWITCHOVER).isEmpty() && !lease.witnesses().isEmpty() ? List.of(lease.witnesses()) : List.of())));
+                    written.get(Field.SWITCHOVER).isEmpty() && !lease.witnesses().isEmpty()
+                            ? List.of(lease.witnesses())
+                            : List.of())));
         }
     }
 
@@ -148,12 +156,14 @@ public final class Holder {
             throw new IOException("the outage tolerance of " + settings.tolerance().toSeconds() + " s is used up");
         }
         Map<Witness, Boolean> responses = network.ask(held.members(),
-                new Network.Question(Request.Kind.VOUCH, settings.qualifiedName(), held.key, held.version, askedAt, held::isVouchedBy),
+                new Network.Question(Request.Kind.VOUCH, settings.qualifiedName(), held.key, held.version, askedAt,
+                        held::isVouchedBy),
                 settings.lease().dividedBy(10));
         Set<Witness> vouching = Network.agreeing(responses);
         if (!held.isVouchedBy(vouching)) {
             throw new IOException(held.members().stream().filter(witness -> !vouching.contains(witness))
-                    .map(witness -> "the witness " + witness.name() + (responses.containsKey(witness) ? " refuses" : " does not respond"))
+                    .map(witness -> "the witness " + witness.name()
+                            + (responses.containsKey(witness) ? " refuses" : " does not respond"))
                     .collect(Collectors.joining(", and ")));
         }
         Duration span = Collections.min(List.of(left, settings.lease()));

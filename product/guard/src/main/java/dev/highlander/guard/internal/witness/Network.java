@@ -20,7 +20,8 @@ public interface Network {
 
     /** Those that have agreed. */
     static Set<Witness> agreeing(Map<Witness, Boolean> responses) {
-        return responses.entrySet().stream().filter(Map.Entry::getValue).map(Map.Entry::getKey).collect(Collectors.toSet());
+        return responses.entrySet().stream().filter(Map.Entry::getValue).map(Map.Entry::getKey)
+                .collect(Collectors.toSet());
     }
 
     /**
@@ -28,7 +29,8 @@ public interface Network {
      *
      * @param enough whether it suffices that these have agreed
      */
-    record Question(Request.Kind kind, String lease, String key, long version, long sentAt, Predicate<Set<Witness>> enough) {
+    record Question(Request.Kind kind, String lease, String key, long version, long sentAt,
+            Predicate<Set<Witness>> enough) {
         /** One for which every response counts. */
         public Question(Request.Kind kind, String lease, String key, long version, long sentAt) {
             this(kind, lease, key, version, sentAt, _ -> false);

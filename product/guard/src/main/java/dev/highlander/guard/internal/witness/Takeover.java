@@ -64,7 +64,8 @@ public final class Takeover {
             return switch (this) {
                 case NONE -> "";
                 case VOUCHED -> "the holder does not renew its lease, and its witnesses give no clearance";
-                case NO_RESPONSE -> "neither the holder nor " + (lease.toClear().needed() > 1 ? "a majority" : "any") + " of its witnesses responds" + remedy;
+                case NO_RESPONSE -> "neither the holder nor " + (lease.toClear().needed() > 1 ? "a majority" : "any")
+                        + " of its witnesses responds" + remedy;
                 case LIST_LOST -> "the Lease was deleted or restored" + remedy;
             };
         }
@@ -218,10 +219,13 @@ public final class Takeover {
     private boolean ask(WitnessedLease seen, Wait current) throws IOException {
         Terms terms = seen.terms().orElseThrow();
         Quorum quorum = seen.toClear();
-        Predicate<Set<Witness>> enough = agreeing -> Stream.concat(current.clearedBy.stream(), agreeing.stream().map(Witness::place))
+        Predicate<Set<Witness>> enough = agreeing -> Stream
+                .concat(current.clearedBy.stream(), agreeing.stream().map(Witness::place))
                 .distinct().count() >= quorum.needed();
-        List<Witness> witnesses = quorum.members().stream().filter(listed -> !current.clearedBy.contains(listed.place()))
-                .map(listed -> seen.offers().stream().filter(offer -> offer.place().equals(listed.place())).findFirst().map(listed::at).orElse(listed))
+        List<Witness> witnesses = quorum.members().stream()
+                .filter(listed -> !current.clearedBy.contains(listed.place()))
+                .map(listed -> seen.offers().stream().filter(offer -> offer.place().equals(listed.place())).findFirst()
+                        .map(listed::at).orElse(listed))
                 .toList();
         Map<Witness, Boolean> responses = network.ask(witnesses,
                 new Network.Question(Request.Kind.CLEAR, lease, terms.key(), seen.version(), time.nanos(), enough),

@@ -173,7 +173,8 @@ class OutageTest {
         world.pod(NO_WITNESSES);
         assertThat(failoverAfter(() -> {
             world.isolate(holder);
-            world.lease.edit(Field.WITNESS_QUORUM, world.record().get(Field.WITNESS_QUORUM).replaceFirst(",1,", ",port,"));
+            world.lease.edit(Field.WITNESS_QUORUM,
+                    world.record().get(Field.WITNESS_QUORUM).replaceFirst(",1,", ",port,"));
         })).isGreaterThan(TOLERANCE.minus(LEASE));
     }
 

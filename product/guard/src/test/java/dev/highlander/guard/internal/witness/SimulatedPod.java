@@ -28,7 +28,8 @@ import java.util.function.Consumer;
 /** The real agent, with a model of its gate. The program ignores the stop signal, and counts as running for as long as a grant allows it to. */
 final class SimulatedPod extends Host implements Gate, LeaseObject, Holder.Memory, AgentWitnessing.Pods {
     private static final long WARNING = LEASE.toMillis() / 100;
-    private static final Set<Field> NEW_FIELDS = Set.of(Field.WITNESS_TERMS, Field.WITNESSES, Field.WITNESS_OFFERS, Field.SETTLED, Field.FORCE_FAILOVER, Field.RECORDED_UID, Field.WITNESS_QUORUM);
+    private static final Set<Field> NEW_FIELDS = Set.of(Field.WITNESS_TERMS, Field.WITNESSES, Field.WITNESS_OFFERS,
+            Field.SETTLED, Field.FORCE_FAILOVER, Field.RECORDED_UID, Field.WITNESS_QUORUM);
 
     final List<String> log = new ArrayList<>();
     /** The gate does not run, so it misses its deadline and may later take a grant that revives the program. */

@@ -58,9 +58,11 @@ class WitnessSafetyTest {
         });
         switch (mistake) {
             case NONE, ONE_WITNESS_IS_ENOUGH, NO_LIMIT, OLD_AGENTS_SEE_ONE_LEASE -> world.isolate(holder, witness);
-            case ONE_CLEARANCE_OF_THREE, CLEARANCES_OF_TWO_VERSIONS_ADD_UP, OLD_QUORUM_IS_DROPPED, MAJORITY_OF_BOTH_LISTS_TOGETHER,
+            case ONE_CLEARANCE_OF_THREE, CLEARANCES_OF_TWO_VERSIONS_ADD_UP, OLD_QUORUM_IS_DROPPED,
+                    MAJORITY_OF_BOTH_LISTS_TOGETHER,
                     EARLIER_TAKER_READS_THE_LIST_OF_THREE, LIST_OF_THREE_LASTS_ONE_LEASE ->
-                provokeMajority(mistake, world, holder, taker, List.of(witness, world.controller(false), world.controller(false)));
+                provokeMajority(mistake, world, holder, taker,
+                        List.of(witness, world.controller(false), world.controller(false)));
             case FORGED_RESPONSE_COUNTS -> world.isolate(holder);
             case DEADLINE_FROM_THE_RESPONSE -> {
                 holder.noApi = true;
@@ -151,7 +153,8 @@ class WitnessSafetyTest {
         world.pass(TOLERANCE.plus(A_WHILE));
     }
 
-    private static void provokeMajority(Mistake mistake, World world, SimulatedPod holder, SimulatedPod taker, List<Host> listed) {
+    private static void provokeMajority(Mistake mistake, World world, SimulatedPod holder, SimulatedPod taker,
+            List<Host> listed) {
         assertThat(world.witnesses()).hasSize(3);
         Host first = listed.get(0);
         Host second = listed.get(1);
@@ -172,7 +175,8 @@ class WitnessSafetyTest {
                 Host fourth = world.controller(false);
                 Host fifth = world.controller(false);
                 holder.unreachable.addAll(List.of(second, third));
-                holder.beforeWrite = next -> holder.noApi |= new WitnessedLease(next).witnesses().stream().map(Witness::name)
+                holder.beforeWrite = next -> holder.noApi |= new WitnessedLease(next).witnesses().stream()
+                        .map(Witness::name)
                         .toList().equals(List.of(first.name, fourth.name, fifth.name));
             }
             case EARLIER_TAKER_READS_THE_LIST_OF_THREE, LIST_OF_THREE_LASTS_ONE_LEASE -> {
@@ -220,7 +224,8 @@ class WitnessSafetyTest {
                 case 7 -> host.restart();
                 case 8 -> holder.gatePaused = !holder.gatePaused;
                 case 9 -> world.pods.get(world.random.nextInt(world.pods.size())).reboot();
-                case 10 -> world.lease.edit(List.of(Field.HOLDER, Field.WITNESSES, Field.WITNESS_QUORUM).get(world.random.nextInt(3)), "");
+                case 10 -> world.lease.edit(
+                        List.of(Field.HOLDER, Field.WITNESSES, Field.WITNESS_QUORUM).get(world.random.nextInt(3)), "");
                 case 11 -> host.heal();
                 case 12, 13 -> world.heal();
                 case 14 -> {

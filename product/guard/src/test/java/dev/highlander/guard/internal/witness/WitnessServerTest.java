@@ -129,9 +129,11 @@ class WitnessServerTest {
             Promises promises = new Promises(witness, time);
             promises.observe(World.NAME, Optional.of(HELD));
             server.start(promises, failures::add);
-            flood.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), server.port())).configureBlocking(false);
+            flood.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), server.port()))
+                    .configureBlocking(false);
             Random random = new Random(1);
-            byte[] clearance = Datagrams.request(new Request(Kind.CLEAR, World.NAME, KEY, "place", "id", Long.MAX_VALUE, 0));
+            byte[] clearance = Datagrams
+                    .request(new Request(Kind.CLEAR, World.NAME, KEY, "place", "id", Long.MAX_VALUE, 0));
             for (int burst = 1; burst <= 50; burst++) {
                 for (int i = 0; i < 50; i++) {
                     int _ = flood.write(ByteBuffer.wrap(fuzzed(clearance, random)));
@@ -145,9 +147,12 @@ class WitnessServerTest {
 
     /** Differs from the original: it is cut or padded, also beyond the longest datagram, and has bytes replaced by separators, digits or anything. */
     private static byte[] fuzzed(byte[] original, Random random) {
-        byte[] changed = Arrays.copyOf(original, random.nextBoolean() ? original.length : random.nextInt(2 * Datagrams.LONGEST));
+        byte[] changed = Arrays.copyOf(original,
+                random.nextBoolean() ? original.length : random.nextInt(2 * Datagrams.LONGEST));
         for (int i = random.nextInt(8); i > 0 && changed.length > 0; i--) {
-            changed[random.nextInt(changed.length)] = (byte) (random.nextBoolean() ? random.nextInt() : " \n0f-".charAt(random.nextInt(5)));
+            changed[random.nextInt(changed.length)] = (byte) (random.nextBoolean()
+                    ? random.nextInt()
+                    : " \n0f-".charAt(random.nextInt(5)));
         }
         return Arrays.equals(changed, original) ? new byte[0] : changed;
     }
@@ -166,7 +171,8 @@ class WitnessServerTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"a b c, 0 1 2", "a a a, 0 1 2", "- - -, 0 1 2", "a a b, 0 2", "- a b, 1 2", "- a b c, 1 2 3", "- - a, 0 2"})
+    @CsvSource({"a b c, 0 1 2", "a a a, 0 1 2", "- - -, 0 1 2", "a a b, 0 2", "- a b, 1 2", "- a b c, 1 2 3",
+        "- - a, 0 2"})
     void threeAreListedUnlessTheLossOfOneZoneCouldLeaveOnlyOne(String zones, String expected) {
         List<Witness> offers = new ArrayList<>();
         for (String zone : zones.split(" ", -1)) {

@@ -289,7 +289,8 @@ public final class ApiWriter {
             patch.addObject().put("op", "remove").put("path", pointer);
             try {
                 write(() -> client.resource(node).subresource("status").patch(
-                        new PatchContext.Builder().withPatchType(PatchType.JSON).withFieldManager(Marks.MANAGER).build(),
+                        new PatchContext.Builder().withPatchType(PatchType.JSON).withFieldManager(Marks.MANAGER)
+                                .build(),
                         patch.toString()));
                 return;
             } catch (KubernetesClientException e) {

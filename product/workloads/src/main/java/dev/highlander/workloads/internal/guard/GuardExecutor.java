@@ -111,18 +111,21 @@ public record GuardExecutor(ApiWriter api, EventRecorder events, PodPlacement pl
             try {
                 api.removeVolumeInUse(node, attachment.volume().uniqueName());
                 events.warning(subject, Reason.VolumeDetached, "removed the volume of claim " + move.claim()
-                        + " from the volumesInUse of node " + node + ": the program has stopped there, and the node does not answer");
+                        + " from the volumesInUse of node " + node
+                        + ": the program has stopped there, and the node does not answer");
                 return;
             } catch (KubernetesClientException e) {
                 if (!ApiErrors.isPermanent(e) || attachment.uid().isEmpty()) {
                     throw e;
                 }
-                log.warn("cannot edit volumesInUse, so the VolumeAttachment is deleted node={} error=\"{}\"", node, ApiErrors.message(e));
+                log.warn("cannot edit volumesInUse, so the VolumeAttachment is deleted node={} error=\"{}\"", node,
+                        ApiErrors.message(e));
             }
         }
         api.deleteAttachment(attachment.volume().attachmentName(node), attachment.uid().orElseThrow());
-        events.warning(subject, Reason.VolumeDetached, "deleted the VolumeAttachment of claim " + move.claim() + " on node "
-                + node + ": the program has stopped there, and the node is not ready");
+        events.warning(subject, Reason.VolumeDetached,
+                "deleted the VolumeAttachment of claim " + move.claim() + " on node "
+                        + node + ": the program has stopped there, and the node is not ready");
     }
 
     /** A failover goes on even if the node cannot be marked, as under a full quota. */

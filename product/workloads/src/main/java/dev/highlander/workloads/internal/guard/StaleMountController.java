@@ -32,7 +32,8 @@ public final class StaleMountController implements AutoCloseable {
     private final Controller<ObjectName> queue;
 
     /** Does nothing before {@link #start}. */
-    public StaleMountController(ApiReader reader, ApiWriter writer, WorkloadSettings settings, InstantSource clock, TimeSource time) {
+    public StaleMountController(ApiReader reader, ApiWriter writer, WorkloadSettings settings, InstantSource clock,
+            TimeSource time) {
         this.reader = reader;
         this.writer = writer;
         this.settings = settings;
@@ -43,7 +44,8 @@ public final class StaleMountController implements AutoCloseable {
     /** Without fencing drivers no volume is moved, and nothing is watched. */
     public void start() {
         if (!settings.guard().fencingDrivers().isEmpty()) {
-            Informer<Pod> _ = informers.watch(reader.client(), Pod.class).withLabel(StaleMountMarkers.LABEL, settings.identity().tenant())
+            Informer<Pod> _ = informers.watch(reader.client(), Pod.class)
+                    .withLabel(StaleMountMarkers.LABEL, settings.identity().tenant())
                     .feedAll(marker -> List.of(ObjectName.of(marker)), queue::enqueue).start();
             queue.start();
         }

@@ -11,7 +11,8 @@ public enum Reason implements Cause {
     InvalidSpec, LastRunFailed, MostNodesSilent, Moving, NameClash, NamespaceTerminating, NoPod, NoReplicas,
     NoSuccessor, NotConfigured, NotReady, Orphaning, OtherNode, Paused, Pending, ReadingImage, ReadinessTimeout,
     ReconcileError, ReferenceMissing, ReplacementRejected, Restarting, RestartLimitReached, Restoring, SameNode,
-    SpecChanged, Starting, StorageClassDiffers, Superseded, Suspended, Suspending, TenantPaused, VolumeInUse, VolumeResizeFailed,
+    SpecChanged, Starting, StorageClassDiffers, Superseded, Suspended, Suspending, TenantPaused, VolumeInUse,
+    VolumeResizeFailed,
     VolumeResizing, WaitingForLease, WorkloadPaused, WriteFailed,
     // Of events only.
     Created, Deleted, Failover, GuardLimited, HandedOver, HolderGone, MissedSchedule, NodeLost, PodLost,

@@ -58,10 +58,12 @@ public final class NodeFit {
 
     /** Whether a node's pods satisfy the affinity of one like this, and conflict with it neither by anti-affinity nor by a host port. */
     public static boolean suitsNeighbours(NodeView view, Pod pod) {
-        List<Pod> others = view.pods().orElse(List.of()).stream().filter(other -> !new PodFacts(other).ended()).toList();
+        List<Pod> others = view.pods().orElse(List.of()).stream().filter(other -> !new PodFacts(other).ended())
+                .toList();
         return Optional.ofNullable(pod.getSpec().getAffinity()).map(Affinity::getPodAffinity).stream()
                 .flatMap(affinity -> affinity.getRequiredDuringSchedulingIgnoredDuringExecution().stream())
-                .allMatch(term -> Stream.concat(Stream.of(pod), others.stream()).anyMatch(other -> selects(term, pod, other)))
+                .allMatch(term -> Stream.concat(Stream.of(pod), others.stream())
+                        .anyMatch(other -> selects(term, pod, other)))
                 && others.stream().noneMatch(other -> repels(pod, other) || repels(other, pod)
                         || !Collections.disjoint(hostPorts(pod), hostPorts(other)));
     }
@@ -96,7 +98,9 @@ public final class NodeFit {
 
     /** A namespace selector is taken to select all. */
     private static boolean selects(PodAffinityTerm term, Pod own, Pod other) {
-        List<String> namespaces = term.getNamespaces().isEmpty() ? List.of(own.getMetadata().getNamespace()) : term.getNamespaces();
+        List<String> namespaces = term.getNamespaces().isEmpty()
+                ? List.of(own.getMetadata().getNamespace())
+                : term.getNamespaces();
         return term.getLabelSelector() != null
                 && (term.getNamespaceSelector() != null || namespaces.contains(other.getMetadata().getNamespace()))
                 && LabelQuery.of(term.getLabelSelector()).matches(other.getMetadata().getLabels());

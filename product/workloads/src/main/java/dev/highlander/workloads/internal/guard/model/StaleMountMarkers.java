@@ -44,18 +44,26 @@ public final class StaleMountMarkers {
         String node = attachment.node().name();
         PodBuilder marker = new PodBuilder().withNewMetadata().withNamespace(waiting.getMetadata().getNamespace())
                 .withName("highlander-stale-mount-" + attachment.volume().attachmentName(node).substring(4, 20))
-                .addToLabels(LABEL, target.injected().map(GuardTarget.Injected::tenant).orElseGet(() -> new MarkedObject(waiting).label(Marks.TENANT))).addToAnnotations(VOLUME, attachment.volume().uniqueName()).endMetadata()
+                .addToLabels(LABEL,
+                        target.injected().map(GuardTarget.Injected::tenant)
+                                .orElseGet(() -> new MarkedObject(waiting).label(Marks.TENANT)))
+                .addToAnnotations(VOLUME, attachment.volume().uniqueName()).endMetadata()
                 .withSpec(LostNodeMarkers.spec(waiting, node).withRestartPolicy("Always")
                         .withTerminationGracePeriodSeconds(1L)
                         // Neither an eviction nor a preemption may remove it.
                         .withTolerations(Stream.concat(Stream.of("unreachable", "not-ready")
-                                .map(taint -> new Toleration("NoExecute", "node.kubernetes.io/" + taint, "Exists", null, null)),
-                                waiting.getSpec().getTolerations().stream().filter(own -> own.getTolerationSeconds() == null)).toList())
+                                .map(taint -> new Toleration("NoExecute", "node.kubernetes.io/" + taint, "Exists", null,
+                                        null)),
+                                waiting.getSpec().getTolerations().stream()
+                                        .filter(own -> own.getTolerationSeconds() == null))
+                                .toList())
                         .withPriorityClassName(waiting.getSpec().getPriorityClassName())
-                        .withNewAffinity().withNewPodAntiAffinity().addNewRequiredDuringSchedulingIgnoredDuringExecution()
+                        .withNewAffinity().withNewPodAntiAffinity()
+                        .addNewRequiredDuringSchedulingIgnoredDuringExecution()
                         .withTopologyKey("kubernetes.io/hostname").withNewLabelSelector()
                         .withMatchLabels(selector(target, waiting)).endLabelSelector()
-                        .endRequiredDuringSchedulingIgnoredDuringExecution().endPodAntiAffinity().endAffinity().build());
+                        .endRequiredDuringSchedulingIgnoredDuringExecution().endPodAntiAffinity().endAffinity()
+                        .build());
         volume.volume().map(found -> found.getSpec().getClaimRef()).map(ObjectReference::getUid)
                 .ifPresent(uid -> marker.editMetadata().addNewOwnerReference().withApiVersion("v1")
                         .withKind("PersistentVolumeClaim").withName(volume.claim()).withUid(uid).withController(true)
@@ -72,7 +80,8 @@ public final class StaleMountMarkers {
     public static boolean isSpent(Pod marker, Optional<Heartbeat> heartbeat, NodeView node, Instant now) {
         Instant heard = heartbeat.map(Heartbeat::renewed).orElse(now);
         return node.isReady() && seenAt(marker).filter(seen -> !heard.isBefore(seen.plus(REPORTED_AFTER))).isPresent()
-                && CsiVolume.parse(new MarkedObject(marker).annotation(VOLUME)).filter(node.volumesInUse()::contains).isEmpty();
+                && CsiVolume.parse(new MarkedObject(marker).annotation(VOLUME)).filter(node.volumesInUse()::contains)
+                        .isEmpty();
     }
 
     /** The labels that the pod's successors have too, whatever their revision. */
@@ -92,6 +101,7 @@ public final class StaleMountMarkers {
             default -> Optional.empty();
         };
         return selector.map(LabelSelector::getMatchLabels).filter(labels -> !labels.isEmpty())
-                .or(() -> PodTemplates.of(object).map(template -> template.getMetadata().getLabels())).orElse(Map.of()).keySet();
+                .or(() -> PodTemplates.of(object).map(template -> template.getMetadata().getLabels())).orElse(Map.of())
+                .keySet();
     }
 }

@@ -48,7 +48,8 @@ public record VolumeView(String claim, List<String> accessModes, Optional<Persis
     /** A kubelet creates the sandbox after it has mounted all volumes. */
     private static boolean hasSandbox(Pod pod) {
         return pod.getStatus() != null && pod.getStatus().getConditions().stream().anyMatch(
-                condition -> "PodReadyToStartContainers".equals(condition.getType()) && "True".equals(condition.getStatus()));
+                condition -> "PodReadyToStartContainers".equals(condition.getType())
+                        && "True".equals(condition.getStatus()));
     }
 
     /** Whether another node can mount it while a silent one still has it. */

@@ -39,7 +39,8 @@ final class AttachmentIndex {
             listedAt = OptionalLong.of(time.nanos());
         }
         return entries.stream().filter(
-                entry -> entry.persistentVolume.equals(persistentVolume) || entry.name.equals(volume.attachmentName(entry.node)))
+                entry -> entry.persistentVolume.equals(persistentVolume)
+                        || entry.name.equals(volume.attachmentName(entry.node)))
                 .map(Entry::node).toList();
     }
 
@@ -48,11 +49,13 @@ final class AttachmentIndex {
         String next = "";
         do {
             JsonNode page = reads
-                    .jsonIfAllowed(PATH + "?limit=" + PAGE + "&continue=" + URLEncoder.encode(next, StandardCharsets.UTF_8))
+                    .jsonIfAllowed(
+                            PATH + "?limit=" + PAGE + "&continue=" + URLEncoder.encode(next, StandardCharsets.UTF_8))
                     .orElse(MissingNode.getInstance());
             page.path("items").valueStream().filter(item -> drivers.contains(item.at("/spec/attacher").asText()))
-                    .forEach(item -> found.add(new Entry(item.at("/metadata/name").asText(), item.at("/spec/nodeName").asText(),
-                            item.at("/spec/source/persistentVolumeName").asText())));
+                    .forEach(item -> found
+                            .add(new Entry(item.at("/metadata/name").asText(), item.at("/spec/nodeName").asText(),
+                                    item.at("/spec/source/persistentVolumeName").asText())));
             next = page.at("/metadata/continue").asText();
         } while (!next.isEmpty());
         return found;

@@ -45,7 +45,8 @@ public interface ClusterReads {
 
     /** Empty if the claim is not bound. */
     default Optional<PersistentVolume> volumeOf(PersistentVolumeClaim claim) {
-        return Optional.ofNullable(claim.getSpec().getVolumeName()).filter(name -> !name.isEmpty()).flatMap(this::volume);
+        return Optional.ofNullable(claim.getSpec().getVolumeName()).filter(name -> !name.isEmpty())
+                .flatMap(this::volume);
     }
 
     /** A node, whether it exists or not. */

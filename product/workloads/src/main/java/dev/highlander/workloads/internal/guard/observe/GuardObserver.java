@@ -81,7 +81,8 @@ public final class GuardObserver {
         List<ObservedLease> leases = read.stream()
                 .map(lease -> new ObservedLease(lease.name(), lease.pods(), lease.view(),
                         lease.recovering(),
-                        follower(key, lease.name()).outOfServiceFor(lease.view(), lease.pods(), around), admissionFailure(lease, around),
+                        follower(key, lease.name()).outOfServiceFor(lease.view(), lease.pods(), around),
+                        admissionFailure(lease, around),
                         lease.pollAfter()))
                 .toList();
         Map<String, VolumeView> claims = Map.of();
@@ -106,7 +107,8 @@ public final class GuardObserver {
     private Optional<String> admissionFailure(ObservedLease lease, Nodes around) {
         return NodeReader.strandedHolder(lease, around)
                 .filter(_ -> around.census().filter(census -> !census.isMostlySilent()).isPresent()
-                        && lease.standbys().stream().noneMatch(pod -> around.of(pod).filter(NodeView::isReady).isPresent()))
+                        && lease.standbys().stream()
+                                .noneMatch(pod -> around.of(pod).filter(NodeView::isReady).isPresent()))
                 .flatMap(reads::admissionFailure);
     }
 

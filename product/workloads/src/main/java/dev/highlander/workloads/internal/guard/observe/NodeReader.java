@@ -94,7 +94,8 @@ final class NodeReader {
             NodeView filled = new NodeView(node.name(), node.node(), Duration.ZERO,
                     Optional.of(all.pods.computeIfAbsent(node.name(), reads::podsOn)));
             nodes.put(node.name(), filled);
-            if (VolumeView.claimsOf(holder).isEmpty() && NodeFit.hasRoom(filled, holder) && NodeFit.suitsNeighbours(filled, holder)) {
+            if (VolumeView.claimsOf(holder).isEmpty() && NodeFit.hasRoom(filled, holder)
+                    && NodeFit.suitsNeighbours(filled, holder)) {
                 return;
             }
         }

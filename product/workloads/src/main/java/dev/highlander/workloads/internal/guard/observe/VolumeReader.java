@@ -85,8 +85,10 @@ final class VolumeReader {
         boolean inUse = node.volumesInUse().contains(listed);
         Optional<String> uid = node.isReady()
                 ? Optional.empty()
-                : reads.json(AttachmentIndex.PATH + "/" + listed.attachmentName(node.name())).map(found -> found.path("metadata"))
-                        .filter(metadata -> !metadata.has("deletionTimestamp")).map(metadata -> metadata.path("uid").asText());
+                : reads.json(AttachmentIndex.PATH + "/" + listed.attachmentName(node.name()))
+                        .map(found -> found.path("metadata"))
+                        .filter(metadata -> !metadata.has("deletionTimestamp"))
+                        .map(metadata -> metadata.path("uid").asText());
         return inUse || uid.isPresent()
                 ? Optional.of(new VolumeView.Attachment(node, listed, inUse, uid, reads.heartbeat(node.name()),
                         users.on(node.name(), listed)))
@@ -95,6 +97,7 @@ final class VolumeReader {
 
     private VolumeView view(String name, Optional<PersistentVolumeClaim> claim, Optional<PersistentVolume> volume) {
         return new VolumeView(name, claim.map(found -> found.getSpec().getAccessModes()).orElse(List.of()), volume,
-                volume.flatMap(CsiVolume::of).filter(csi -> fencingDrivers.contains(csi.driver())).isPresent(), List.of());
+                volume.flatMap(CsiVolume::of).filter(csi -> fencingDrivers.contains(csi.driver())).isPresent(),
+                List.of());
     }
 }

@@ -51,7 +51,8 @@ final class VolumeUsers {
         if (known != null) {
             return known.volume;
         }
-        Optional<PersistentVolume> volume = reads.claim(pod.getMetadata().getNamespace(), claim).flatMap(reads::volumeOf);
+        Optional<PersistentVolume> volume = reads.claim(pod.getMetadata().getNamespace(), claim)
+                .flatMap(reads::volumeOf);
         volume.ifPresent(found -> bound.put(key, new Bound(CsiVolume.of(found), time.nanos())));
         return volume.flatMap(CsiVolume::of);
     }

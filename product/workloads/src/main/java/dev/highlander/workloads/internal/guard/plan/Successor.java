@@ -37,8 +37,11 @@ final class Successor {
             volumes.add(volume);
         }
         boolean fits = !snapshot.target().pinned().getAsBoolean() && nodes.byName().values().stream()
-                .anyMatch(node -> NodeFit.accepts(node, holder) && NodeFit.hasRoom(node, holder) && NodeFit.suitsNeighbours(node, holder)
+                .anyMatch(node -> NodeFit.accepts(node, holder) && NodeFit.hasRoom(node, holder)
+                        && NodeFit.suitsNeighbours(node, holder)
                         && volumes.stream().allMatch(volume -> NodeFit.reaches(node, volume)));
-        return fits ? lease.admissionFailure().map(error -> "no pod can be created: " + error) : Optional.of("no ready node can take it");
+        return fits
+                ? lease.admissionFailure().map(error -> "no pod can be created: " + error)
+                : Optional.of("no ready node can take it");
     }
 }

@@ -42,14 +42,16 @@ final class VolumeMoves {
         return plan;
     }
 
-    private static GuardPlan move(GuardSnapshot snapshot, Pod waiting, VolumeView volume, VolumeView.Attachment attachment) {
+    private static GuardPlan move(GuardSnapshot snapshot, Pod waiting, VolumeView volume,
+            VolumeView.Attachment attachment) {
         NodeView node = attachment.node();
         if (node.isReady() && attachment.heartbeat().filter(last -> last.isOverdue(snapshot.now())).isEmpty()) {
             return GuardPlan.after(attachment.user().isEmpty() ? POLL : BLOCKED_POLL);
         }
         String stays = "the volume of claim " + volume.claim() + " stays on the lost node " + node.name();
         if (snapshot.isPaused()) {
-            return GuardPlan.blocked(Reason.Paused, stays + ", because the workload is paused; `highlander unpause` ends that");
+            return GuardPlan.blocked(Reason.Paused,
+                    stays + ", because the workload is paused; `highlander unpause` ends that");
         }
         if (attachment.user().isPresent()) {
             return GuardPlan.blocked(Reason.VolumeInUse, stays + ", because pod " + attachment.user().get()

@@ -162,10 +162,12 @@ class GuardPlannerTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"podAffinity, cache, HAND_OVER", "podAffinity, queue, NoSuccessor", "podAntiAffinity, cache, NoSuccessor",
+    @CsvSource({"podAffinity, cache, HAND_OVER", "podAffinity, queue, NoSuccessor",
+        "podAntiAffinity, cache, NoSuccessor",
         "podAntiAffinity, queue, HAND_OVER"})
     void aHolderRunsOnIfItsAffinityToOtherPodsRulesTheOtherNodeOut(String kind, String app, String expected) {
-        stranded("affinity: {" + kind + ": {requiredDuringSchedulingIgnoredDuringExecution: [{topologyKey: kubernetes.io/hostname,"
+        stranded("affinity: {" + kind
+                + ": {requiredDuringSchedulingIgnoredDuringExecution: [{topologyKey: kubernetes.io/hostname,"
                 + " labelSelector: {matchLabels: {app: " + app + "}}}]}}, " + MAIN);
         neighbour("metadata: {namespace: default, labels: {app: cache}}\nspec: {containers: [{name: main}]}");
         assertThat(plan()).isEqualTo(expected);
@@ -174,8 +176,10 @@ class GuardPlannerTest {
     @ParameterizedTest
     @CsvSource({"80, NoSuccessor", "81, HAND_OVER"})
     void aHolderRunsOnIfItsHostPortIsTaken(int port, String expected) {
-        stranded("containers: [{name: main, image: app, command: [serve], ports: [{containerPort: 80, hostPort: 80}]}]");
-        neighbour("metadata: {namespace: other}\nspec: {containers: [{name: main, ports: [{hostPort: " + port + "}]}]}");
+        stranded(
+                "containers: [{name: main, image: app, command: [serve], ports: [{containerPort: 80, hostPort: 80}]}]");
+        neighbour(
+                "metadata: {namespace: other}\nspec: {containers: [{name: main, ports: [{hostPort: " + port + "}]}]}");
         assertThat(plan()).isEqualTo(expected);
     }
 
@@ -327,7 +331,8 @@ class GuardPlannerTest {
                 pause, () -> pinned);
         Map.Entry<String, List<Pod>> lease = target.podsByLease().firstEntry();
         GuardPlan plan = GuardPlanner.plan(new GuardSnapshot(target,
-                List.of(new ObservedLease(lease.getKey(), lease.getValue(), view, false, outOfServiceFor, admissionFailure,
+                List.of(new ObservedLease(lease.getKey(), lease.getValue(), view, false, outOfServiceFor,
+                        admissionFailure,
                         Duration.ofSeconds(1))),
                 new Nodes(nodes, Optional.of(Nodes.Census.of(nodes.values(), recovering)).filter(_ -> listed)), volumes,
                 RolloutView.NONE, List.of(), Optional.empty(), Optional.empty(), NOW));

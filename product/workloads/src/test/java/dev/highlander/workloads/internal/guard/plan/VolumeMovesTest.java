@@ -85,7 +85,8 @@ class VolumeMovesTest implements ClusterReads, LeaseObject {
     }
 
     @ParameterizedTest
-    @CsvSource({"True, 13, in-use", "True, 11, ''", "Unknown, 60, in-use or attachment", "False, 1, in-use or attachment"})
+    @CsvSource({"True, 13, in-use", "True, 11, ''", "Unknown, 60, in-use or attachment",
+        "False, 1, in-use or attachment"})
     void aVolumeMovesAsSoonAsTheKubeletHasMissedAHeartbeat(String condition, int age, String expected) {
         ready = condition;
         heartbeatAge = age;
@@ -167,33 +168,40 @@ class VolumeMovesTest implements ClusterReads, LeaseObject {
         bind("other", "alias", "ReadWriteOnce", "awsElasticBlockStore: {volumeID: 'aws://zone-a/vol-1'}");
         bind("other", "user-v", "ReadWriteOnce", "csi: {driver: ebs.csi.aws.com, volumeHandle: vol-1}");
         bind("other", "data", "ReadWriteOnce", "csi: {driver: ebs.csi.aws.com, volumeHandle: vol-2}");
-        neighbours.add(YAML.unmarshal("metadata: {namespace: %s, name: user}\nspec: {volumes: [{name: v, %s}]}\nstatus: {phase: %s}"
-                .formatted(namespace, source, phase), Pod.class));
+        neighbours.add(YAML.unmarshal(
+                "metadata: {namespace: %s, name: user}\nspec: {volumes: [{name: v, %s}]}\nstatus: {phase: %s}"
+                        .formatted(namespace, source, phase),
+                Pod.class));
         assertThat(summary()).isEqualTo(expected);
     }
 
     @Test
     void theMarkerKeepsEveryRevisionOfThePodOffTheNode() {
-        waiting.getMetadata().setLabels(Map.of(Marks.APP, "db", Marks.KIND, "persistent", Marks.TENANT, "team", "version", "1"));
+        waiting.getMetadata()
+                .setLabels(Map.of(Marks.APP, "db", Marks.KIND, "persistent", Marks.TENANT, "team", "version", "1"));
         Pod marker = marker();
         assertThat(marker.getSpec().getNodeName()).isEqualTo("lost");
         assertThat(marker.getMetadata().getLabels()).isEqualTo(Map.of(StaleMountMarkers.LABEL, "team"));
         assertThat(marker.getSpec().getVolumes()).isEmpty();
         PodAffinityTerm term = marker.getSpec().getAffinity().getPodAntiAffinity()
                 .getRequiredDuringSchedulingIgnoredDuringExecution().getFirst();
-        assertThat(term.getLabelSelector().getMatchLabels()).isEqualTo(Map.of(Marks.APP, "db", Marks.KIND, "persistent"));
+        assertThat(term.getLabelSelector().getMatchLabels())
+                .isEqualTo(Map.of(Marks.APP, "db", Marks.KIND, "persistent"));
     }
 
     @ParameterizedTest
-    @CsvSource({"20, 0, false, true", "20, 0, true, false", "14, 0, false, false", "40, 39, false, false", "-1, 0, false, false"})
-    void theMarkerStaysUntilTheKubeletIsBackAndHasReportedThatItUnmounted(int seenAgo, int age, boolean mounted, boolean spent) {
+    @CsvSource({"20, 0, false, true", "20, 0, true, false", "14, 0, false, false", "40, 39, false, false",
+        "-1, 0, false, false"})
+    void theMarkerStaysUntilTheKubeletIsBackAndHasReportedThatItUnmounted(int seenAgo, int age, boolean mounted,
+            boolean spent) {
         PodBuilder marker = new PodBuilder(marker());
         if (seenAgo >= 0) {
             marker.withNewStatus().withStartTime(NOW.minusSeconds(seenAgo).toString()).endStatus();
         }
         heartbeatAge = age;
         inUse = mounted;
-        assertThat(StaleMountMarkers.isSpent(marker.build(), heartbeat("lost"), nodeView("lost"), NOW)).isEqualTo(spent);
+        assertThat(StaleMountMarkers.isSpent(marker.build(), heartbeat("lost"), nodeView("lost"), NOW))
+                .isEqualTo(spent);
     }
 
     private Pod marker() {
@@ -209,16 +217,20 @@ class VolumeMovesTest implements ClusterReads, LeaseObject {
     }
 
     private GuardPlan plan() {
-        return GuardPlanner.plan(new GuardObserver(this, new WatchedLeases(_ -> Optional.empty(), STOPPED), UdpNetwork::new,
-                _ -> GuardObserver.Rollouts.Reading.NONE, List.of(DISK.driver(), "ebs.csi.aws.com", "pd.csi.storage.gke.io"),
-                new WorkloadMemory(), () -> NOW, STOPPED).read(new GuardTarget(new WorkloadKey(WorkloadKind.PERSISTENT, "default", "db"),
-                        List.of(waiting), Optional.empty(), pause, () -> false)));
+        return GuardPlanner
+                .plan(new GuardObserver(this, new WatchedLeases(_ -> Optional.empty(), STOPPED), UdpNetwork::new,
+                        _ -> GuardObserver.Rollouts.Reading.NONE,
+                        List.of(DISK.driver(), "ebs.csi.aws.com", "pd.csi.storage.gke.io"),
+                        new WorkloadMemory(), () -> NOW, STOPPED)
+                        .read(new GuardTarget(new WorkloadKey(WorkloadKind.PERSISTENT, "default", "db"),
+                                List.of(waiting), Optional.empty(), pause, () -> false)));
     }
 
     private void bind(String namespace, String claim, String mode, String source) {
         String name = namespace + "." + claim;
-        volumes.put(name, YAML.unmarshal("metadata: {name: %s}\nspec: {accessModes: [%s], %s}".formatted(name, mode, source),
-                PersistentVolume.class));
+        volumes.put(name,
+                YAML.unmarshal("metadata: {name: %s}\nspec: {accessModes: [%s], %s}".formatted(name, mode, source),
+                        PersistentVolume.class));
     }
 
     @Override
@@ -241,7 +253,8 @@ class VolumeMovesTest implements ClusterReads, LeaseObject {
         boolean lost = name.equals("lost");
         return Optional.of(new NodeBuilder().withNewMetadata().withName(name).endMetadata().withNewStatus()
                 .withVolumesInUse(lost && inUse ? List.of("kubernetes.io/nfs/other", listed.uniqueName()) : List.of())
-                .addNewCondition().withType("Ready").withStatus(lost ? ready : "True").endCondition().endStatus().build());
+                .addNewCondition().withType("Ready").withStatus(lost ? ready : "True").endCondition().endStatus()
+                .build());
     }
 
     @Override
@@ -257,7 +270,8 @@ class VolumeMovesTest implements ClusterReads, LeaseObject {
     @Override
     public Optional<PersistentVolumeClaim> claim(String namespace, String name) {
         return volume(namespace + "." + name).map(volume -> new PersistentVolumeClaimBuilder().withNewSpec()
-                .withVolumeName(namespace + "." + name).withAccessModes(volume.getSpec().getAccessModes()).endSpec().build());
+                .withVolumeName(namespace + "." + name).withAccessModes(volume.getSpec().getAccessModes()).endSpec()
+                .build());
     }
 
     @Override
