@@ -49,6 +49,15 @@ final class Cluster {
         return client.nodes().list().getItems().stream().map(Cluster::name).toList();
     }
 
+    Path folder() {
+        return folder;
+    }
+
+    /** False from {@code scripts/kubernetes kill} until {@code boot}. */
+    boolean isRunning(String node) {
+        return Files.exists(folderOf(node).resolve("kubelet.pid"));
+    }
+
     /** Where a node has its containerd socket and its logs. */
     Path folderOf(String node) {
         return Files.isDirectory(folder.resolve(node)) ? folder.resolve(node) : folder;

@@ -70,9 +70,7 @@ final class ClusterTestbed implements Testbed, AutoCloseable {
     public synchronized void close() {
         namespace.close();
         if (release != null) {
-            String system = release.controllers().namespace();
-            run("", List.of("helm", "uninstall", release.name(), "-n", system));
-            cluster.kubectl("delete namespace --wait=false " + release.namespace() + " " + system);
+            release.uninstall();
         }
     }
 

@@ -13,11 +13,11 @@ import java.util.concurrent.TimeUnit;
  * @param output its standard output
  * @param errors its standard error
  */
-record Command(List<String> words, int exitCode, String output, String errors) {
+public record Command(List<String> words, int exitCode, String output, String errors) {
     private static final int TIMEOUT_MINUTES = 5;
 
     /** Runs a program with the given standard input. */
-    static Command run(String input, List<String> words) {
+    public static Command run(String input, List<String> words) {
         try {
             Path in = Files.writeString(Files.createTempFile("e2e", ".in"), input);
             Path out = Files.createTempFile("e2e", ".out");
@@ -44,7 +44,7 @@ record Command(List<String> words, int exitCode, String output, String errors) {
     }
 
     /** The standard output; fails the test unless the exit code is 0. */
-    String succeeded() {
+    public String succeeded() {
         if (exitCode != 0) {
             throw new AssertionError(String.join(" ", words) + " exited with " + exitCode + ":\n" + errors + output);
         }

@@ -13,14 +13,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** The node of a declared and an injected holder is cut off and keeps running, while clients send requests to their Services. */
+/**
+ * A node is cut off and keeps running, while clients send requests to the Services of its pods: a declared and an injected holder with a standby
+ * each, and a {@link Database} whose volume has to move.
+ */
 @ExtendWith(EndToEnd.class)
 @Tag(EndToEnd.CORE)
 @Tag(EndToEnd.NODES)
 @Order(EndToEnd.LAST_SHARED)
 @Isolated
 class NodeCutTest {
-    private static final String CUT_NODE = "node-2";
+    private static final String CUT_NODE = DiskCluster.FAULTY_NODE;
     /** Three default leases. Without the guard, Kubernetes replaces the pod after more than five minutes. */
     private static final Duration LONGEST_OUTAGE = Duration.ofSeconds(45);
 
@@ -33,17 +36,19 @@ class NodeCutTest {
     }
 
     @Test
-    void aStandbyServesAndNoProgramRunsTwice(Release release) {
+    void everyWorkloadServesAgainAndNoProgramRunsTwice(Release release) throws Exception {
         assertThat(cluster.nodes()).as("scripts/e2e starts two nodes for this test")
                 .containsExactlyInAnyOrder(Cluster.NODE, CUT_NODE);
         Witness declared = new Witness(cluster);
         Witness injected = new Witness(cluster);
-        try (TestNamespace namespace = new TestNamespace(cluster, "node-cut")) {
-            // The standbys stay pending meanwhile, so both holders are on the other node.
+        try (TestNamespace namespace = new TestNamespace(cluster, "node-cut");
+                Database database = Database.guarded(cluster)) {
+            // The standbys stay pending meanwhile, so all holders are on the other node.
             cluster.kubectl("cordon " + Cluster.NODE);
             try {
                 release.apply(EpochService.workload("declared", declared, true));
                 cluster.apply(namespace.name(), namespace.inject(EpochService.deployment("injected", injected, true)));
+                database.deploy();
                 await("the holders").until(() -> declared.starts() == 1 && injected.starts() == 1);
             } finally {
                 cluster.kubectl("uncordon " + Cluster.NODE);
@@ -51,24 +56,28 @@ class NodeCutTest {
             try (ServiceClient first = new ServiceClient(new EpochService(cluster, release.namespace(), "declared"));
                     ServiceClient second = new ServiceClient(new EpochService(cluster, namespace.name(), "injected"))) {
                 assertFailover(List.of(new Guarded(release.namespace(), "declared", declared, first),
-                        new Guarded(namespace.name(), "injected", injected, second)));
+                        new Guarded(namespace.name(), "injected", injected, second)), database);
             }
+            database.assertIntact();
+            assertThat(database.node()).isEqualTo(Cluster.NODE);
         }
     }
 
-    private void assertFailover(List<Guarded> workloads) {
+    private void assertFailover(List<Guarded> workloads, Database database) {
         for (Guarded workload : workloads) {
             await("a holder and a standby of " + workload.name)
                     .until(() -> workload.client.responses() > 0 && hasTwoReadyPods(workload));
             assertThat(holderNodes(workload)).containsExactly(CUT_NODE);
         }
+        database.awaitCommits();
         List<String> uids = workloads.stream().flatMap(workload -> readyPods(workload).stream())
                 .map(pod -> pod.getMetadata().getUid()).toList();
 
-        cluster.script("cut", List.of(CUT_NODE));
+        Outage outage = database.fault("node cut", "cut");
         try {
             await("responses of the standbys")
                     .until(() -> workloads.stream().allMatch(workload -> workload.client.epochs().size() > 1));
+            outage.awaitEnd();
         } finally {
             cluster.script("reconnect", List.of(CUT_NODE));
         }

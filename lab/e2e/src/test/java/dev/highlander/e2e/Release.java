@@ -1,5 +1,7 @@
 package dev.highlander.e2e;
 
+import java.util.List;
+
 /**
  * A Helm release of our chart and image. Its name is also its tenant, and the namespace of its workloads; the controllers are in
  * {@code NAME-system}.
@@ -33,6 +35,12 @@ record Release(Cluster cluster, String name, Controllers controllers) {
         Release release = of(cluster, name, raft ? "statefulset" : "deployment");
         release.controllers.awaitReady();
         return release;
+    }
+
+    /** Removes it and begins to remove its namespaces. */
+    void uninstall() {
+        Command.run("", List.of("helm", "uninstall", name, "-n", controllers.namespace())).succeeded();
+        cluster.kubectl("delete namespace --wait=false " + namespace() + " " + controllers.namespace());
     }
 
     /** Where its workloads are. */

@@ -8,6 +8,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -30,6 +31,7 @@ enum TwinProgram {
     private static final Set<Integer> NOT_TRAPPED = Set.of(9, 17, 19, 32, 33);
     /** Those of faults, and SIGTTIN and SIGTTOU. */
     private static final Set<Integer> NOT_FORWARDED_BY_TINI = Set.of(4, 5, 6, 7, 8, 11, 21, 22, 31);
+    private static final Set<TwinProgram> LOADED = ConcurrentHashMap.newKeySet();
 
     final String stopSignal;
     /** After its stop signal. */
@@ -54,12 +56,19 @@ enum TwinProgram {
         return "twin-" + id() + ":local";
     }
 
+    /** Gives the nodes its image, once in a run. */
+    void load(Cluster cluster) {
+        if (LOADED.add(this)) {
+            cluster.script("load-files", Stream.concat(Stream.of(image(), stopSignal), files().stream()).toList());
+        }
+    }
+
     /** What its image needs of this machine. The JDK is mounted, and named here for its libraries. */
-    List<String> files() {
+    private List<String> files() {
         return switch (this) {
             case NGINX -> List.of("/usr/sbin/nginx");
             case POSTGRES -> Stream.concat(
-                    Stream.of("bin/postgres", "bin/initdb", "bin/pg_controldata", "lib/plpgsql.so",
+                    Stream.of("bin/postgres", "bin/initdb", "bin/pg_controldata", "bin/pg_isready", "lib/plpgsql.so",
                             "lib/dict_snowball.so")
                             .map(file -> postgres().resolve(file).toString()),
                     Stream.of("/usr/share/postgresql", "/usr/share/zoneinfo/UTC", "/usr/bin/setpriv")).toList();
@@ -103,7 +112,8 @@ enum TwinProgram {
         };
     }
 
-    private static Path postgres() {
+    /** The folder of the newest PostgreSQL, on this machine and in the image. */
+    static Path postgres() {
         try (Stream<Path> versions = Files.list(Path.of("/usr/lib/postgresql"))) {
             return versions.max(Comparator.naturalOrder()).orElseThrow();
         } catch (IOException e) {

@@ -8,9 +8,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.BiFunction;
@@ -22,7 +20,6 @@ import java.util.stream.Stream;
 /** Pairs of twins in a namespace of their own. An event hits all of them at once. */
 final class Twins implements AutoCloseable {
     static final List<Spec> ALL_PROGRAMS = Stream.of(TwinProgram.values()).map(Spec::of).toList();
-    private static final Set<TwinProgram> LOADED = ConcurrentHashMap.newKeySet();
 
     private final Cluster cluster;
     private final TestNamespace namespace;
@@ -33,10 +30,7 @@ final class Twins implements AutoCloseable {
     /** Prepares images and folders, and starts nothing. */
     Twins(Cluster cluster, List<Spec> specs) {
         this.cluster = cluster;
-        specs.stream().map(Spec::program).filter(LOADED::add).toList().parallelStream()
-                .forEach(program -> cluster.script("load-files",
-                        Stream.concat(Stream.of(program.image(), program.stopSignal), program.files().stream())
-                                .toList()));
+        specs.stream().map(Spec::program).distinct().toList().parallelStream().forEach(program -> program.load(cluster));
         namespace = new TestNamespace(cluster, "twins");
         scripts = cluster.newDirectory(namespace.name() + "-scripts-");
         Command.run("",

@@ -1,0 +1,195 @@
+package dev.highlander.e2e;
+
+import static dev.highlander.e2e.Cluster.await;
+import static dev.highlander.e2e.DiskCluster.FAULTY_NODE;
+import static dev.highlander.e2e.DiskCluster.SAFE_NODE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.highlander.e2e.csi.CsiDriver;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.time.InstantSource;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** PostgreSQL as a StatefulSet of one pod on a disk of the tests' CSI driver, and a client that commits through its Service all the time. */
+final class Database implements AutoCloseable {
+    private static final Path MANIFEST = Path.of("lab/e2e/src/test/resources/postgres-chart.yaml");
+    /** One controller, on the node that no fault hits, even while that is cordoned. */
+    private static final String VALUES = """
+            replicaCount: 1
+            image: {tag: %s}
+            guard: {fencingDrivers: [%s]}
+            nodeSelector: {kubernetes.io/hostname: %s}
+            tolerations: [{key: node.kubernetes.io/unschedulable, operator: Exists}]
+            """;
+
+    private final InstantSource clock = InstantSource.system();
+    private final Cluster cluster;
+    private final Optional<Version> guard;
+    private final String accessMode;
+    private final TestNamespace namespace;
+    private final Changes<Pod> pods;
+    private final Changes<Lease> leases;
+    private final DiskCluster disks;
+    private final Optional<CompletableFuture<Release>> release;
+    private @Nullable CommitClient client;
+
+    /** The chart of a controller, and the tag of its image, which also supplies {@code inject} and the agent. */
+    record Version(String chart, String tag) {
+        static final Version CURRENT = new Version(Release.CHART, Release.TAG);
+    }
+
+    /** Starts the driver, and begins to install a controller if there is a guard. */
+    private Database(Cluster cluster, Optional<Version> guard, String accessMode) {
+        this.cluster = cluster;
+        this.guard = guard;
+        this.accessMode = accessMode;
+        namespace = new TestNamespace(cluster, "database");
+        pods = new Changes<>(cluster.client().pods().inNamespace(namespace.name()).withLabel("app", "postgres"), clock);
+        leases = new Changes<>(
+                cluster.client().leases().inNamespace(namespace.name()).withName("guard.statefulset.postgres"),
+                clock);
+        disks = new DiskCluster(cluster, accessMode);
+        String name = namespace.name();
+        release = guard.map(version -> CompletableFuture.supplyAsync(
+                () -> Release.install(cluster, version.chart, name,
+                        VALUES.formatted(version.tag, CsiDriver.NAME, SAFE_NODE)),
+                task -> Thread.ofPlatform().name("install-" + name).start(task)));
+    }
+
+    static Database plain(Cluster cluster) {
+        return new Database(cluster, Optional.empty(), "ReadWriteOnce");
+    }
+
+    static Database guarded(Cluster cluster) {
+        return guarded(cluster, Version.CURRENT, "ReadWriteOnce");
+    }
+
+    static Database guarded(Cluster cluster, Version version, String accessMode) {
+        return new Database(cluster, Optional.of(version), accessMode);
+    }
+
+    /** Starts it on the faulty node, and waits until the client commits. */
+    void start() {
+        disks.onlyOn(FAULTY_NODE, this::deploy);
+        awaitCommits();
+    }
+
+    /** Applies the manifest, and waits only until the pod has a node. */
+    void deploy() {
+        TwinProgram.POSTGRES.load(cluster);
+        String manifest = guard.map(version -> namespace.injectWith("k8-highlander:" + version.tag, manifest()))
+                .orElseGet(this::manifest);
+        disks.awaitDriver();
+        cluster.apply(namespace.name(), manifest);
+        await("PostgreSQL's pod has a node").ignoreExceptions().until(() -> node() != null);
+        client = new CommitClient(cluster.client().services().inNamespace(namespace.name()).withName("postgres")
+                .require().getSpec().getClusterIP(), clock);
+    }
+
+    /** Waits until the controller leads, and twenty more commits are acknowledged. */
+    void awaitCommits() {
+        release.ifPresent(CompletableFuture::join);
+        int before = client().commits().size();
+        await("commits").untilAsserted(() -> assertThat(client().commits().size())
+                .as("commits; last error: %s", client().lastError()).isGreaterThan(before + 20));
+    }
+
+    DiskCluster disks() {
+        return disks;
+    }
+
+    Controllers controllers() {
+        return release.orElseThrow().join().controllers();
+    }
+
+    String node() {
+        return pod().getSpec().getNodeName();
+    }
+
+    /** An outage that begins now, with what the caller does next. */
+    Outage beginOutage(String name) {
+        String uid = pod().getMetadata().getUid();
+        return new Outage(name, clock.instant(), uid, pods, leases, disks.disk(), client());
+    }
+
+    /** Begins an outage with {@code scripts/kubernetes VERB} for the faulty node, where the pod must be. */
+    Outage fault(String name, String verb) {
+        assertThat(node()).isEqualTo(FAULTY_NODE);
+        Outage outage = beginOutage(name);
+        disks.fault(verb);
+        return outage;
+    }
+
+    /** Deletes the pod gracefully, without waiting. */
+    Outage deletePod(String name) {
+        Outage outage = beginOutage(name);
+        cluster.client().resource(pod()).delete();
+        return outage;
+    }
+
+    /** Drains the pod, and no other, from its node, and waits until it serves from the other node. */
+    void drain(String name) {
+        String from = node();
+        disks.onlyOn(DiskCluster.otherThan(from), () -> {
+            Outage outage = beginOutage(name);
+            cluster.kubectl("drain " + from + " --delete-emptydir-data --timeout=2m --pod-selector=" + DiskCluster.LABEL);
+            outage.awaitEnd();
+        });
+        assertThat(node()).isNotEqualTo(from);
+    }
+
+    /** Once all faults have ended: nothing is left on the other node, no acknowledged commit is lost, and there never were two writers. */
+    void assertIntact() throws SQLException {
+        disks.awaitOnlyOn(node());
+        awaitCommits();
+        assertThat(client().lost()).as("acknowledged commits that are lost").isEmpty();
+        assertThat(client().commits()).extracting(CommitClient.Commit::serverStart)
+                .as("the servers that acknowledged commits").isSorted();
+        assertThat(disks.disk().hazards()).isEmpty();
+        System.out.printf("%d acknowledged commits, none lost%n", client().commits().size());
+    }
+
+    @Override
+    public void close() throws IOException {
+        try (namespace; pods; leases; Closeable _ = this::uninstall; disks) {
+            if (client != null) {
+                client.close();
+            }
+            Files.write(Path.of(System.getProperty("e2e.logs"), namespace.name() + "-disk.txt"),
+                    disks.disk().events().stream().map(Object::toString).toList());
+        }
+    }
+
+    private void uninstall() {
+        release.map(CompletableFuture::join).ifPresent(Release::uninstall);
+    }
+
+    private Pod pod() {
+        return cluster.client().pods().inNamespace(namespace.name()).withName("postgres-0").require();
+    }
+
+    private CommitClient client() {
+        return Objects.requireNonNull(client, "the database is not deployed");
+    }
+
+    private String manifest() {
+        try {
+            return Files.readString(MANIFEST).replace("${label}", DiskCluster.LABEL)
+                    .replace("${image}", TwinProgram.POSTGRES.image())
+                    .replace("${bin}", TwinProgram.postgres().resolve("bin").toString())
+                    .replace("${storageClass}", disks.disk().name()).replace("${accessMode}", accessMode);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

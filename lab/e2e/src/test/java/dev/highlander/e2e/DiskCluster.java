@@ -1,0 +1,95 @@
+package dev.highlander.e2e;
+
+import static dev.highlander.e2e.Cluster.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.highlander.e2e.csi.CsiDriver;
+import dev.highlander.e2e.csi.Disk;
+import io.fabric8.kubernetes.api.model.storage.VolumeAttachment;
+import java.time.InstantSource;
+import java.util.List;
+
+/** A cluster of two nodes with the tests' CSI driver and one disk. Closing it ends any fault of the second node, and removes the disk's pods. */
+final class DiskCluster implements AutoCloseable {
+    /** Never hit by a fault. */
+    static final String SAFE_NODE = Cluster.NODE;
+    static final String FAULTY_NODE = "node-2";
+    /** For every pod that uses the disk, and its owner. {@code scripts/e2e} removes them by it if the JVM is killed. */
+    static final String LABEL = "e2e-disk";
+
+    private final Cluster cluster;
+    private final CsiDriver driver;
+    private final Disk disk;
+
+    DiskCluster(Cluster cluster, String accessMode) {
+        assertThat(cluster.nodes()).as("the nodes of scripts/kubernetes up --nodes 2")
+                .containsExactlyInAnyOrder(SAFE_NODE, FAULTY_NODE);
+        this.cluster = cluster;
+        InstantSource clock = InstantSource.system();
+        driver = new CsiDriver(cluster.client(), cluster.folder(), cluster.nodes(), clock);
+        disk = driver.createDisk("disk-" + Long.toString(clock.millis(), Character.MAX_RADIX), accessMode);
+    }
+
+    Disk disk() {
+        return disk;
+    }
+
+    void awaitDriver() {
+        await("the kubelets have registered the CSI driver").until(driver::isRegistered);
+    }
+
+    /** Runs {@code scripts/kubernetes VERB} for the faulty node. */
+    void fault(String verb) {
+        cluster.script(verb, List.of(FAULTY_NODE));
+    }
+
+    /** Runs an action while new pods can go to this node only. */
+    void onlyOn(String node, Runnable action) {
+        cluster.kubectl("cordon " + otherThan(node));
+        try {
+            action.run();
+        } finally {
+            cluster.kubectl("uncordon " + otherThan(node));
+        }
+    }
+
+    List<VolumeAttachment> attachments() {
+        return cluster.client().resources(VolumeAttachment.class).list().getItems().stream()
+                .filter(found -> disk.name().equals(found.getSpec().getSource().getPersistentVolumeName())).toList();
+    }
+
+    /** Waits until both nodes are ready, and the other one has nothing left of the disk. */
+    void awaitOnlyOn(String node) {
+        cluster.kubectl("wait --for=condition=Ready --timeout=3m nodes --all");
+        String other = otherThan(node);
+        await("the disk is on " + node + " only").untilAsserted(() -> {
+            assertThat(attachments()).extracting(found -> found.getSpec().getNodeName()).containsExactly(node);
+            assertThat(disk.attachedTo()).contains(node);
+            assertThat(disk.mountsOn(other)).as("mounts on " + other).isEmpty();
+            assertThat(disk.loopDevices()).hasSize(1);
+            assertThat(cluster.kubectl("get node " + other + " -o",
+                    "jsonpath={.status.volumesInUse} {.status.volumesAttached}")).doesNotContain(disk.name());
+        });
+    }
+
+    static String otherThan(String node) {
+        return node.equals(SAFE_NODE) ? FAULTY_NODE : SAFE_NODE;
+    }
+
+    @Override
+    public void close() {
+        try (driver) {
+            if (cluster.isRunning(FAULTY_NODE)) {
+                fault("thaw");
+                fault("reconnect");
+            } else {
+                fault("boot");
+            }
+            cluster.kubectl("delete statefulsets,pods -A --wait=false -l " + LABEL);
+            await("the disk is released").untilAsserted(() -> {
+                assertThat(disk.loopDevices()).isEmpty();
+                assertThat(attachments()).isEmpty();
+            });
+        }
+    }
+}

@@ -1,0 +1,175 @@
+package dev.highlander.e2e.csi;
+
+import dev.highlander.e2e.Command;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An ext4 image that is attached to at most one node. What is mounted is always read from the kernel, so a node that boots has lost its mounts.
+ * Every operation is idempotent, as CSI demands.
+ */
+public final class Disk {
+    /** A loop device of its own gives the node its own page cache. Detached while it is mounted, the device is released with its last mount. */
+    private static final String MOUNT = """
+            device=$(losetup --find --show "$1")
+            trap 'losetup --detach "$device"' EXIT
+            mount -t ext4 "$device" "$2"
+            """;
+
+    private final String name;
+    private final Path image;
+    private final Map<String, Node> nodes;
+    private final InstantSource clock;
+    /** Guarded by {@code this}, as are the next two. */
+    private final List<Event> events = new ArrayList<>();
+    private final List<String> hazards = new ArrayList<>();
+    private @Nullable String attachedTo;
+
+    /** What the driver does with a disk. */
+    public enum Operation {
+        ATTACH,
+        STAGE,
+        PUBLISH,
+        UNPUBLISH,
+        UNSTAGE,
+        /** The part of a detach that cuts off a node that has not unstaged. */
+        FENCE,
+        DETACH
+    }
+
+    /** An operation that has changed something, and when it had ended. */
+    public record Event(Instant time, Operation operation, String node) {}
+
+    Disk(String name, Path image, Map<String, Node> nodes, InstantSource clock) {
+        this.name = name;
+        this.image = image;
+        this.nodes = nodes;
+        this.clock = clock;
+        Command.run("", List.of("mkfs.ext4", "-q", "-b", "4096", image.toString(), "256M")).succeeded();
+    }
+
+    /** Also the name of its PersistentVolume, its volume handle and its storage class. */
+    public String name() {
+        return name;
+    }
+
+    public Path image() {
+        return image;
+    }
+
+    public synchronized List<Event> events() {
+        return List.copyOf(events);
+    }
+
+    /** What must never happen to a guarded pod's volume: a fence under a running program, a pod on a stale mount, or two writable mounts. */
+    public synchronized List<String> hazards() {
+        return List.copyOf(hazards);
+    }
+
+    public synchronized Optional<String> attachedTo() {
+        return Optional.ofNullable(attachedTo);
+    }
+
+    /** Its mounts on a node, stale ones included: the staged one, then those of pods. */
+    public List<String> mountsOn(String node) {
+        return node(node).mountPoints(loopDevices());
+    }
+
+    public List<String> loopDevices() {
+        return Command.run("", List.of("losetup", "--noheadings", "--output", "NAME", "--associated", image.toString()))
+                .succeeded().lines().map(String::strip).toList();
+    }
+
+    /** Returns false while it is attached to another node. */
+    synchronized boolean attach(String node) {
+        if (attachedTo == null) {
+            attachedTo = node;
+            record(Operation.ATTACH, node);
+        }
+        return node.equals(attachedTo);
+    }
+
+    synchronized void detach(String node) {
+        if (!node.equals(attachedTo)) {
+            return;
+        }
+        mountsOn(node).stream().findFirst().ifPresent(staged -> {
+            List<String> processes = node(node).processesIn(staged);
+            if (!processes.isEmpty()) {
+                hazards.add("fenced on " + node + " under the running processes " + processes);
+            }
+            node(node).unplug(staged);
+            record(Operation.FENCE, node);
+        });
+        attachedTo = null;
+        record(Operation.DETACH, node);
+    }
+
+    /** Like real drivers, it takes a mount that is there for a good one. */
+    synchronized void stage(String node, String path) {
+        if (mountsOn(node).contains(path)) {
+            return;
+        }
+        if (!node.equals(attachedTo)) {
+            throw new IllegalStateException("disk " + name + " is not attached to " + node);
+        }
+        for (String other : nodes.keySet()) {
+            if (mountsOn(other).stream().anyMatch(mount -> isWritable(other, mount))) {
+                hazards.add("staged on " + node + " while writable on " + other);
+            }
+        }
+        node(node).shell(MOUNT, image.toString(), path).succeeded();
+        record(Operation.STAGE, node);
+    }
+
+    synchronized void publish(String node, String staged, String path, boolean readOnly) {
+        List<String> mounts = mountsOn(node);
+        if (mounts.contains(path)) {
+            return;
+        }
+        if (!mounts.contains(staged)) {
+            throw new IllegalStateException("disk " + name + " is not staged on " + node + " at " + staged);
+        }
+        node(node).shell("mkdir -p \"$2\"; mount -o \"$3\" \"$1\" \"$2\"", staged, path, readOnly ? "bind,ro" : "bind")
+                .succeeded();
+        if (!isWritable(node, staged)) {
+            hazards.add("published from a stale mount on " + node);
+        }
+        record(Operation.PUBLISH, node);
+    }
+
+    synchronized void unpublish(String node, String path) {
+        unmount(node, path, Operation.UNPUBLISH);
+        node(node).shell("[ ! -d \"$1\" ] || rmdir \"$1\"", path).succeeded();
+    }
+
+    synchronized void unstage(String node, String path) {
+        unmount(node, path, Operation.UNSTAGE);
+    }
+
+    private void unmount(String node, String path, Operation operation) {
+        if (mountsOn(node).contains(path)) {
+            node(node).shell("umount \"$1\"", path).succeeded();
+            record(operation, node);
+        }
+    }
+
+    private boolean isWritable(String node, String mount) {
+        return node(node).shell("rm \"$(mktemp -p \"$1\")\"", mount).exitCode() == 0;
+    }
+
+    private Node node(String node) {
+        return Optional.ofNullable(nodes.get(node))
+                .orElseThrow(() -> new IllegalArgumentException("found " + node + ", expected " + nodes.keySet()));
+    }
+
+    private void record(Operation operation, String node) {
+        events.add(new Event(clock.instant(), operation, node));
+    }
+}
