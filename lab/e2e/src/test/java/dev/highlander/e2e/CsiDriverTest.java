@@ -58,8 +58,9 @@ class CsiDriverTest {
                 metadata: {name: %1$s}
                 spec: {attacher: %2$s, nodeName: %3$s, source: {persistentVolumeName: %1$s}}
                 """.formatted(disk.name(), CsiDriver.NAME, SAFE_NODE));
-        await("a second attachment is refused").until(() -> cluster.kubectl("get volumeattachment -o yaml " + disk.name())
-                .contains("attached to another node"));
+        await("a second attachment is refused")
+                .until(() -> cluster.kubectl("get volumeattachment -o yaml " + disk.name())
+                        .contains("attached to another node"));
         cluster.kubectl("delete volumeattachment " + disk.name());
 
         cluster.kubectl("delete volumeattachment " + Cluster.name(disks.attachments().getFirst()));
@@ -94,17 +95,19 @@ class CsiDriverTest {
     }
 
     private void startPod(String name, String node) {
-        cluster.apply(namespace.name(), """
-                apiVersion: v1
-                kind: Pod
-                metadata: {name: %s, labels: {%s: "true"}}
-                spec:
-                  nodeSelector: {kubernetes.io/hostname: %s}
-                  terminationGracePeriodSeconds: 1
-                  volumes: [{name: data, persistentVolumeClaim: {claimName: data}}]
-                  containers:
-                    - {name: main, image: 'busybox:1.36', command: [sh, -c, 'cd /data; exec /bin/sleep 9999'], volumeMounts: [{name: data, mountPath: /data}]}
-                """.formatted(name, DiskCluster.LABEL, node));
+        cluster.apply(namespace.name(),
+                """
+                        apiVersion: v1
+                        kind: Pod
+                        metadata: {name: %s, labels: {%s: "true"}}
+                        spec:
+                          nodeSelector: {kubernetes.io/hostname: %s}
+                          terminationGracePeriodSeconds: 1
+                          volumes: [{name: data, persistentVolumeClaim: {claimName: data}}]
+                          containers:
+                            - {name: main, image: 'busybox:1.36', command: [sh, -c, 'cd /data; exec /bin/sleep 9999'], volumeMounts: [{name: data, mountPath: /data}]}
+                        """
+                        .formatted(name, DiskCluster.LABEL, node));
         cluster.kubectl("wait --for=condition=Ready --timeout=3m -n " + namespace.name() + " pod/" + name);
     }
 

@@ -142,7 +142,8 @@ final class Database implements AutoCloseable {
         String from = node();
         disks.onlyOn(DiskCluster.otherThan(from), () -> {
             Outage outage = beginOutage(name);
-            cluster.kubectl("drain " + from + " --delete-emptydir-data --timeout=2m --pod-selector=" + DiskCluster.LABEL);
+            cluster.kubectl(
+                    "drain " + from + " --delete-emptydir-data --timeout=2m --pod-selector=" + DiskCluster.LABEL);
             outage.awaitEnd();
         });
         assertThat(node()).isNotEqualTo(from);

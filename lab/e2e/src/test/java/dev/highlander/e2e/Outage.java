@@ -114,7 +114,8 @@ record Outage(String name, Instant start, String oldPodUid, Changes<Pod> pods, C
     }
 
     private Optional<Instant> oldPodRemoved() {
-        return pods.first(start, change -> change.removed() && oldPodUid.equals(change.object().getMetadata().getUid()));
+        return pods.first(start,
+                change -> change.removed() && oldPodUid.equals(change.object().getMetadata().getUid()));
     }
 
     private Optional<Instant> newPod(Predicate<Pod> condition) {

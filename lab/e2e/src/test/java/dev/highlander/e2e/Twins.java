@@ -30,7 +30,8 @@ final class Twins implements AutoCloseable {
     /** Prepares images and folders, and starts nothing. */
     Twins(Cluster cluster, List<Spec> specs) {
         this.cluster = cluster;
-        specs.stream().map(Spec::program).distinct().toList().parallelStream().forEach(program -> program.load(cluster));
+        specs.stream().map(Spec::program).distinct().toList().parallelStream()
+                .forEach(program -> program.load(cluster));
         namespace = new TestNamespace(cluster, "twins");
         scripts = cluster.newDirectory(namespace.name() + "-scripts-");
         Command.run("",

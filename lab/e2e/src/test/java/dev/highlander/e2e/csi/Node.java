@@ -37,10 +37,12 @@ record Node(Path cluster, String name) {
     /** The command names of all processes whose working directory is on the file system of this mount. */
     List<String> processesIn(String mountPoint) {
         // Processes end during the search, so stat and cat may fail.
-        return shell("""
-                device=$(mountpoint -d "$1")
-                stat -L -c '%Hd:%Ld %n' /proc/[0-9]*/cwd 2>/dev/null | sed -n "s|^$device \\(.*\\)cwd|\\1comm|p" | xargs -r cat 2>/dev/null || true
-                """, mountPoint).succeeded().lines().toList();
+        return shell(
+                """
+                        device=$(mountpoint -d "$1")
+                        stat -L -c '%Hd:%Ld %n' /proc/[0-9]*/cwd 2>/dev/null | sed -n "s|^$device \\(.*\\)cwd|\\1comm|p" | xargs -r cat 2>/dev/null || true
+                        """,
+                mountPoint).succeeded().lines().toList();
     }
 
     private Path pidFile() {
