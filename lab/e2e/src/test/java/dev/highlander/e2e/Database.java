@@ -23,14 +23,6 @@ import org.jspecify.annotations.Nullable;
 /** PostgreSQL as a StatefulSet of one pod on a disk of the tests' CSI driver, and a client that commits through its Service all the time. */
 final class Database implements AutoCloseable {
     private static final Path MANIFEST = Path.of("lab/e2e/src/test/resources/postgres-chart.yaml");
-    /** One controller, on the node that no fault hits, even while that is cordoned. */
-    private static final String VALUES = """
-            replicaCount: 1
-            image: {tag: %s}
-            guard: {fencingDrivers: [%s]}
-            nodeSelector: {kubernetes.io/hostname: %s}
-            tolerations: [{key: node.kubernetes.io/unschedulable, operator: Exists}]
-            """;
 
     private final InstantSource clock = InstantSource.system();
     private final Cluster cluster;
@@ -61,8 +53,7 @@ final class Database implements AutoCloseable {
         disks = new DiskCluster(cluster, accessMode);
         String name = namespace.name();
         release = guard.map(version -> CompletableFuture.supplyAsync(
-                () -> Release.install(cluster, version.chart, name,
-                        VALUES.formatted(version.tag, CsiDriver.NAME, SAFE_NODE)),
+                () -> Release.install(cluster, version.chart, name, values(version)),
                 task -> Thread.ofPlatform().name("install-" + name).start(task)));
     }
 
@@ -139,6 +130,8 @@ final class Database implements AutoCloseable {
 
     /** Drains the pod, and no other, from its node, and waits until it serves from the other node. */
     void drain(String name) {
+        await("no marker keeps the pod off the other node")
+                .until(() -> cluster.pods(namespace.name(), "highlander.plexobject.io/stale-mount").isEmpty());
         String from = node();
         disks.onlyOn(DiskCluster.otherThan(from), () -> {
             Outage outage = beginOutage(name);
@@ -169,6 +162,17 @@ final class Database implements AutoCloseable {
             Files.write(Path.of(System.getProperty("e2e.logs"), namespace.name() + "-disk.txt"),
                     disks.disk().events().stream().map(Object::toString).toList());
         }
+    }
+
+    /** One controller, on the node that no fault hits, even while that is cordoned. */
+    private static String values(Version version) {
+        return """
+                replicaCount: 1
+                image: {tag: %s}
+                guard: {fencingDrivers: [%s]}
+                nodeSelector: {kubernetes.io/hostname: %s}
+                tolerations: [{key: node.kubernetes.io/unschedulable, operator: Exists}]
+                """.formatted(version.tag, CsiDriver.NAME, SAFE_NODE);
     }
 
     private void uninstall() {
