@@ -41,10 +41,15 @@ record Outage(String name, Instant start, String oldPodUid, Changes<Pod> pods, C
         await("the old pod is removed").pollInterval(Duration.ofMillis(5)).until(() -> oldPodRemoved().isPresent());
     }
 
-    /** Waits three minutes, which is half of what Kubernetes alone needs to detach from a lost node. Reports the parts, also if it fails. */
+    /** Waits three minutes, which is half of what Kubernetes alone needs to detach from a lost node. */
     void awaitEnd() {
+        awaitEnd(Duration.ofMinutes(3));
+    }
+
+    /** Reports the parts, also if it does not end in time. */
+    void awaitEnd(Duration bound) {
         try {
-            await("the end of: " + name).untilAsserted(
+            await("the end of: " + name).atMost(bound).untilAsserted(
                     () -> assertThat(firstCommit()).as("a commit; last error: %s", client.lastError()).isPresent());
         } finally {
             report();

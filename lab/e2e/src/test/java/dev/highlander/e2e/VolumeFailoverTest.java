@@ -8,6 +8,7 @@ import dev.highlander.e2e.Database.Version;
 import dev.highlander.e2e.csi.Disk;
 import dev.highlander.e2e.csi.Disk.Operation;
 import io.fabric8.kubernetes.api.model.Pod;
+import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -42,7 +43,8 @@ class VolumeFailoverTest {
         try (Database database = Database.guarded(cluster)) {
             database.start();
 
-            database.fault("frozen kubelet", "freeze").awaitEnd();
+            // A leader asks for no hand-over in its first two minutes, and the program may use up its grace period.
+            database.fault("frozen kubelet", "freeze").awaitEnd(Duration.ofMinutes(5));
             database.disks().fault("thaw");
 
             database.assertIntact();
