@@ -6,6 +6,7 @@ import dev.highlander.reconcile.Outcome;
 import dev.highlander.reconcile.informer.Informer;
 import dev.highlander.reconcile.informer.Informers;
 import dev.highlander.workloads.WorkloadSettings;
+import dev.highlander.workloads.internal.apply.ApiErrors;
 import dev.highlander.workloads.internal.apply.ApiReader;
 import dev.highlander.workloads.internal.apply.ApiWriter;
 import dev.highlander.workloads.internal.cache.ObjectName;
@@ -13,6 +14,7 @@ import dev.highlander.workloads.internal.guard.model.StaleMountMarkers;
 import dev.highlander.workloads.internal.guard.observe.ClusterReads;
 import dev.highlander.workloads.report.PodFacts;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -75,6 +77,20 @@ public final class StaleMountController implements AutoCloseable {
         }
         writer.forceDeleteGuarded(marker);
         log.info("removed the marker of a stale mount marker=\"{}\" node={}", name, marker.getSpec().getNodeName());
+        reader.client().pods().inNamespace(name.namespace()).withLabels(StaleMountMarkers.selectorOf(marker)).list().getItems().stream()
+                .filter(StaleMountMarkers::wasKeptWaiting).forEach(this::reschedule);
         return Outcome.done();
+    }
+
+    private void reschedule(Pod pod) {
+        try {
+            writer.delete(pod);
+            log.info("deleted a pod that waited for the marker's node, so that its replacement is scheduled at once pod=\"{}\"", ObjectName.of(pod));
+        } catch (KubernetesClientException e) {
+            if (!ApiErrors.isConflict(e)) {
+                throw e;
+            }
+            log.debug("the pod has been scheduled or deleted meanwhile pod=\"{}\"", ObjectName.of(pod));
+        }
     }
 }

@@ -1,5 +1,6 @@
 package dev.highlander.workloads.internal.guard.model;
 
+import dev.highlander.guard.gate.GateTools;
 import dev.highlander.workloads.guard.GuardedPod;
 import dev.highlander.workloads.guard.internal.InjectedMarks;
 import dev.highlander.workloads.render.MarkedObject;
@@ -41,18 +42,18 @@ public final class LostNodeMarkers {
                 .addNewOwnerReference().withApiVersion(HasMetadata.getApiVersion(owner.getClass()))
                 .withKind(HasMetadata.getKind(owner.getClass())).withName(owner.getMetadata().getName())
                 .withUid(owner.getMetadata().getUid()).endOwnerReference().endMetadata()
-                .withSpec(spec(lost, lost.getSpec().getNodeName()).withRestartPolicy("Never").build()).build();
+                .withSpec(spec(lost, lost.getSpec().getNodeName(), "exit 0").withRestartPolicy("Never").build()).build();
     }
 
     /** A marker has the agent's image and security settings, so it passes the policies that the guarded pod has passed. */
-    static PodSpecBuilder spec(Pod guarded, String node) {
+    static PodSpecBuilder spec(Pod guarded, String node, String script) {
         Container agent = guarded.getSpec().getInitContainers().stream()
                 .filter(container -> GuardedPod.AGENT.equals(container.getName())).findFirst().orElseThrow();
         return new PodSpecBuilder().withNodeName(node).withAutomountServiceAccountToken(false)
                 .withSecurityContext(guarded.getSpec().getSecurityContext())
                 .withImagePullSecrets(guarded.getSpec().getImagePullSecrets())
                 .withContainers(new ContainerBuilder().withName("marker").withImage(agent.getImage())
-                        .withCommand(agent.getCommand().getFirst(), "--help").withResources(agent.getResources())
+                        .withCommand(GateTools.BASH.toString(), "-pc", script).withResources(agent.getResources())
                         .withSecurityContext(agent.getSecurityContext()).build());
     }
 

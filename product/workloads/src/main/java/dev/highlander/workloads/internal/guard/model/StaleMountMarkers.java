@@ -1,5 +1,6 @@
 package dev.highlander.workloads.internal.guard.model;
 
+import dev.highlander.workloads.guard.GuardedPod;
 import dev.highlander.workloads.guard.internal.CsiVolume;
 import dev.highlander.workloads.guard.internal.InjectedMarks;
 import dev.highlander.workloads.render.MarkedObject;
@@ -34,6 +35,8 @@ public final class StaleMountMarkers {
     /** The label of every marker; its value is the tenant. */
     public static final String LABEL = "highlander.plexobject.io/stale-mount";
     private static final String VOLUME = "highlander.plexobject.io/volume";
+    /** The image has Bash, and no other program that only waits. */
+    private static final String IDLE = "exec 4<> <(:); read -u 4";
     /** A kubelet reports its mounts every 10 s. Before its first report, a missing entry is only the leader's own edit. */
     private static final Duration REPORTED_AFTER = Duration.ofSeconds(15);
 
@@ -48,7 +51,7 @@ public final class StaleMountMarkers {
                         target.injected().map(GuardTarget.Injected::tenant)
                                 .orElseGet(() -> new MarkedObject(waiting).label(Marks.TENANT)))
                 .addToAnnotations(VOLUME, attachment.volume().uniqueName()).endMetadata()
-                .withSpec(LostNodeMarkers.spec(waiting, node).withRestartPolicy("Always")
+                .withSpec(LostNodeMarkers.spec(waiting, node, IDLE).withRestartPolicy("Always")
                         .withTerminationGracePeriodSeconds(1L)
                         // Neither an eviction nor a preemption may remove it.
                         .withTolerations(Stream.concat(Stream.of("unreachable", "not-ready")
@@ -82,6 +85,21 @@ public final class StaleMountMarkers {
         return node.isReady() && seenAt(marker).filter(seen -> !heard.isBefore(seen.plus(REPORTED_AFTER))).isPresent()
                 && CsiVolume.parse(new MarkedObject(marker).annotation(VOLUME)).filter(node.volumesInUse()::contains)
                         .isEmpty();
+    }
+
+    /** The labels of the pods that a marker keeps away. */
+    public static Map<String, String> selectorOf(Pod marker) {
+        return marker.getSpec().getAffinity().getPodAntiAffinity().getRequiredDuringSchedulingIgnoredDuringExecution().getFirst()
+                .getLabelSelector().getMatchLabels();
+    }
+
+    /**
+     * Whether such a pod is to be replaced once the marker is gone. The scheduler of Kubernetes 1.34 overlooks that deletion, and tries again only after five
+     * minutes (kubernetes#134393). A Job would count the replacement as a failure.
+     */
+    public static boolean wasKeptWaiting(Pod pod) {
+        return GuardedPod.isGuarded(pod.getSpec()) && RolloutView.isUnschedulable(pod)
+                && pod.getMetadata().getOwnerReferences().stream().noneMatch(owner -> "Job".equals(owner.getKind()));
     }
 
     /** The labels that the pod's successors have too, whatever their revision. */

@@ -204,6 +204,15 @@ class VolumeMovesTest implements ClusterReads, LeaseObject {
                 .isEqualTo(spent);
     }
 
+    @ParameterizedTest
+    @CsvSource({"StatefulSet, Unschedulable, true", "Job, Unschedulable, false", "StatefulSet, SchedulingGated, false"})
+    void aPodThatTheMarkerHasKeptUnschedulableIsReplacedUnlessThatCountsAsAFailure(String owner, String reason, boolean replaced) {
+        Pod pod = new PodBuilder(waiting).editMetadata().addNewOwnerReference().withKind(owner).endOwnerReference().endMetadata()
+                .editSpec().withNodeName(null).endSpec().withNewStatus().withPhase("Pending").addNewCondition().withType("PodScheduled")
+                .withStatus("False").withReason(reason).endCondition().endStatus().build();
+        assertThat(StaleMountMarkers.wasKeptWaiting(pod)).isEqualTo(replaced);
+    }
+
     private Pod marker() {
         return ((GuardAction.MoveVolume) plan().actions().getFirst()).marker().orElseThrow();
     }
