@@ -18,7 +18,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  */
 @ExtendWith(EndToEnd.class)
 @Tag(EndToEnd.NODES)
-@Tag("measurement")
+@Tag(EndToEnd.MEASUREMENT)
 @TestMethodOrder(MethodOrderer.MethodName.class)
 @Timeout(value = 8, unit = TimeUnit.HOURS)
 class VolumeOutageTest {

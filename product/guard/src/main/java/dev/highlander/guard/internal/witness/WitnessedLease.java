@@ -45,9 +45,10 @@ public record WitnessedLease(LeaseRecord record) {
         return Witness.parse(record.get(Field.WITNESS_OFFERS));
     }
 
-    /** The offers from other nodes than the holder's. */
+    /** The offers from other nodes than the holder's. One under its own name is left from an earlier pod of a StatefulSet. */
     public List<Witness> candidates() {
-        return offers().stream().filter(offer -> !offer.node().equals(record.get(Field.NODE))).toList();
+        return offers().stream().filter(offer -> !offer.node().equals(record.get(Field.NODE))
+                && !(offer.isAgent() && offer.name().equals(record.get(Field.HOLDER)))).toList();
     }
 
     /** The record with this offer; empty if it has it, or wants none. */

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -180,6 +181,16 @@ class WitnessServerTest {
             offers.add(new Witness(name, name, Witness.controllerId(name), "", 1, name, zone.replace("-", "")));
         }
         assertThat(Selection.choose(offers, offers)).extracting(Witness::name).containsExactly(expected.split(" ", -1));
+    }
+
+    @Test
+    void theOfferOfAnEarlierPodWithTheHoldersNameIsNoCandidate() {
+        List<Witness> offers = Stream.of("db-0", "standby")
+                .map(name -> new Witness(name, name, Witness.agentId(name), "", 1, "other", "")).toList();
+        assertThat(
+                new WitnessedLease(HELD.with(Field.HOLDER, "db-0").with(Field.WITNESS_OFFERS, Witness.format(offers)))
+                        .candidates())
+                .containsExactly(offers.getLast());
     }
 
     @Test

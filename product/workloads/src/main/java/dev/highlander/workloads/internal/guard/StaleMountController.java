@@ -77,7 +77,8 @@ public final class StaleMountController implements AutoCloseable {
         }
         writer.forceDeleteGuarded(marker);
         log.info("removed the marker of a stale mount marker=\"{}\" node={}", name, marker.getSpec().getNodeName());
-        reader.client().pods().inNamespace(name.namespace()).withLabels(StaleMountMarkers.selectorOf(marker)).list().getItems().stream()
+        reader.client().pods().inNamespace(name.namespace()).withLabels(StaleMountMarkers.selectorOf(marker)).list()
+                .getItems().stream()
                 .filter(StaleMountMarkers::wasKeptWaiting).forEach(this::reschedule);
         return Outcome.done();
     }
@@ -85,7 +86,9 @@ public final class StaleMountController implements AutoCloseable {
     private void reschedule(Pod pod) {
         try {
             writer.delete(pod);
-            log.info("deleted a pod that waited for the marker's node, so that its replacement is scheduled at once pod=\"{}\"", ObjectName.of(pod));
+            log.info(
+                    "deleted a pod that waited for the marker's node, so that its replacement is scheduled at once pod=\"{}\"",
+                    ObjectName.of(pod));
         } catch (KubernetesClientException e) {
             if (!ApiErrors.isConflict(e)) {
                 throw e;

@@ -42,7 +42,8 @@ public final class LostNodeMarkers {
                 .addNewOwnerReference().withApiVersion(HasMetadata.getApiVersion(owner.getClass()))
                 .withKind(HasMetadata.getKind(owner.getClass())).withName(owner.getMetadata().getName())
                 .withUid(owner.getMetadata().getUid()).endOwnerReference().endMetadata()
-                .withSpec(spec(lost, lost.getSpec().getNodeName(), "exit 0").withRestartPolicy("Never").build()).build();
+                .withSpec(spec(lost, lost.getSpec().getNodeName(), "exit 0").withRestartPolicy("Never").build())
+                .build();
     }
 
     /** A marker has the agent's image and security settings, so it passes the policies that the guarded pod has passed. */

@@ -89,7 +89,8 @@ public final class StaleMountMarkers {
 
     /** The labels of the pods that a marker keeps away. */
     public static Map<String, String> selectorOf(Pod marker) {
-        return marker.getSpec().getAffinity().getPodAntiAffinity().getRequiredDuringSchedulingIgnoredDuringExecution().getFirst()
+        return marker.getSpec().getAffinity().getPodAntiAffinity().getRequiredDuringSchedulingIgnoredDuringExecution()
+                .getFirst()
                 .getLabelSelector().getMatchLabels();
     }
 

@@ -206,9 +206,12 @@ class VolumeMovesTest implements ClusterReads, LeaseObject {
 
     @ParameterizedTest
     @CsvSource({"StatefulSet, Unschedulable, true", "Job, Unschedulable, false", "StatefulSet, SchedulingGated, false"})
-    void aPodThatTheMarkerHasKeptUnschedulableIsReplacedUnlessThatCountsAsAFailure(String owner, String reason, boolean replaced) {
-        Pod pod = new PodBuilder(waiting).editMetadata().addNewOwnerReference().withKind(owner).endOwnerReference().endMetadata()
-                .editSpec().withNodeName(null).endSpec().withNewStatus().withPhase("Pending").addNewCondition().withType("PodScheduled")
+    void aPodThatTheMarkerHasKeptUnschedulableIsReplacedUnlessThatCountsAsAFailure(String owner, String reason,
+            boolean replaced) {
+        Pod pod = new PodBuilder(waiting).editMetadata().addNewOwnerReference().withKind(owner).endOwnerReference()
+                .endMetadata()
+                .editSpec().withNodeName(null).endSpec().withNewStatus().withPhase("Pending").addNewCondition()
+                .withType("PodScheduled")
                 .withStatus("False").withReason(reason).endCondition().endStatus().build();
         assertThat(StaleMountMarkers.wasKeptWaiting(pod)).isEqualTo(replaced);
     }
