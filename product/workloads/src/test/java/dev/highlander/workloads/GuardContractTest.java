@@ -144,7 +144,10 @@ class GuardContractTest {
     @Test
     void aHolderRunsOnWhileNoOtherNodeCanTakeIt() throws Exception {
         hold(Map.of());
+        // An event is named by its object and time, and the Deployment's controller has used this instant.
+        cluster.pass(Duration.ofSeconds(1));
         silence("node");
+        await().until(() -> hasEvent("MostNodesSilent"));
         renewFor(Duration.ofMinutes(3));
         assertThat(reason(Condition.FAILOVER_BLOCKED)).isEqualTo("MostNodesSilent");
 
