@@ -111,6 +111,7 @@ final class AgentCache {
             String body = switch (path.replaceFirst("^.*/namespaces/training", "")) {
                 case "/leases" -> "{\"type\":\"MODIFIED\",\"object\":" + lease + "}\n";
                 case "/leases/training" -> lease;
+                case "/pods" -> "{\"type\":\"ADDED\",\"object\":" + POD + "}\n";
                 case "/pods/training" -> POD;
                 case "/serviceaccounts/training/token" -> "{\"status\":{\"token\":\"training\"}}";
                 case "/version" -> "{\"major\":\"1\",\"minor\":\"0\"}";

@@ -101,8 +101,9 @@ record Outage(String name, Instant start, String oldPodUid, Changes<Pod> pods, C
 
     /** The old pod's release, or one duration after its last renewal if that is sooner. */
     private Optional<Step> leaseEnd() {
+        // The leader writes the last heartbeat that it has heard into the Lease that it frees.
         Optional<Step> expiry = leases.all().reversed().stream().map(Change::object)
-                .filter(lease -> isHeld(lease) && isOld(lease)).findFirst()
+                .filter(lease -> !isHeld(lease) || isOld(lease)).findFirst()
                 .map(lease -> new Step("lease expired", lease.getSpec().getRenewTime().toInstant().plus(LEASE)));
         Optional<Step> release = leases.first(start, change -> !isHeld(change.object()))
                 .map(time -> new Step("lease released", time));

@@ -147,13 +147,11 @@ public final class Agent {
         return isHolding() ? Collections.max(List.of(left, percent(10))) : duration.dividedBy(3);
     }
 
-    /** How long a holder whose renewals succeed may sleep, if it is woken by its gate's and its lease's changes. Zero for any other. */
+    /** How long a holder whose renewals succeed, or an agent that is denied the lease, may sleep if it is woken by its gate's and its lease's changes. Zero for any other. */
     Duration quietTime() {
-        boolean quiet = heldEpoch > 0 && failures == 0
-                && last.filter(status -> status.state() == State.RUNNING).isPresent();
-        return quiet
-                ? Duration.ofNanos(Math.clamp(dueAt - time.nanos(), 0, duration.dividedBy(30).toNanos()))
-                : Duration.ZERO;
+        State steady = heldEpoch > 0 ? State.RUNNING : State.WAITING;
+        boolean quiet = failures == 0 && !released && last.filter(status -> status.state() == steady).isPresent();
+        return quiet ? Duration.ofNanos(Math.clamp(dueAt - time.nanos(), 0, renewal().toNanos())) : Duration.ZERO;
     }
 
     /** From now on it stops a program that runs, and starts none. Thread-safe. */

@@ -8,9 +8,12 @@ import dev.highlander.guard.agent.TakeOverPolicy.Start;
 import dev.highlander.guard.lease.LeaseObject;
 import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.guard.lease.LeaseRecord.Field;
+import dev.highlander.ownership.time.TimeSource;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -21,10 +24,14 @@ final class HolderObserver {
     private final TakeOverPolicy policy;
     private final StandbyPolicy standby;
     private final InboundCheck inbound;
+    private final TimeSource time;
     private final Consumer<String> log;
     /** The last holder that is known to have this pod's template. */
     private String equalHolder = "";
     private String fallback = "";
+    /** The holder's last write, and when this pod first saw it. */
+    private Instant written = Instant.EPOCH;
+    private long writtenAt;
 
     /** Which of the pod's gates waits for the lease. */
     enum Waiting {
@@ -36,12 +43,13 @@ final class HolderObserver {
     }
 
     HolderObserver(OwnPod pod, LeaseObject lease, TakeOverPolicy policy, StandbyPolicy standby, InboundCheck inbound,
-            Consumer<String> log) {
+            TimeSource time, Consumer<String> log) {
         this.pod = pod;
         this.lease = lease;
         this.policy = policy;
         this.standby = standby;
         this.inbound = inbound;
+        this.time = time;
         this.log = log;
     }
 
@@ -50,6 +58,10 @@ final class HolderObserver {
         LeaseRecord record = lease.read().orElse(null);
         if (record == null) {
             return;
+        }
+        if (!record.time(Field.RENEWED).equals(written)) {
+            written = record.time(Field.RENEWED);
+            writtenAt = time.nanos();
         }
         String name = record.get(Field.HOLDER);
         PodView holder = name.isEmpty() || name.equals(own.name()) ? null : pod.peer(name).orElse(null);
@@ -116,9 +128,11 @@ final class HolderObserver {
                 && (!holder.has(Variable.GUARD_LABELS_HOLDER)
                         || (holder.isLabelled() && own.created().isAfter(changedAt)));
         boolean newer = !own.isInStandbyObject() && (changed || !own.created().isBefore(holder.created()));
+        // The Lease may be a minute old.
+        Instant now = Collections.max(List.of(written, own.created())).plus(time.since(writtenAt));
         return new TakeOverPolicy.Holder(new Start(record.epoch(), holder.mainRestarts()), serves, hasServed,
                 sameRevision, handsOver && !sameRevision && newer,
                 new Probes(holder.duration(Variable.GUARD_START_MILLIS), holder.hasStartupProbeAsReadiness()),
-                Duration.between(record.time(Field.ACQUIRED), record.time(Field.RENEWED)));
+                Duration.between(record.time(Field.ACQUIRED), now));
     }
 }

@@ -1,5 +1,6 @@
 package dev.highlander.guard.agent;
 
+import dev.highlander.guard.internal.api.WatchCache;
 import dev.highlander.guard.lease.Json;
 import dev.highlander.guard.lease.KubernetesApi;
 import dev.highlander.ownership.time.TimeSource;
@@ -26,6 +27,8 @@ final class OwnPod implements PodLease.Pod {
     private boolean labelled;
     private String demoted = "";
     private PodView view = new PodView(Map.of());
+    /** The text of {@link #view}. */
+    private String viewed = "";
 
     /** The second API is for the requests of the agent's thread, which must not outlast a renewal. */
     OwnPod(KubernetesApi api, KubernetesApi timed, String namespace, String name, String uid, TimeSource time) {
@@ -67,7 +70,7 @@ final class OwnPod implements PodLease.Pod {
 
     /** Whether the pod may start its program. No program runs meanwhile, so it asks the API server's cache, from which the kubelet learns of deletions too. */
     boolean isEligible() throws IOException {
-        return !isDeleted(timed.send("GET", pods + name + "?resourceVersion=0", "")) || !isDeleted();
+        return !isDeleted(timed.send("GET", pods + name + WatchCache.CACHED, "")) || !isDeleted();
     }
 
     private boolean isDeleted(KubernetesApi.Response response) throws IOException {
@@ -88,28 +91,38 @@ final class OwnPod implements PodLease.Pod {
      * it says nothing about whether the program can run elsewhere.
      */
     boolean abandoned(boolean successorAsks) throws IOException {
-        KubernetesApi.Response response = api.send("GET", pods + name, "");
-        if (response.status() == 404) {
+        // A cache may not have this pod yet.
+        if (!refresh(WatchCache.CACHED) && !refresh("")) {
             return true;
         }
-        Map<String, String> pod = Json.flatten(response.succeeded());
-        view = new PodView(pod);
-        labelled = view.isLabelled();
-        hasOtherPreStopHook = pod.keySet().stream().filter(path -> path.contains(PRE_STOP))
-                .map(path -> path.substring(0, path.indexOf(PRE_STOP)) + PRE_STOP + "exec/command/0")
-                .anyMatch(program -> !PodLayout.TOOLS.program().toString().equals(pod.get(program)));
-        String grace = pod.get("/metadata/deletionGracePeriodSeconds");
+        String grace = view.fields().get("/metadata/deletionGracePeriodSeconds");
         if (grace != null && terminatingSince.isEmpty()) {
             terminatingSince = OptionalLong.of(time.nanos());
         }
-        return !uid.equals(pod.get("/metadata/uid"))
-                || (grace != null && (successorAsks || !view.isEvictedByTaint())
-                        && time.since(terminatingSince.getAsLong())
-                                .compareTo(Duration.ofSeconds(Long.parseLong(grace))) > 0);
+        return grace != null && (successorAsks || !view.isEvictedByTaint())
+                && time.since(terminatingSince.getAsLong()).compareTo(Duration.ofSeconds(Long.parseLong(grace))) > 0;
+    }
+
+    /** Reads the pod into {@link #view}, and returns whether it exists. */
+    private boolean refresh(String query) throws IOException {
+        KubernetesApi.Response response = api.send("GET", pods + name + query, "");
+        if (response.status() == 404) {
+            return false;
+        }
+        if (!response.succeeded().equals(viewed)) {
+            Map<String, String> pod = Json.flatten(response.body());
+            viewed = response.body();
+            view = new PodView(pod);
+            labelled = view.isLabelled();
+            hasOtherPreStopHook = pod.keySet().stream().filter(path -> path.contains(PRE_STOP))
+                    .map(path -> path.substring(0, path.indexOf(PRE_STOP)) + PRE_STOP + "exec/command/0")
+                    .anyMatch(program -> !PodLayout.TOOLS.program().toString().equals(pod.get(program)));
+        }
+        return uid.equals(view.fields().get("/metadata/uid"));
     }
 
     PodView read(KubernetesApi through) throws IOException {
-        return new PodView(Json.flatten(through.send("GET", pods + name + "?resourceVersion=0", "").succeeded()));
+        return new PodView(Json.flatten(through.send("GET", pods + name + WatchCache.CACHED, "").succeeded()));
     }
 
     /** The pod as {@link #abandoned} has last read it. */
@@ -131,7 +144,7 @@ final class OwnPod implements PodLease.Pod {
         if (!pod.matches("[a-z0-9.-]+")) {
             return Optional.empty();
         }
-        KubernetesApi.Response response = through.send("GET", pods + pod + "?resourceVersion=0", "");
+        KubernetesApi.Response response = through.send("GET", pods + pod + WatchCache.CACHED, "");
         return response.status() == 404
                 ? Optional.empty()
                 : Optional.of(new PodView(Json.flatten(response.succeeded())));

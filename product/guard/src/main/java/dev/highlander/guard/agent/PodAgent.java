@@ -7,6 +7,7 @@ import dev.highlander.guard.internal.GateEvents;
 import dev.highlander.guard.internal.StandbyScaler;
 import dev.highlander.guard.internal.api.AgentTokens;
 import dev.highlander.guard.internal.api.InClusterApi;
+import dev.highlander.guard.internal.api.WatchCache;
 import dev.highlander.guard.internal.pod.GuardedContainer;
 import dev.highlander.guard.internal.pod.PodGates;
 import dev.highlander.guard.internal.pod.PodGates.Completion;
@@ -14,6 +15,7 @@ import dev.highlander.guard.internal.probe.ProbeServer;
 import dev.highlander.guard.lease.CrossClusterLease;
 import dev.highlander.guard.lease.GuardLease;
 import dev.highlander.guard.lease.Json;
+import dev.highlander.guard.lease.KubernetesApi;
 import dev.highlander.guard.lease.KubernetesGuardLease;
 import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.guard.lease.RemoteLeaseObject;
@@ -58,6 +60,7 @@ public final class PodAgent implements Agent.Listener {
     private final String apiHost;
     private final int apiPort;
     private final InClusterApi api;
+    private final WatchCache cache;
     private final RemoteLeaseObject object;
     private final KubernetesGuardLease lease;
     private final OwnPod pod;
@@ -79,6 +82,7 @@ public final class PodAgent implements Agent.Listener {
     private volatile String kubernetesVersion = "";
     private String waitsFor = "?";
     private boolean warmedUp;
+    private Optional<GateStatus.State> claimState = Optional.empty();
 
     private PodAgent(Map<String, String> environment, Optional<LeaseStore> shared, TimeSource time, InstantSource clock)
             throws IOException {
@@ -101,19 +105,21 @@ public final class PodAgent implements Agent.Listener {
                 duration, time);
         this.object = new RemoteLeaseObject(api.within(this::requestTimeout), namespace,
                 PodLayout.leaseName(leaseName, name));
-        this.pod = new OwnPod(api, api.within(this::requestTimeout), namespace, name, uid, time);
-        this.role = new PodRole(environment, pod, new PodRole.Apis(api, api.within(this::requestTimeout)),
-                new RemoteLeaseObject(api, namespace, PodLayout.leaseName(leaseName, name)), PodLayout.FILES,
+        this.cache = new WatchCache(api, api::watch, Thread.ofPlatform().daemon().name("watch")::start,
+                roleChanged::release, time, this::log);
+        this.pod = new OwnPod(cache, api.within(this::requestTimeout), namespace, name, uid, time);
+        this.role = new PodRole(environment, pod, new PodRole.Apis(cache, api.within(this::requestTimeout)),
+                new RemoteLeaseObject(this::sendCached, namespace, PodLayout.leaseName(leaseName, name)), PodLayout.FILES,
                 new ProbeFiles(PodLayout.GRANT_VOLUME, PodLayout.STATUS_VOLUME),
                 new InboundCheck(InboundCheck::connect), time, this::log);
         String job = environment.getOrDefault(Variable.GUARD_JOB.name(), "");
         this.belongsToJob = !job.isEmpty();
         LeaseRecord.Candidate me = new LeaseRecord.Candidate(name, uid,
                 required(environment, Variable.NODE_NAME.name()), duration);
-        this.witnesses = new PodWitnesses(environment, namespace, PodLayout.leaseName(leaseName, name), me, api, time,
+        String work = environment.getOrDefault(Variable.GUARD_WORK.name(), job);
+        this.witnesses = new PodWitnesses(environment, namespace, PodLayout.leaseName(leaseName, name), me, work, api, time,
                 this::log);
-        this.lease = new KubernetesGuardLease(object, me,
-                environment.getOrDefault(Variable.GUARD_WORK.name(), job), this::isEligible, witnesses.protocol(), time,
+        this.lease = new KubernetesGuardLease(object, me, work, this::isEligible, witnesses.protocol(), time,
                 clock);
         GuardLease all = shared.isEmpty()
                 ? lease
@@ -224,6 +230,10 @@ public final class PodAgent implements Agent.Listener {
         return agent.requestTimeout();
     }
 
+    private KubernetesApi.Response sendCached(String method, String path, String body) throws IOException {
+        return cache.send(method, method.equals("GET") ? path + WatchCache.CACHED : path, body);
+    }
+
     private static PodGates.Settings gateSettings(Map<String, String> environment, Duration lease) {
         Completion completion = !environment.getOrDefault(Variable.GUARD_WORK.name(), "").isEmpty()
                 ? Completion.MAIN
@@ -255,7 +265,11 @@ public final class PodAgent implements Agent.Listener {
     private void keepGates() throws IOException {
         gates.refresh();
         role.reportReadiness();
-        if (restarts.step()) {
+        boolean restarting = restarts.step();
+        // A gate that is killed sends no event.
+        Optional<GateStatus.State> state = gates.current().map(GateStatus::state);
+        if (restarting || !state.equals(claimState)) {
+            claimState = state;
             changed.release();
         }
     }
@@ -267,7 +281,7 @@ public final class PodAgent implements Agent.Listener {
         }));
         new RepeatedTask("grant the gates", this::log, this::keepGates).start("gates", gatesChanged, GATES_POLL);
         repeat("probes", "serve probes", WATCH_RETRY, probes::serve);
-        repeat("lease-watch", "watch the lease", WATCH_RETRY, () -> api.watch(object.watchPath(), event -> {
+        repeat("lease-watch", "watch the lease", WATCH_RETRY, () -> cache.follow(object.path(), event -> {
             witnesses.announce(event);
             drill.announce(event);
             object.announce(event);
@@ -277,7 +291,7 @@ public final class PodAgent implements Agent.Listener {
                 offersChanged, duration.dividedBy(6));
         // The label comes first, as clients wait for it.
         new RepeatedTask("read or label the pod", this::log, () -> role.label(lease.previousHolder()), this::keepPod,
-                api::refreshToken).start("own-pod", roleChanged, duration.dividedBy(3));
+                api::refreshToken, new HeapTrimmer()::trim).start("own-pod", roleChanged, duration.dividedBy(3));
         Thread.ofPlatform().daemon().name("startup").start(() -> AgentStartup.await(apiHost, apiPort, this::log));
         if (scaler.isDue()) {
             repeat("standbys", "scale to the standbys", duration.dividedBy(3), scaler::scale);

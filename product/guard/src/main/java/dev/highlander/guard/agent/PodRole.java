@@ -84,7 +84,7 @@ final class PodRole {
         this.standbyObject = Optional.ofNullable(environment.get(Variable.GUARD_PRIMARY.name())).map(
                 primary -> new StandbyObject(environment.getOrDefault(Variable.POD_NAMESPACE.name(), ""), primary));
         this.inbound = inbound;
-        this.observer = new HolderObserver(pod, lease, policy, standby, inbound, log);
+        this.observer = new HolderObserver(pod, lease, policy, standby, inbound, time, log);
         this.time = time;
         this.log = log;
         this.labelsHolder = Boolean.parseBoolean(environment.get(Variable.GUARD_LABELS_HOLDER.name()));
@@ -133,9 +133,10 @@ final class PodRole {
         return policy.isCanary();
     }
 
-    /** Whether the pod holds the lease, and its program was up at the last update. */
+    /** Whether at the last update its gate waited, or it held the lease and its program was up. */
     boolean isSettled() {
-        return seen == Progress.SETTLED;
+        Progress last = seen;
+        return last == Progress.SETTLED || last == Progress.WAITING;
     }
 
     /** Tells the readiness probe whether to hold the pod back. It makes no request, so it also works while the API server is away. */
@@ -210,6 +211,9 @@ final class PodRole {
         self = Optional.of(own);
         if (standbyObject.isPresent() && (own.isInStandbyObject() || held.isEmpty())) {
             StandbyObject.Primary primary = standbyObject.get().read(apis.usual);
+            if (primary.stopped()) {
+                boolean _ = pod.isDeleted(apis.usual); // fails if the agent has lost all its rights, which a watch outlasts
+            }
             edited = primary.edited();
             if (own.isInStandbyObject()) {
                 standby.observe(primary, own.revision());

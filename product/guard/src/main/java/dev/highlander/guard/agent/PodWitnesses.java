@@ -35,20 +35,22 @@ final class PodWitnesses implements AgentWitnessing.Pods {
 
     /** Starts to listen as a witness, unless the outage tolerance is zero. */
     PodWitnesses(Map<String, String> environment, String namespace, String lease, LeaseRecord.Candidate me,
-            KubernetesApi api, TimeSource time, Consumer<String> log) throws IOException {
+            String work, KubernetesApi api, TimeSource time, Consumer<String> log) throws IOException {
         this.api = api;
         this.me = me;
         this.settings = new WitnessSettings(namespace, lease, me.podUid(), me.duration(),
-                Duration.ofMillis(Long.parseLong(environment.getOrDefault(Variable.GUARD_OUTAGE_MILLIS.name(), "0"))));
+                Duration.ofMillis(Long.parseLong(environment.getOrDefault(Variable.GUARD_OUTAGE_MILLIS.name(), "0"))),
+                work);
         this.protocol = new AgentWitnessing(settings,
                 new AgentWitnessing.Ports(new RemoteLeaseObject(api, namespace, lease),
                         new Marker(new RemoteLeaseObject(api, namespace, PodLayout.markerName(lease))),
-                        new UdpNetwork(), new MemoryFile(PodLayout.GRANT_VOLUME.resolve("witnesses")),
+                        UdpNetwork.keepingSockets(), new MemoryFile(PodLayout.GRANT_VOLUME.resolve("witnesses")),
                         Datagrams::random, this, log),
                 time);
         this.promises = settings.tolerance().isZero()
                 ? Optional.empty()
                 : listen(environment.getOrDefault(Variable.POD_IP.name(), ""), time, log);
+        promises.ifPresent(protocol::listenTo);
     }
 
     AgentWitnessing protocol() {

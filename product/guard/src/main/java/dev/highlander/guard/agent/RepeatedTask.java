@@ -34,7 +34,7 @@ final class RepeatedTask {
                 try {
                     sleep(wakeUp, period);
                 } catch (InterruptedException _) {
-                    log.accept("interrupted while waiting to " + what); // the late end of a watch; nothing else interrupts
+                    log.accept("interrupted while waiting to " + what); // nothing does
                 }
             }
         });

@@ -12,6 +12,8 @@ import java.util.Optional;
 /**
  * A guard's lease as a Kubernetes Lease. Every write is a compare-and-swap; a Lease that is missing is replaced by one that has to be waited out.
  *
+ * <p>While a holder's heartbeats to its witnesses succeed and the watch reports no change, neither it nor a taker that hears them makes a request.
+ *
  * <p>A new epoch is at least the Unix time in seconds, so that none is granted again after a restore of etcd, which a Lease does not show.
  */
 public final class KubernetesGuardLease implements GuardLease {
@@ -27,6 +29,8 @@ public final class KubernetesGuardLease implements GuardLease {
     private final LeaseObserver observer;
     private volatile Optional<LeaseRecord> last = Optional.empty();
     private volatile long usedEpoch;
+    /** Whether a change is known that no request has followed yet. */
+    private volatile boolean outdated;
     private Optional<Duration> renewalTtl = Optional.empty();
     private long offeredEpoch = -1;
     private long offeredAt;
@@ -90,11 +94,35 @@ public final class KubernetesGuardLease implements GuardLease {
 
     private Result hold(String claim, boolean acquire, Precondition precondition, Epochs epochs) throws IOException {
         try {
-            return attempt(claim, acquire, precondition, epochs);
+            Optional<LeaseRecord> known = failed || changed() || outdated ? Optional.empty() : last;
+            outdated = false;
+            Optional<Result> result = known.isPresent()
+                    ? byHeartbeat(known.get(), claim, precondition)
+                    : Optional.empty();
+            return result.isPresent() ? result.get() : attempt(claim, acquire, precondition, epochs);
         } catch (IOException e) {
             failed = true;
             throw e;
         }
+    }
+
+    /** The result without a request to the API server; empty if one is needed. */
+    private Optional<Result> byHeartbeat(LeaseRecord known, String claim, Precondition precondition)
+            throws IOException {
+        if (isHeldBy(known, claim)) {
+            if (!witnessing.heartbeat(known)) {
+                return Optional.empty();
+            }
+            Result outer = precondition.hold(known.epoch());
+            return outer instanceof Result.Held(long epoch, boolean _)
+                    ? Optional.<Result>of(new Result.Held(known.epoch(), false)).filter(_ -> epoch <= known.epoch())
+                    : Optional.of(outer);
+        }
+        if (!witnessing.hearsHolder(known)) {
+            return Optional.empty();
+        }
+        Duration _ = observe(witnessing.observe(known));
+        return Optional.of(new Result.Denied(known.get(Field.HOLDER), me.duration()));
     }
 
     private Result attempt(String claim, boolean acquire, Precondition precondition, Epochs epochs) throws IOException {
@@ -118,9 +146,15 @@ public final class KubernetesGuardLease implements GuardLease {
                     }
                     continue;
                 }
+                Optional<LeaseRecord> released = witnessing.releasedByHolder(record, now);
+                if (released.isPresent()) {
+                    Optional<LeaseRecord> _ = write(released.get());
+                    continue;
+                }
+                String holder = liveHolder(record, now);
                 Optional<Result> denial = left.isPositive() || !acquire
-                        ? Optional.of(new Result.Denied(liveHolder(record, now), left))
-                        : obstacle(found.get(), now);
+                        ? Optional.of(new Result.Denied(holder, left))
+                        : obstacle(found.get(), holder, now);
                 if (denial.isPresent()) {
                     return denial.get();
                 }
@@ -137,7 +171,7 @@ public final class KubernetesGuardLease implements GuardLease {
             LeaseRecord next = held
                     ? renewalTtl.map(record::lasting).orElse(record)
                             .with(Field.EPOCH, Long.toString(Math.max(epoch, record.epoch()))).renewed(now)
-                    : acquired(record.isFree() ? record : record.expired(now), claim, epoch, epochs, now);
+                    : acquired(record.isFree() ? record : expired(record, now), claim, epoch, epochs, now);
             Optional<LeaseRecord> written = write(witnessing.propose(next.withOwnUid().with(Field.FORCE_FAILOVER, "")));
             if (written.isPresent()) {
                 witnessing.confirm(written.get(), sentAt);
@@ -156,6 +190,17 @@ public final class KubernetesGuardLease implements GuardLease {
     @Override
     public void release(String claim, Outcome outcome, Duration reserved) throws IOException {
         witnessing.release();
+        try {
+            writeRelease(claim, outcome, reserved);
+        } catch (IOException e) {
+            if (!reserved.isPositive()) {
+                witnessing.announceRelease(claim, outcome);
+            }
+            throw e;
+        }
+    }
+
+    private void writeRelease(String claim, Outcome outcome, Duration reserved) throws IOException {
         for (int i = 0; i < TRIES; i++) {
             Optional<LeaseRecord> found = i == 0 && last.filter(record -> isHeldBy(record, claim)).isPresent()
                     ? last
@@ -203,9 +248,13 @@ public final class KubernetesGuardLease implements GuardLease {
     public boolean changed() {
         boolean wantsEpoch = last.filter(record -> record.epoch() <= usedEpoch && !record.isFree()
                 && record.get(Field.HOLDER).equals(me.name())).isPresent();
-        return witnessing.pollFoundWitnesses() || wantsEpoch || object.announcedVersion()
+        boolean changed = witnessing.pollFoundWitnesses() || wantsEpoch || object.announcedVersion()
                 .filter(version -> !version.equals(last.map(LeaseRecord::version).orElse("")))
                 .isPresent();
+        if (changed) {
+            outdated = true;
+        }
+        return changed;
     }
 
     /** Makes the holder's next renewal raise the epoch above this one; 0 withdraws the request. Not for a lease in a shared store. Thread-safe. */
@@ -243,6 +292,10 @@ public final class KubernetesGuardLease implements GuardLease {
         };
     }
 
+    private LeaseRecord expired(LeaseRecord record, Instant now) {
+        return witnessing.silence(record).map(now::minus).map(record::lastHeardAt).orElse(record).expired(now);
+    }
+
     /** How much longer a record must stay unchanged. An outage does not count: the holder could not renew either, and goes first. */
     private Duration observe(LeaseRecord record) {
         if (failed && time.since(observedAt).compareTo(me.duration().dividedBy(3)) > 0) {
@@ -263,10 +316,10 @@ public final class KubernetesGuardLease implements GuardLease {
     }
 
     /** Why a record that is free, or has been unchanged for long enough, is not taken. */
-    private Optional<Result> obstacle(LeaseRecord record, Instant now) throws IOException {
+    private Optional<Result> obstacle(LeaseRecord record, String holder, Instant now) throws IOException {
         Duration wait = witnessing.awaitClearance(record);
         if (wait.isPositive()) {
-            return Optional.of(new Result.Denied("", wait));
+            return Optional.of(new Result.Denied(holder, wait));
         }
         Optional<Result> deferral = deferral(record, now);
         return deferral.isPresent() || eligibility.check()
@@ -299,7 +352,9 @@ public final class KubernetesGuardLease implements GuardLease {
 
     /** The time of day only decides whom to name, so that a caller who does not wait for a live holder still outlasts a dead one. */
     private static String liveHolder(LeaseRecord record, Instant now) {
-        return now.isBefore(record.time(Field.RENEWED).plus(record.duration())) ? record.get(Field.HOLDER) : "";
+        return now.isBefore(record.time(Field.RENEWED).plus(record.writeInterval()).plus(record.duration()))
+                ? record.get(Field.HOLDER)
+                : "";
     }
 
     /** A record to write on without reading first: the holder's own, or a free one from the watch. The write fails if anything has changed since. */

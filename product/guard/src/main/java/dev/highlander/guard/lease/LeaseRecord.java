@@ -23,6 +23,8 @@ public record LeaseRecord(String version, Map<Field, String> fields, String uid)
     public static final String LABEL = "highlander.plexobject.io/guard";
     /** The {@link Field#SWITCHOVER} that names no successor. */
     public static final String ANYBODY = "*";
+    /** No {@link #writeInterval} is longer. */
+    public static final Duration LONGEST_WRITE_INTERVAL = Duration.ofMinutes(1);
     private static final String ANNOTATION = "guard.highlander.plexobject.io/";
     private static final DateTimeFormatter MICRO_TIME = DateTimeFormatter
             .ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSSSS'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
@@ -35,7 +37,7 @@ public record LeaseRecord(String version, Map<Field, String> fields, String uid)
         DURATION_SECONDS("leaseDurationSeconds"),
         /** When the holder got the lease, by its own clock. */
         ACQUIRED("acquireTime"),
-        /** Changes with each renewal and at the release. Safety never depends on its value. */
+        /** Changes with each write of the holder; in an expired Lease, its last known heartbeat. Safety never depends on its value. */
         RENEWED("renewTime"),
         /** The fencing token. */
         EPOCH,
@@ -86,7 +88,11 @@ public record LeaseRecord(String version, Map<Field, String> fields, String uid)
         /** An epoch and the one before it, separated by a comma; see {@link LeaseRecord#previousEpoch}. */
         PREVIOUS_EPOCH,
         /** A claim, a count and that many witnesses, of which a majority decides. Agents that know only {@link #WITNESSES} wait for the outage tolerance. */
-        WITNESS_QUORUM;
+        WITNESS_QUORUM,
+        /** A claim and a number of milliseconds, separated by a comma; see {@link LeaseRecord#writeInterval}. */
+        WRITE_INTERVAL,
+        /** A claim, and the hashes of the secrets with which its holder can release the lease through a witness. */
+        RELEASE_HASHES;
 
         private final String specName;
 
@@ -236,6 +242,20 @@ public record LeaseRecord(String version, Map<Field, String> fields, String uid)
                         Duration.ofDays(1).toMillis()));
     }
 
+    /** For how long its holder leaves it unwritten while witnesses vouch for its heartbeats. Zero if it writes every renewal. */
+    public Duration writeInterval() {
+        String prefix = get(Field.CLAIM) + ",";
+        String recorded = get(Field.WRITE_INTERVAL);
+        return Duration.ofMillis(recorded.startsWith(prefix)
+                ? Math.min(number(recorded.substring(prefix.length())), LONGEST_WRITE_INTERVAL.toMillis())
+                : 0);
+    }
+
+    /** The same with a heartbeat as its holder's last sign of life, if that is later than the last write. For a record that is about to be freed. */
+    public LeaseRecord lastHeardAt(Instant heartbeat) {
+        return heartbeat.isAfter(time(Field.RENEWED)) ? renewed(heartbeat) : this;
+    }
+
     /** The same with one field changed. */
     public LeaseRecord with(Field field, String value) {
         Map<Field, String> next = new HashMap<>(fields);
@@ -274,7 +294,8 @@ public record LeaseRecord(String version, Map<Field, String> fields, String uid)
         return with(Field.RECORDED_UID, uid);
     }
 
-    LeaseRecord released(GuardLease.Outcome outcome, String work, Duration reserved, Instant now) {
+    /** Freed because no process of its holder's program is left. */
+    public LeaseRecord released(GuardLease.Outcome outcome, String work, Duration reserved, Instant now) {
         String cause = switch (outcome) {
             case STOPPED, COMPLETED -> get(Field.SWITCHOVER).isEmpty() ? "released" : "switchover";
             case CRASHED -> "crashed";
@@ -335,6 +356,7 @@ public record LeaseRecord(String version, Map<Field, String> fields, String uid)
                 .with(Field.EPOCH, Long.toString(epoch()))
                 .with(Field.RELEASED, Long.toString(epoch())).with(Field.HOLDER, "").with(Field.CLAIM, "")
                 .with(Field.POD_UID, "").with(Field.NODE, "").with(Field.WITNESS_TERMS, "").with(Field.WITNESSES, "")
-                .with(Field.WITNESS_QUORUM, "").with(Field.SETTLED, "");
+                .with(Field.WITNESS_QUORUM, "").with(Field.SETTLED, "").with(Field.WRITE_INTERVAL, "")
+                .with(Field.RELEASE_HASHES, "");
     }
 }

@@ -21,15 +21,14 @@ public final class RemoteLeaseObject implements LeaseObject {
 
     @Override
     public Optional<LeaseRecord> read() throws IOException {
-        KubernetesApi.Response response = api.send("GET", collection + "/" + name, "");
+        KubernetesApi.Response response = api.send("GET", path(), "");
         return response.status() == 404 ? Optional.empty() : Optional.of(LeaseRecord.parse(response.succeeded()));
     }
 
     @Override
     public Optional<LeaseRecord> write(LeaseRecord record) throws IOException {
         boolean create = record.version().isEmpty();
-        KubernetesApi.Response response = api.send(create ? "PUT" : "PATCH", collection + "/" + name,
-                record.json(name));
+        KubernetesApi.Response response = api.send(create ? "PUT" : "PATCH", path(), record.json(name));
         // A PUT without a version is invalid if the Lease exists.
         boolean overtaken = response.status() == 409 || (create
                 ? response.status() == 422 && response.body().contains("resourceVersion")
@@ -45,6 +44,11 @@ public final class RemoteLeaseObject implements LeaseObject {
     @Override
     public Optional<LeaseRecord> watchedRecord() {
         return watched.getAndSet(Optional.empty());
+    }
+
+    /** Its path. */
+    public String path() {
+        return collection + "/" + name;
     }
 
     /** The path that watches it. */

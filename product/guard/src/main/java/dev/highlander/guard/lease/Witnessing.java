@@ -2,6 +2,8 @@ package dev.highlander.guard.lease;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
 
 /**
  * The points at which witnesses take part in a {@link KubernetesGuardLease}. The defaults are those of an agent that knows no witnesses: it lists none, and
@@ -42,6 +44,34 @@ public interface Witnessing {
 
     /** The lease is about to be released. */
     default void release() throws IOException {}
+
+    /** The release could not be written, so a witness is asked to write it. */
+    default void announceRelease(String claim, GuardLease.Outcome outcome) throws IOException {}
+
+    /** The record that frees a Lease whose holder has announced its release to this agent. */
+    default Optional<LeaseRecord> releasedByHolder(LeaseRecord record, Instant now) {
+        return Optional.empty();
+    }
+
+    /**
+     * Renews the lease by its witnesses alone, for a whole duration.
+     *
+     * @param written the record that this holder has written last
+     * @return false if the Lease has to be written instead
+     */
+    default boolean heartbeat(LeaseRecord written) throws IOException {
+        return false;
+    }
+
+    /** Whether the heartbeats of another pod show that this record is still current, so that the Lease need not be read. */
+    default boolean hearsHolder(LeaseRecord record) {
+        return false;
+    }
+
+    /** The time since this agent has last heard a heartbeat of the record's holder; empty if it never has. */
+    default Optional<Duration> silence(LeaseRecord record) {
+        return Optional.empty();
+    }
 
     /** See {@link GuardLease#hasWitnesses}. */
     default boolean hasWitnesses(String claim) {

@@ -103,8 +103,8 @@ class PodSimulationTest {
             assertThat(world.record.get(Field.RENEWED).equals(renewed)).isEqualTo(quiet > 100);
             renewed = world.record.get(Field.RENEWED);
         }
-        assertThat(millis).contains(500L).allMatch(quiet -> quiet <= 500);
-        assertThat(world.pods.getLast().quietTime()).isZero();
+        assertThat(millis).contains(2500L).allMatch(quiet -> quiet <= 2500);
+        assertThat(world.pods.getLast().quietTime()).as("of a standby").isBetween(Duration.ZERO, Duration.ofMillis(2500));
 
         holder.cutOff = true;
         world.pass(SOON);

@@ -144,10 +144,10 @@ public final class GuardRights {
                 .withVerbs("get", "watch", "create", "update", "patch").build();
     }
 
-    /** Pods have generated names. The agent reads its own and those of its peers. */
+    /** Pods have generated names. The agent watches its own and those of its peers. */
     private static PolicyRule podRule(boolean patchesPods) {
         return new PolicyRuleBuilder().withApiGroups("").withResources("pods")
-                .withVerbs(patchesPods ? List.of("get", "patch") : List.of("get")).build();
+                .withVerbs(patchesPods ? List.of("get", "watch", "patch") : List.of("get", "watch")).build();
     }
 
     private static PolicyRule tokenRule(String account) {

@@ -233,7 +233,7 @@ final class Tenures {
         entry.tenure = entry.tenure.withEpoch(record.epoch());
         if (!entry.renewed.equals(renewed)) {
             entry.renewed = renewed;
-            entry.overdue = now.plus(new WitnessedLease(record).shortened().duration());
+            entry.overdue = now.plus(record.writeInterval()).plus(new WitnessedLease(record).shortened().duration());
         }
     }
 

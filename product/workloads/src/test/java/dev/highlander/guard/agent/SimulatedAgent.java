@@ -77,13 +77,14 @@ public final class SimulatedAgent implements Agent.Listener, AgentWitnessing.Pod
         this.role = new PodRole(host.environment, pod, new PodRole.Apis(host.api, host.api), object, host.gate,
                 new ProbeFiles(host.folder, host.folder), new InboundCheck((_, _) -> true), host.time, host.log);
         // Only for reading pods: without a tolerance it opens no socket.
-        this.peers = new PodWitnesses(Map.of(), namespace, leaseName, me, host.api, host.time, host.log);
+        this.peers = new PodWitnesses(Map.of(), namespace, leaseName, me, "", host.api, host.time, host.log);
         this.witnessing = new AgentWitnessing(new WitnessSettings(namespace, leaseName, name, duration, tolerance),
                 new AgentWitnessing.Ports(object, new Marker(host.leases.apply(PodLayout.markerName(leaseName))),
                         host.network, host.memory.apply("witnesses"), host.ids, this, host.log),
                 host.time);
         this.promises = new Promises(new Witness(name, name, Witness.agentId(host.ids.get()), name, 1, me.node(), ""),
                 host.time);
+        witnessing.listenTo(promises);
         this.lease = new KubernetesGuardLease(watching(object), me, "", this::isEligible, witnessing, host.time,
                 host.clock);
         this.gates = new PodGates(

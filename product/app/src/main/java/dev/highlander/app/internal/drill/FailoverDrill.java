@@ -86,6 +86,11 @@ public final class FailoverDrill {
                 if (next.get(Field.POD_UID).equals(before.get(Field.POD_UID))) {
                     break; // the old pod has resumed
                 }
+                // The taker knows of heartbeats since the last write.
+                Instant heard = next.time(Field.ACQUIRED).minusMillis(next.number(Field.GAP_MILLIS));
+                if (before.writeInterval().isPositive() && heard.isAfter(lastRenewal)) {
+                    lastRenewal = heard;
+                }
                 Optional<Duration> ready = awaitReady(next, timeout.minus(time.since(began)));
                 return new DrillResult(scope, holder, before.get(Field.NODE), lastRenewal,
                         stopped.isPresent() ? stopped : logged(holder, Drill.STOPPED + claim),

@@ -3,32 +3,27 @@ package dev.highlander.guard.internal.api;
 import dev.highlander.guard.lease.KubernetesApi;
 import dev.highlander.ownership.time.TimeSource;
 import java.io.BufferedReader;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.InterruptedIOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
+import java.net.ProtocolException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.Certificate;
-import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
 
 /**
  * The API server as a pod reaches it. Thread-safe.
@@ -37,19 +32,25 @@ import javax.net.ssl.TrustManagerFactory;
  * <li>It uses HTTP/1.1, so that a request that times out takes its connection with it. New connections resume the TLS session.
  * <li>A slow server and a dead connection look the same. So a request that has hung for most of the usual timeout is sent again on another connection, and
  * the first response counts. Every write of the agent is a compare-and-swap or idempotent.
+ * <li>A request that fails on a connection which has been idle is sent again at once, as the server may have closed that.
  * <li>It reads the CA certificates again after a failure, and replaces a token that is rejected.
  * </ul>
  */
 public final class InClusterApi implements KubernetesApi {
     private static final Duration WATCH = Duration.ofMinutes(1);
+    private static final Duration IDLE_THREAD = Duration.ofSeconds(90);
+    /** Above the largest object that etcd stores by default. */
+    private static final int LONGEST_BODY = 2 << 20;
     private static final int PERCENT_UNTIL_REPEAT = 60;
 
     private final String server;
-    private final Path authorities;
+    private final ConnectionPool pool;
     private final AgentTokens tokens;
     private final Duration timeout;
     private final TimeSource time;
-    private volatile Client client;
+    /** A request has a thread of its own, so that its caller can stop waiting even during a handshake that gets no CPU. */
+    private final ExecutorService senders = new ThreadPoolExecutor(0, Integer.MAX_VALUE, IDLE_THREAD.toSeconds(),
+            TimeUnit.SECONDS, new SynchronousQueue<>(), Thread.ofPlatform().daemon().name("request").factory());
 
     /** Takes the lines of a watch. */
     public interface Lines {
@@ -57,8 +58,9 @@ public final class InClusterApi implements KubernetesApi {
         void accept(String line) throws IOException;
     }
 
-    /** Its SSLContext holds the TLS sessions, so it is replaced only when the certificates change. */
-    private record Client(String trustedPem, HttpClient http) {}
+    private interface BodyReader<T> {
+        T read(HttpConnection.Response response) throws IOException;
+    }
 
     /**
      * Connects when it is first used.
@@ -69,11 +71,10 @@ public final class InClusterApi implements KubernetesApi {
     public InClusterApi(String host, String port, Path authorities, AgentTokens tokens, Duration lease,
             TimeSource time) throws IOException {
         this.server = "https://" + (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
-        this.authorities = authorities;
+        this.pool = new ConnectionPool(host, Integer.parseInt(port), authorities);
         this.tokens = tokens;
         this.timeout = lease.multipliedBy(2).dividedBy(3);
         this.time = time;
-        this.client = trusting(Files.readString(authorities));
     }
 
     /** The same connections, with a timeout that is asked for at each request. */
@@ -93,40 +94,26 @@ public final class InClusterApi implements KubernetesApi {
 
     /** Follows a watch for a minute, or until it breaks. */
     public void watch(String path, Lines lines) throws IOException {
-        CompletableFuture<HttpResponse<InputStream>> sent = client.http.sendAsync(
-                request(tokens.current(this::post), path + "&timeoutSeconds=" + WATCH.toSeconds()).build(),
-                HttpResponse.BodyHandlers.ofInputStream());
-        // A watch is not urgent, and giving up on a slow server would cost it another handshake.
-        if (!completes(sent, WATCH)) {
-            sent.cancel(true);
-            throw noResponse(WATCH);
-        }
-        HttpResponse<InputStream> response = sent.resultNow();
-        Thread reader = Thread.currentThread();
-        // A connection that is dead never ends by itself.
-        CompletableFuture<Void> done = new CompletableFuture<Void>().orTimeout(WATCH.plus(timeout).toMillis(),
-                TimeUnit.MILLISECONDS);
-        CompletableFuture<Void> _ = done.exceptionally(_ -> {
-            reader.interrupt();
-            return null;
-        });
-        try (BufferedReader events = new BufferedReader(
-                new InputStreamReader(response.body(), StandardCharsets.UTF_8))) {
-            if (response.statusCode() != 200) {
-                String _ = new Response(response.statusCode(), "", retryAfter(response)).succeeded();
+        // A watch is not urgent, and a dead connection never ends by itself.
+        Call call = new Call(tokens.current(this::post), "GET", path + "&timeoutSeconds=" + WATCH.toSeconds(), "",
+                WATCH.plus(timeout));
+        String _ = call.run(response -> {
+            if (response.status() != 200) {
+                return whole(response);
             }
+            BufferedReader events = new BufferedReader(new InputStreamReader(response.body(), StandardCharsets.UTF_8),
+                    1024);
             for (String line = events.readLine(); line != null; line = events.readLine()) {
                 lines.accept(line);
             }
-        } finally {
-            done.complete(null);
-            boolean _ = Thread.interrupted();
-        }
+            return new Response(200, "");
+        }).succeeded();
     }
 
     /** Closes its connections. */
     public void close() {
-        client.http.shutdownNow();
+        senders.shutdown();
+        pool.close();
     }
 
     private Response send(String method, String path, String body, Duration limit) throws IOException {
@@ -148,91 +135,126 @@ public final class InClusterApi implements KubernetesApi {
 
     private Response exchange(String token, String method, String path, String body, Duration limit)
             throws IOException {
-        HttpRequest request = request(token, path).header("Content-Type", KubernetesApi.contentType(method))
-                .method(method,
-                        body.isEmpty()
-                                ? HttpRequest.BodyPublishers.noBody()
-                                : HttpRequest.BodyPublishers.ofString(body))
-                .build();
         Duration untilRepeat = timeout.multipliedBy(PERCENT_UNTIL_REPEAT).dividedBy(100);
-        CompletableFuture<HttpResponse<String>> first = new CompletableFuture<>();
-        List<CompletableFuture<HttpResponse<String>>> attempts = new ArrayList<>();
+        CompletableFuture<Response> first = new CompletableFuture<>();
+        List<Call> calls = new ArrayList<>();
         try {
             for (Duration wait : untilRepeat.compareTo(limit) < 0
                     ? List.of(untilRepeat, limit.minus(untilRepeat))
                     : List.of(limit)) {
-                attempts.add(client.http.sendAsync(request, HttpResponse.BodyHandlers.ofString()));
-                CompletableFuture<HttpResponse<String>> _ = attempts.getLast().whenComplete((response, failure) -> {
-                    boolean _ = failure == null ? first.complete(response) : first.completeExceptionally(failure);
-                });
-                if (completes(first, wait)) {
-                    HttpResponse<String> response = first.resultNow();
-                    return new Response(response.statusCode(), response.body(), retryAfter(response));
+                Call call = new Call(token, method, path, body, limit.plus(timeout));
+                calls.add(call);
+                senders.execute(() -> call.complete(first));
+                Optional<Response> response = await(first, wait);
+                if (response.isPresent()) {
+                    return response.get();
                 }
+                pool.closeIdle();
             }
-            throw noResponse(limit);
+            throw new IOException("no response from " + server + " within " + limit.toMillis() + " ms");
+        } catch (RejectedExecutionException e) {
+            throw new IOException("the client is closed", e);
         } finally {
-            attempts.stream().filter(attempt -> !attempt.isDone()).forEach(attempt -> attempt.cancel(true));
+            calls.forEach(Call::abort);
         }
     }
 
-    private HttpRequest.Builder request(String token, String path) {
-        return HttpRequest.newBuilder(URI.create(server + path)).header("Authorization", "Bearer " + token)
-                .header("Accept", "application/json").header("User-Agent", "highlander-guard");
-    }
-
-    private boolean completes(CompletableFuture<?> response, Duration wait) throws IOException {
+    private static Optional<Response> await(CompletableFuture<Response> response, Duration wait) throws IOException {
         try {
-            response.get(wait.toNanos(), TimeUnit.NANOSECONDS);
-            return true;
+            return Optional.of(response.get(wait.toNanos(), TimeUnit.NANOSECONDS));
         } catch (TimeoutException _) {
-            return false;
+            return Optional.empty();
         } catch (ExecutionException e) {
-            reloadAuthorities();
-            throw new IOException("cannot reach " + server + ": " + e.getCause(), e);
+            Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
+            throw new IOException(cause instanceof IOException ? cause.getMessage() : cause.toString(), cause);
         } catch (InterruptedException _) {
-            response.cancel(true);
             Thread.currentThread().interrupt();
             throw new InterruptedIOException();
         }
     }
 
-    private IOException noResponse(Duration limit) {
-        return new IOException("no response from " + server + " within " + limit.toMillis() + " ms");
-    }
-
-    /** The API server sends seconds, never a date. */
-    private static Duration retryAfter(HttpResponse<?> response) {
-        return response.headers().firstValue("Retry-After").filter(text -> text.matches("[0-9]{1,5}"))
-                .map(text -> Duration.ofSeconds(Long.parseLong(text))).orElse(Duration.ZERO);
-    }
-
-    private synchronized void reloadAuthorities() throws IOException {
-        String pem = Files.readString(authorities);
-        Client old = client;
-        if (!pem.equals(old.trustedPem)) {
-            client = trusting(pem);
-            old.http.shutdown();
+    private static Response whole(HttpConnection.Response response) throws IOException {
+        byte[] body = response.body().readNBytes(LONGEST_BODY + 1);
+        if (body.length > LONGEST_BODY) {
+            throw new ProtocolException("the response is longer than " + LONGEST_BODY + " bytes");
         }
+        // The API server sends seconds, never a date.
+        return new Response(response.status(), new String(body, StandardCharsets.UTF_8),
+                Optional.ofNullable(response.headers().get("retry-after")).filter(text -> text.matches("[0-9]{1,5}"))
+                        .map(text -> Duration.ofSeconds(Long.parseLong(text))).orElse(Duration.ZERO));
     }
 
-    private Client trusting(String pem) throws IOException {
-        try {
-            KeyStore store = KeyStore.getInstance("JKS");
-            store.load(null, null);
-            for (Certificate authority : CertificateFactory.getInstance("X.509")
-                    .generateCertificates(new ByteArrayInputStream(pem.getBytes(StandardCharsets.UTF_8)))) {
-                store.setCertificateEntry("ca-" + store.size(), authority);
+    /** One transmission of a request, which another thread can abort. */
+    private final class Call {
+        private final String method;
+        private final String path;
+        private final Map<String, String> headers;
+        private final String body;
+        private final Duration silence;
+        // Guarded by this: both below.
+        private Optional<HttpConnection> connection = Optional.empty();
+        private boolean aborted;
+
+        /** It fails after that much silence of the server. */
+        Call(String token, String method, String path, String body, Duration silence) {
+            this.method = method;
+            this.path = path;
+            this.headers = Map.of("Authorization", "Bearer " + token, "Accept", "application/json", "User-Agent",
+                    "highlander-guard", "Content-Type", KubernetesApi.contentType(method));
+            this.body = body;
+            this.silence = silence;
+        }
+
+        void complete(CompletableFuture<Response> response) {
+            try {
+                response.complete(run(InClusterApi::whole));
+            } catch (IOException | RuntimeException e) {
+                response.completeExceptionally(e);
             }
-            TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-            trust.init(store);
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(null, trust.getTrustManagers(), null);
-            return new Client(pem, HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1)
-                    .proxy(HttpClient.Builder.NO_PROXY).executor(Runnable::run).connectTimeout(WATCH)
-                    .sslContext(context).build());
-        } catch (GeneralSecurityException e) {
-            throw new IOException(authorities + " holds no certificates: " + e.getMessage(), e);
+        }
+
+        <T> T run(BodyReader<T> reader) throws IOException {
+            try {
+                return reader.read(send());
+            } catch (IOException e) {
+                pool.reloadAuthorities();
+                throw new IOException("cannot reach " + server + ": " + e, e);
+            } finally {
+                release();
+            }
+        }
+
+        synchronized void abort() {
+            aborted = true;
+            connection.ifPresent(pool::abort);
+        }
+
+        private HttpConnection.Response send() throws IOException {
+            HttpConnection taken = take();
+            boolean wasIdle = taken.isReusable();
+            try {
+                return taken.send(method, path, headers, body, silence);
+            } catch (IOException e) {
+                if (!wasIdle) {
+                    throw e;
+                }
+                release();
+                pool.closeIdle();
+                return take().send(method, path, headers, body, silence);
+            }
+        }
+
+        private synchronized HttpConnection take() throws IOException {
+            if (aborted) {
+                throw new InterruptedIOException("nobody waits for the response any more");
+            }
+            connection = Optional.of(pool.take());
+            return connection.get();
+        }
+
+        private synchronized void release() {
+            connection.ifPresent(pool::release);
+            connection = Optional.empty();
         }
     }
 }

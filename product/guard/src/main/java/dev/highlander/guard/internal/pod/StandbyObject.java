@@ -1,5 +1,6 @@
 package dev.highlander.guard.internal.pod;
 
+import dev.highlander.guard.internal.api.WatchCache;
 import dev.highlander.guard.lease.Json;
 import dev.highlander.guard.lease.KubernetesApi;
 import java.io.IOException;
@@ -40,7 +41,7 @@ public final class StandbyObject {
                 + primary.substring(primary.indexOf('/')) + SUFFIX;
     }
 
-    /** Reads both from the API server's cache. Call it when the agent has just read its pod, so that a 403 is about these objects alone. */
+    /** Reads both from the API server's cache. A 403 counts as a missing object, so check that the agent may still read its pod before you act on that. */
     public Primary read(KubernetesApi api) throws IOException {
         Map<String, String> primary = get(api, path);
         if (primary.isEmpty() || primary.containsKey("/metadata/deletionTimestamp")
@@ -57,7 +58,7 @@ public final class StandbyObject {
     }
 
     private static Map<String, String> get(KubernetesApi api, String path) throws IOException {
-        KubernetesApi.Response response = api.send("GET", path + "?resourceVersion=0", "");
+        KubernetesApi.Response response = api.send("GET", path + WatchCache.CACHED, "");
         return response.status() == 404 || response.status() == 403 ? Map.of() : Json.flatten(response.succeeded());
     }
 

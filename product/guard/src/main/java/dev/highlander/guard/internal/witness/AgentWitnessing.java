@@ -8,6 +8,7 @@ import dev.highlander.guard.lease.Witnessing;
 import dev.highlander.ownership.time.TimeSource;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,6 +25,7 @@ public final class AgentWitnessing implements Witnessing {
     private final Selection selection;
     private final EvidenceReader evidence;
     private final AtomicBoolean foundWitnesses = new AtomicBoolean();
+    private volatile Optional<Promises> promises = Optional.empty();
     private volatile Optional<Location> location = Optional.empty();
     private volatile Optional<WitnessedLease> latest = Optional.empty();
     /** The offers in {@link #latest} if its holder wants witnesses and has none. */
@@ -83,6 +85,11 @@ public final class AgentWitnessing implements Witnessing {
         this.evidence = new EvidenceReader(ports.pods, takeover);
     }
 
+    /** This agent is a witness, and hears the heartbeats of other pods. */
+    public void listenTo(Promises own) {
+        promises = Optional.of(own);
+    }
+
     @Override
     public LeaseRecord observe(LeaseRecord record) {
         WitnessedLease seen = new WitnessedLease(record);
@@ -99,12 +106,18 @@ public final class AgentWitnessing implements Witnessing {
         if (own && !holder.isSilent()) {
             return settings.lease().dividedBy(15);
         }
+        // This agent's own promise must run out first. If the holder is heard and does not write, the witnesses' response shows that.
+        Duration promised = silence(record).map(new WitnessedLease(record).shortened().duration()::minus)
+                .orElse(Duration.ZERO);
+        if (promised.isPositive() && !(isHeard(record) && takeover.isOverdue(settings.lease()))) {
+            return promised;
+        }
         Duration left = own
                 ? takeover.awaitVeto(record, settings.lease())
                 : takeover.remaining(record, ports.marker, settings.lease());
-        if (takeover.obstacle() != reportedObstacle) {
-            reportedObstacle = takeover.obstacle();
-            if (left.isPositive()) {
+        if (obstacle() != reportedObstacle) {
+            reportedObstacle = obstacle();
+            if (left.isPositive() && reportedObstacle != Takeover.Obstacle.NONE) {
                 ports.log.accept(reportedObstacle.explain(new WitnessedLease(record), settings.namespace(),
                         settings.name()));
             }
@@ -120,8 +133,26 @@ public final class AgentWitnessing implements Witnessing {
 
     @Override
     public LeaseRecord propose(LeaseRecord next) throws IOException {
-        LeaseRecord located = Evidence.withBootId(next, location.map(Location::bootId).orElse(""));
-        return holder.propose(selection.prune(located), selection.chosen(next.get(Field.CLAIM)));
+        return holder.propose(updated(next), selection.chosen(next.get(Field.CLAIM)));
+    }
+
+    @Override
+    public boolean heartbeat(LeaseRecord written) throws IOException {
+        WitnessedLease lease = new WitnessedLease(written);
+        return updated(written).equals(written)
+                && selection.chosen(written.get(Field.CLAIM)).map(lease.witnesses()::equals).orElse(true)
+                && holder.heartbeat(lease);
+    }
+
+    @Override
+    public boolean hearsHolder(LeaseRecord record) {
+        return record.writeInterval().isPositive() && isHeard(record) && takeover.isCurrent(record)
+                && !takeover.isOverdue(settings.lease().dividedBy(3));
+    }
+
+    @Override
+    public Optional<Duration> silence(LeaseRecord record) {
+        return promises.flatMap(own -> own.silence(settings.qualifiedName(), record));
     }
 
     @Override
@@ -147,6 +178,17 @@ public final class AgentWitnessing implements Witnessing {
     @Override
     public void release() throws IOException {
         holder.release();
+    }
+
+    @Override
+    public void announceRelease(String claim, GuardLease.Outcome outcome) throws IOException {
+        holder.announceRelease(claim, outcome);
+    }
+
+    @Override
+    public Optional<LeaseRecord> releasedByHolder(LeaseRecord record, Instant now) {
+        return promises.filter(_ -> takeover.isCurrent(record))
+                .flatMap(own -> own.released(settings.qualifiedName(), record, now));
     }
 
     @Override
@@ -205,7 +247,7 @@ public final class AgentWitnessing implements Witnessing {
             return;
         }
         // A holder that is cut off from the API server runs on, unless Kubernetes no longer sends it traffic.
-        boolean move = takeover.obstacle() == Takeover.Obstacle.VOUCHED && record.get(Field.SWITCHOVER).isEmpty()
+        boolean move = obstacle() == Takeover.Obstacle.VOUCHED && record.get(Field.SWITCHOVER).isEmpty()
                 && record.get(Field.PAUSED).isEmpty()
                 && ports.pods.isOutOfService(record.get(Field.HOLDER), record.get(Field.POD_UID));
         Optional<LeaseRecord> next = move
@@ -218,6 +260,24 @@ public final class AgentWitnessing implements Witnessing {
                 Optional<LeaseRecord> _ = ports.lease.write(next.get());
             }
         }
+    }
+
+    /** Witnesses that vouch are an obstacle only if the holder should have written by now. */
+    private Takeover.Obstacle obstacle() {
+        Takeover.Obstacle found = takeover.obstacle();
+        return found == Takeover.Obstacle.VOUCHED && !takeover.isOverdue(settings.lease())
+                && latest.filter(lease -> lease.record().writeInterval().isPositive()).isPresent()
+                        ? Takeover.Obstacle.NONE
+                        : found;
+    }
+
+    private boolean isHeard(LeaseRecord record) {
+        return silence(record).filter(silence -> silence.compareTo(settings.lease().dividedBy(2)) < 0).isPresent();
+    }
+
+    /** With what this agent has learned since its last write, apart from its choice of witnesses. */
+    private LeaseRecord updated(LeaseRecord record) {
+        return selection.prune(Evidence.withBootId(record, location.map(Location::bootId).orElse("")));
     }
 
     private Optional<WitnessedLease> witnessedLease() {

@@ -6,14 +6,18 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 
 /** Reads the {@link Evidence} that an agent can get without a controller. Thread-safe. */
 final class EvidenceReader {
     private final AgentWitnessing.Pods pods;
     private final Takeover takeover;
-    /** The first version that this agent has seen. While that stays, its kubelet has started it after the holder went silent. */
+    /** The first version that this agent has seen. While that stays, the holder has not written since this agent's kubelet started it. */
     private final AtomicReference<Optional<Long>> firstVersion = new AtomicReference<>(Optional.empty());
+    /** The uids of the pods that were not being deleted when this agent started. Its kubelet may have failed before their deletion. */
+    private final Set<String> deletedLater = ConcurrentHashMap.newKeySet();
 
     EvidenceReader(AgentWitnessing.Pods pods, Takeover takeover) {
         this.pods = pods;
@@ -38,9 +42,14 @@ final class EvidenceReader {
             takeover.holderGone(record, Duration.ZERO);
         } else if (neverRenewed) {
             for (Evidence.Neighbor neighbor : Evidence.neighbors(lease, here.node(), here.gracePeriod())) {
+                if (deletedLater.contains(neighbor.uid())) {
+                    continue;
+                }
                 Map<String, String> pod = pods.read(neighbor.name());
                 if (!neighbor.uid().equals(pod.get("/metadata/uid"))) {
                     takeover.holderGone(record, neighbor.outlasts());
+                } else if (!pod.containsKey("/metadata/deletionTimestamp")) {
+                    deletedLater.add(neighbor.uid());
                 }
             }
         }

@@ -1,6 +1,7 @@
 package dev.highlander.guard.internal.witness;
 
 import dev.highlander.guard.lease.GuardLease.Extension;
+import dev.highlander.guard.lease.GuardLease.Outcome;
 import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.guard.lease.LeaseRecord.Field;
 import dev.highlander.ownership.time.TimeSource;
@@ -19,9 +20,11 @@ import java.util.stream.Stream;
  * A holder's side of the protocol. Not thread-safe.
  *
  * <ul>
- * <li>Rule 1: each renewal lists the witnesses, and makes the Lease last for the outage tolerance if there are any.
+ * <li>Rule 1: each write lists the witnesses, and makes the Lease last for the outage tolerance if there are any.
  * <li>Rule 2: if a majority of them vouches for the last version known to be written, the lease lasts from before they were asked, but not beyond the tolerance.
  * <li>Rule 7: until a changed list is known to be written, a majority of the old list and one of the new are needed. If either list is empty, none can help.
+ * <li>Rule 10: while all who offer themselves know heartbeats, it asks the witnesses first, and lets the others hear that too.
+ * <li>Rule 11: it announces a release that it cannot write.
  * </ul>
  */
 public final class Holder {
@@ -36,6 +39,11 @@ public final class Holder {
     private Optional<State> state;
     /** The list of a write whose outcome is unknown. It is repeated, so that a ping that is lost in an outage cannot empty it. */
     private Optional<List<Witness>> unconfirmed = Optional.empty();
+    /** Everybody whom the last write names, also those that do not count for a quorum. */
+    private List<Witness> listeners = List.of();
+    private Optional<ReleaseSecret> secret = Optional.empty();
+    /** What a release is announced with, once the saved state is gone. */
+    private Optional<State> released = Optional.empty();
     private String claim = "";
     private long epoch;
     /** Until then no other holder can be running. */
@@ -116,8 +124,26 @@ public final class Holder {
                 before.lists.isEmpty() || listed.isEmpty()
                         ? List.of()
                         : Stream.concat(before.lists.stream(), Stream.of(listed)).distinct().toList())));
-        return new WitnessedLease(next).with(new Terms(before.claim, settings.lease(), before.key), listed,
-                listed.isEmpty() ? settings.lease() : settings.tolerance());
+        ReleaseSecret own = secret.filter(known -> known.claim().equals(before.claim))
+                .orElseGet(() -> new ReleaseSecret(before.claim, keys.get()));
+        secret = Optional.of(own);
+        WitnessedLease lease = new WitnessedLease(next);
+        return lease
+                .with(new Terms(before.claim, settings.lease(), before.key), listed,
+                        listed.isEmpty() ? settings.lease() : settings.tolerance())
+                .with(Field.WRITE_INTERVAL, writeInterval(lease, listed)
+                        .map(interval -> before.claim + "," + interval.toMillis()).orElse(""))
+                .with(Field.RELEASE_HASHES, listed.isEmpty() ? "" : own.hashes(settings.work()));
+    }
+
+    /** Empty if every renewal is to be written. A leader of version 0.3.0 would call a holder silent that writes rarely. */
+    private Optional<Duration> writeInterval(WitnessedLease lease, List<Witness> listed) {
+        Duration interval = Collections
+                .min(List.of(LeaseRecord.LONGEST_WRITE_INTERVAL, settings.tolerance().dividedBy(4)));
+        return Optional.of(interval)
+                .filter(_ -> !listed.isEmpty() && lease.record().get(Field.SWITCHOVER).isEmpty()
+                        && Witness.union(listed, lease.offers()).stream().allMatch(Witness::knowsHeartbeats)
+                        && interval.plus(settings.lease()).compareTo(usable(settings.tolerance())) <= 0);
     }
 
     /** The record last proposed has been written, by a request that was sent at that time. */
@@ -129,6 +155,9 @@ public final class Holder {
         Optional<State> before = of(claim);
         if (before.isPresent()) {
             WitnessedLease lease = new WitnessedLease(written);
+            listeners = Witness.union(lease.witnesses(), lease.offers()).stream()
+                    .filter(witness -> !witness.place().equals(settings.podUid()) && witness.knowsHeartbeats())
+                    .toList();
             // A holder that is asked to hand over does so even if the API server goes away.
             save(Optional.of(new State(claim, before.get().key, epoch, lease.version(), sentAt,
                     written.get(Field.SWITCHOVER).isEmpty() && !lease.witnesses().isEmpty()
@@ -142,23 +171,28 @@ public final class Holder {
         return of(gate).map(State::members).orElse(List.of());
     }
 
+    /** Asks the witnesses for a whole lease, unless a write is due. Returns whether they have vouched. */
+    boolean heartbeat(WitnessedLease written) throws IOException {
+        State held = of(written.record().get(Field.CLAIM)).orElse(null);
+        return held != null && !held.lists.isEmpty() && unconfirmed.isEmpty() && held.version == written.version()
+                && time.since(held.renewedAt).compareTo(written.record().writeInterval()) < 0
+                && toleranceLeft(held).compareTo(settings.lease()) >= 0
+                && held.isVouchedBy(Network.agreeing(ask(held, settings.lease())));
+    }
+
     /**
-     * Asks the witnesses.
+     * Asks the witnesses, because the Lease cannot be written.
      *
      * @throws IOException with the reason if it is not extended
      */
     Extension extend(String gate) throws IOException {
         State held = of(gate).filter(known -> !known.lists.isEmpty())
                 .orElseThrow(() -> new IOException("the lease has no witnesses"));
-        long askedAt = time.nanos();
-        Duration left = usable(settings.tolerance()).minus(time.since(held.renewedAt));
-        if (!left.isPositive()) {
+        Duration span = Collections.min(List.of(toleranceLeft(held), settings.lease()));
+        if (!span.isPositive()) {
             throw new IOException("the outage tolerance of " + settings.tolerance().toSeconds() + " s is used up");
         }
-        Map<Witness, Boolean> responses = network.ask(held.members(),
-                new Network.Question(Request.Kind.VOUCH, settings.qualifiedName(), held.key, held.version, askedAt,
-                        held::isVouchedBy),
-                settings.lease().dividedBy(10));
+        Map<Witness, Boolean> responses = ask(held, span);
         Set<Witness> vouching = Network.agreeing(responses);
         if (!held.isVouchedBy(vouching)) {
             throw new IOException(held.members().stream().filter(witness -> !vouching.contains(witness))
@@ -166,11 +200,26 @@ public final class Holder {
                             + (responses.containsKey(witness) ? " refuses" : " does not respond"))
                     .collect(Collectors.joining(", and ")));
         }
-        Duration span = Collections.min(List.of(left, settings.lease()));
-        claim = held.claim;
-        epoch = held.epoch;
-        validUntil = askedAt + usable(span).toNanos();
         return new Extension(epoch, span);
+    }
+
+    private Duration toleranceLeft(State held) {
+        return usable(settings.tolerance()).minus(time.since(held.renewedAt));
+    }
+
+    /** If enough vouch, the lease lasts for that span. */
+    private Map<Witness, Boolean> ask(State held, Duration span) throws IOException {
+        long askedAt = time.nanos();
+        Map<Witness, Boolean> responses = network.ask(Witness.union(held.members(), listeners),
+                new Network.Question(Request.Kind.VOUCH, settings.qualifiedName(), held.key, held.version, askedAt,
+                        held::isVouchedBy),
+                settings.lease().dividedBy(10));
+        if (held.isVouchedBy(Network.agreeing(responses))) {
+            claim = held.claim;
+            epoch = held.epoch;
+            validUntil = askedAt + usable(span).toNanos();
+        }
+        return responses;
     }
 
     /** From now on no witness is asked, by this agent or the next, until the lease is written again. */
@@ -182,7 +231,21 @@ public final class Holder {
     /** The same for a lease that is given up, so that another holder may start at once. */
     void release() throws IOException {
         claim = "";
+        released = state.or(() -> released);
         stop();
+    }
+
+    /** Reveals the proof of a release. The caller never grants that claim again. */
+    void announceRelease(String gate, Outcome outcome) throws IOException {
+        Optional<String> proof = secret.filter(own -> own.claim().equals(gate)).flatMap(own -> own.proof(outcome));
+        Optional<State> last = released.filter(held -> held.claim.equals(gate));
+        if (proof.isPresent() && last.isPresent()) {
+            // It is repeated with each attempt to write the release, so the responses decide nothing.
+            Map<Witness, Boolean> _ = network.ask(listeners,
+                    new Network.Question(Request.Kind.RELEASE, settings.qualifiedName(), last.get().key,
+                            last.get().version, time.nanos(), agreeing -> !agreeing.isEmpty(), proof),
+                    settings.lease().dividedBy(10));
+        }
     }
 
     /** Whether a record that has just been read has lost track of this gate, while no other holder can be running. */

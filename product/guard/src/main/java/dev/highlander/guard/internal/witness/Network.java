@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -28,9 +29,16 @@ public interface Network {
      * The part of a {@link Request} that is the same for all witnesses.
      *
      * @param enough whether it suffices that these have agreed
+     * @param proof of a release
      */
     record Question(Request.Kind kind, String lease, String key, long version, long sentAt,
-            Predicate<Set<Witness>> enough) {
+            Predicate<Set<Witness>> enough, Optional<String> proof) {
+        /** One that is no release. */
+        public Question(Request.Kind kind, String lease, String key, long version, long sentAt,
+                Predicate<Set<Witness>> enough) {
+            this(kind, lease, key, version, sentAt, enough, Optional.empty());
+        }
+
         /** One for which every response counts. */
         public Question(Request.Kind kind, String lease, String key, long version, long sentAt) {
             this(kind, lease, key, version, sentAt, _ -> false);
@@ -38,7 +46,7 @@ public interface Network {
 
         /** The request to one of them. */
         public Request to(Witness witness) {
-            return new Request(kind, lease, key, witness.place(), witness.id(), version, sentAt);
+            return new Request(kind, lease, key, witness.place(), proof.orElse(witness.id()), version, sentAt);
         }
 
         @Override

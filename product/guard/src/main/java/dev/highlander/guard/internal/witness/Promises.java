@@ -4,6 +4,7 @@ import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.guard.lease.LeaseRecord.Field;
 import dev.highlander.ownership.time.TimeSource;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -17,6 +18,7 @@ import java.util.OptionalLong;
  * <li>Rule 6: it never vouches under the id of an earlier start, and clears for that id once it has run for one lease.
  * <li>It refuses a holder whose Lease it has seen deleted, restored, taken or asked to hand over, and one with a lower epoch than it has seen.
  * <li>It vetoes a takeover of an earlier version or epoch than it knows, until the later one's holder has been silent for one lease.
+ * <li>It tells its own process when it has last heard a holder, and whether that holder has announced its release.
  * </ul>
  */
 public final class Promises {
@@ -45,6 +47,8 @@ public final class Promises {
         /** The version for which the last promise was made, and when it was asked for by the holder's clock. */
         long promisedVersion;
         long askedAt;
+        String releaseHashes = "";
+        Optional<String> releaseProof = Optional.empty();
 
         Claim(Terms terms, String uid) {
             this.terms = terms;
@@ -100,6 +104,7 @@ public final class Promises {
             }
             known.epoch = Math.max(known.epoch, record.get().epoch());
             known.version = seen.version();
+            known.releaseHashes = record.get().get(Field.RELEASE_HASHES);
         }
         known.deposed = !current || seen.isForced() || record.get().get(Field.HOLDER).isEmpty()
                 || !record.get().get(Field.SWITCHOVER).isEmpty();
@@ -129,6 +134,7 @@ public final class Promises {
             case CLEAR -> (ownId || time.since(startedAt).compareTo(claim.terms.lease()) >= 0)
                     && clear(claim, request.version());
             case CHECK -> check(claim, request.version(), request.sentAt());
+            case RELEASE -> release(claim, request.id());
         });
     }
 
@@ -138,8 +144,32 @@ public final class Promises {
         return claim != null && isBound(claim) && claim.version <= claim.promisedVersion;
     }
 
+    /** The time since this witness has last vouched for the holder that a record names; empty if it never has, or that holder has released it. */
+    public synchronized Optional<Duration> silence(String lease, LeaseRecord record) {
+        return claimOf(lease, record).filter(claim -> claim.promisedAt.isPresent() && claim.releaseProof.isEmpty())
+                .map(claim -> time.since(claim.promisedAt.getAsLong()));
+    }
+
+    /** The record that frees a Lease, if its holder has announced its release to this witness. */
+    public synchronized Optional<LeaseRecord> released(String lease, LeaseRecord record, Instant now) {
+        return claimOf(lease, record).filter(_ -> !record.isRestored()).flatMap(claim -> claim.releaseProof)
+                .flatMap(proof -> ReleaseSecret.release(new WitnessedLease(record).shortened(), proof, now));
+    }
+
+    private Optional<Claim> claimOf(String lease, LeaseRecord record) {
+        return Optional.ofNullable(claims.get(lease)).filter(claim -> Terms.of(record).equals(Optional.of(claim.terms)));
+    }
+
+    private static boolean release(Claim claim, String proof) {
+        boolean proven = ReleaseSecret.isProof(proof, claim.releaseHashes);
+        if (proven) {
+            claim.releaseProof = Optional.of(proof);
+        }
+        return proven;
+    }
+
     private boolean vouch(Claim claim, Request request) {
-        if (claim.deposed || request.version() <= claim.cleared) {
+        if (claim.deposed || claim.releaseProof.isPresent() || request.version() <= claim.cleared) {
             return false;
         }
         if (claim.promisedAt.isPresent() && request.sentAt() - claim.askedAt <= 0) {

@@ -5,6 +5,7 @@ package dev.highlander.guard.internal.witness;
  *
  * @param lease the Lease's namespace and name
  * @param place with {@code id}, the witness as the Lease lists it
+ * @param id in a {@code RELEASE}, the holder's proof
  * @param version of the Lease
  * @param sentAt by the sender's monotonic clock, so that a repeated request makes no new promise; in a {@code CHECK}, the Lease's epoch
  */
@@ -18,11 +19,13 @@ public record Request(Kind kind, String lease, String key, String place, String 
         /** For a taker: never to vouch for this version or an earlier one. */
         CLEAR,
         /** For a taker whose Lease may come from a snapshot: whether no holder of a later version or epoch is heard of. Its key is the Lease's uid. */
-        CHECK
+        CHECK,
+        /** From a holder that cannot write its release: to write it instead. */
+        RELEASE
     }
 
     @Override
     public String toString() {
-        return kind + " " + lease + " version=" + version + " witness=" + id;
+        return kind + " " + lease + " version=" + version + " witness=" + place;
     }
 }

@@ -93,7 +93,7 @@ final class Selection {
             return chosen;
         }
         List<Witness> located = spread(usable.stream().filter(witness -> !witness.zone().isEmpty()).toList());
-        if (offers.stream().allMatch(Witness::knowsMajorities)) {
+        if (offers.stream().allMatch(Witness::knowsHeartbeats)) {
             if (zones(located) == Quorum.MAJORITY_OF) {
                 return located;
             }

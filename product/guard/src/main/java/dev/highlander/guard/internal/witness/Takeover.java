@@ -10,18 +10,20 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * A taker's side of the protocol: what it must wait for after a Lease has been unchanged for one lease. Only {@link #obstacle} and
- * {@link #holderGone} are thread-safe.
+ * A taker's side of the protocol: what it must wait for after a Lease has been unchanged for one lease. Only {@link #obstacle},
+ * {@link #isOverdue} and {@link #holderGone} are thread-safe.
  *
  * <ul>
  * <li>Rule 4: it needs the clearance of one witness that the Lease lists, or of two if three decide by majority. Without that, it waits for the outage tolerance.
  * <li>Rule 5: a clearance counts only for that version.
+ * <li>A forced failover takes effect one lease after it was seen, as the holder's last heartbeat may be much later than its last write.
  * <li>A deleted or restored Lease has lost its list. The wait is the outage tolerance, unless the holder has said that it asks no witness any more.
  * <li>{@link Evidence} that the holder is gone ends the wait, unless a witness responds and gives no clearance.
  * <li>A snapshot of etcd looks like the present Lease. A taker that has not followed the Lease since a renewal asks every witness that it names, also if it
@@ -39,7 +41,7 @@ public final class Takeover {
     private long highestVersion;
     /** For how long the last holder that was seen may rely on its lease. */
     private Duration longest = Duration.ZERO;
-    private Optional<Wait> wait = Optional.empty();
+    private volatile Optional<Wait> wait = Optional.empty();
     private long observedAt;
     /** The longest time between two observations since the Lease was known to be no snapshot; empty if it may be one. */
     private Optional<Duration> longestGap = Optional.empty();
@@ -77,15 +79,18 @@ public final class Takeover {
     /** For one version. */
     private final class Wait {
         final List<String> version;
+        final Duration writeInterval;
         final long since = time.nanos();
         long askAt = since;
         /** A witness never vouches for a version that it has cleared, so clearances of several rounds add up. */
         final Set<String> clearedBy = new HashSet<>();
         boolean cleared;
         Optional<Duration> marked = Optional.empty();
+        OptionalLong forcedAt = OptionalLong.empty();
 
-        Wait(List<String> version) {
+        Wait(List<String> version, Duration writeInterval) {
             this.version = version;
+            this.writeInterval = writeInterval;
         }
     }
 
@@ -102,9 +107,13 @@ public final class Takeover {
         List<String> version = version(record);
         boolean first = wait.isEmpty();
         if (wait.filter(known -> known.version.equals(version)).isEmpty()) {
-            wait = Optional.of(new Wait(version));
+            wait = Optional.of(new Wait(version, record.writeInterval()));
             obstacle = Obstacle.NONE;
         }
+        Wait current = wait.orElseThrow();
+        current.forcedAt = seen.isForced()
+                ? OptionalLong.of(current.forcedAt.orElseGet(time::nanos))
+                : OptionalLong.empty();
         boolean newer = record.epoch() > highestEpoch
                 || (record.epoch() == highestEpoch && seen.version() > highestVersion);
         if (newer) {
@@ -151,7 +160,9 @@ public final class Takeover {
     public Duration remaining(LeaseRecord record, Marker marker, Duration usual) throws IOException {
         WitnessedLease seen = new WitnessedLease(record);
         Wait current = wait.orElseThrow();
-        if (isOver(seen) || seen.isForced() || current.cleared) {
+        boolean forced = current.forcedAt.isPresent()
+                && time.since(current.forcedAt.getAsLong()).compareTo(seen.shortened().duration()) >= 0;
+        if (isOver(seen) || forced || current.cleared) {
             return awaitVeto(record, usual);
         }
         boolean listKnown = isCurrent(record);
@@ -187,8 +198,19 @@ public final class Takeover {
         return obstacle;
     }
 
+    /** For how long the record last observed has been seen unchanged. */
+    public Duration unchangedFor() {
+        return wait.map(current -> time.since(current.since)).orElse(Duration.ZERO);
+    }
+
+    /** Whether the holder's next write of the Lease is later than this. Until then, a Lease that is unchanged and vouched for is normal. */
+    boolean isOverdue(Duration delay) {
+        return wait.filter(current -> time.since(current.since).compareTo(current.writeInterval.plus(delay)) >= 0)
+                .isPresent();
+    }
+
     /** Whether a record has a claim, is no restored copy, and no later record has been observed. */
-    boolean isCurrent(LeaseRecord record) {
+    public boolean isCurrent(LeaseRecord record) {
         return !record.get(Field.CLAIM).isEmpty() && !record.isRestored() && record.epoch() == highestEpoch
                 && new WitnessedLease(record).version() == highestVersion;
     }

@@ -20,7 +20,7 @@ public record Witness(String name, String place, String id, String host, int por
     private static final int PARTS = 7;
     private static final String AGENT = "agent-";
     /** In the id, because earlier versions drop further parts of an offer when they add their own. */
-    private static final String KNOWS_MAJORITIES = "-m";
+    private static final String KNOWS_HEARTBEATS = "-m";
     private static final Pattern SEPARATOR = Pattern.compile("[\\s,]");
     private static final Pattern PORT = Pattern.compile("[0-9]{1,5}");
 
@@ -37,12 +37,12 @@ public record Witness(String name, String place, String id, String host, int por
 
     /** The id for a controller. */
     public static String controllerId(String random) {
-        return random + KNOWS_MAJORITIES;
+        return random + KNOWS_HEARTBEATS;
     }
 
-    /** Whether its process, as a taker, can read a list of three. */
-    boolean knowsMajorities() {
-        return id.endsWith(KNOWS_MAJORITIES);
+    /** Whether its process is newer than version 0.3.0: it can read a list of three, and takes a Lease that is rarely written for normal. */
+    boolean knowsHeartbeats() {
+        return id.endsWith(KNOWS_HEARTBEATS);
     }
 
     /** Whether it is known to be a pod in the Lease's namespace. */

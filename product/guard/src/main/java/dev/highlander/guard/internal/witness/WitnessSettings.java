@@ -7,8 +7,15 @@ import java.time.Duration;
  *
  * @param podUid of the agent's pod
  * @param tolerance zero for an agent that lists no witnesses, and only respects those of others
+ * @param work what a completion records; empty for a program that always runs
  */
-public record WitnessSettings(String namespace, String name, String podUid, Duration lease, Duration tolerance) {
+public record WitnessSettings(String namespace, String name, String podUid, Duration lease, Duration tolerance,
+        String work) {
+    /** For a program that always runs. */
+    public WitnessSettings(String namespace, String name, String podUid, Duration lease, Duration tolerance) {
+        this(namespace, name, podUid, lease, tolerance, "");
+    }
+
     /** The name by which witnesses know the Lease. */
     public String qualifiedName() {
         return namespace + "/" + name;

@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Set;
@@ -36,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 @SuppressWarnings("NullAway.Init")
 class InClusterApiTest {
     private static final Duration LONG = Duration.ofMinutes(1);
+    private static final String CHUNKS = "größer\n".repeat(5000);
     private static KeyStore keys;
     private static Certificate otherAuthority;
 
@@ -46,6 +48,7 @@ class InClusterApiTest {
     private final Set<Long> sessions = ConcurrentHashMap.newKeySet();
     private final Set<InetSocketAddress> connections = ConcurrentHashMap.newKeySet();
     private final AtomicInteger hangs = new AtomicInteger();
+    private final AtomicInteger drops = new AtomicInteger();
     private final List<String> tokensSeen = new CopyOnWriteArrayList<>();
     private volatile Set<String> acceptedKeys = Set.of("old");
     private volatile String signingKey = "old";
@@ -106,6 +109,41 @@ class InClusterApiTest {
         assertThat(api.within(() -> LONG).send("GET", "/", "").status()).isEqualTo(200);
         hangs.set(2);
         assertThatThrownBy(() -> api.send("GET", "/", "")).hasMessageContaining("no response");
+    }
+
+    @Test
+    void aConnectionServesRequestsAndWatchesInTurnAndChunksAreJoined() throws IOException {
+        List<String> lines = new ArrayList<>();
+        assertThat(api.send("PATCH", "/chunks", "{\"é\":1}").body()).isEqualTo(CHUNKS + "{\"é\":1}");
+        api.watch("/chunks?watch=true", lines::add);
+        assertThat(api.send("GET", "/", "").status()).isEqualTo(200);
+        assertThat(lines).isEqualTo(CHUNKS.lines().toList());
+        assertThat(connections).hasSize(1);
+    }
+
+    @Test
+    void aRequestOnAConnectionThatTheServerHasClosedIsSentAgain() throws IOException {
+        assertThat(api.send("GET", "/", "").status()).isEqualTo(200);
+        drops.set(1);
+        assertThat(api.send("GET", "/", "").status()).isEqualTo(200);
+        drops.set(2);
+        assertThatThrownBy(() -> api.send("GET", "/", "")).hasMessageContaining("cannot reach");
+    }
+
+    @Test
+    void aServerWhoseCertificateIsForAnotherNameIsRejected() throws IOException {
+        api.close();
+        api = new InClusterApi("localhost", Integer.toString(server.getAddress().getPort()), folder.resolve("ca.crt"),
+                new AgentTokens(folder.resolve("secret"), folder.resolve("pod"), "default", "guard.process.p", time),
+                LONG, time);
+        assertThatThrownBy(() -> api.send("GET", "/", "")).hasMessageContaining("SSLHandshakeException");
+        assertThat(tokensSeen).isEmpty();
+    }
+
+    @Test
+    void aPathCannotAddAHeader() {
+        assertThatThrownBy(() -> api.send("GET", "/ HTTP/1.1\r\nImpersonate-User: x", ""))
+                .hasMessageContaining("a character that a URL cannot have");
     }
 
     @Test
@@ -177,6 +215,9 @@ class InClusterApiTest {
         if (hangs.getAndDecrement() > 0) {
             return;
         }
+        if (drops.getAndDecrement() > 0) {
+            throw new IOException("the server closes the connection");
+        }
         try (exchange) {
             String token = String.valueOf(exchange.getRequestHeaders().getFirst("Authorization")).replace("Bearer ",
                     "");
@@ -184,6 +225,13 @@ class InClusterApiTest {
             connections.add(exchange.getRemoteAddress());
             sessions.add(((HttpsExchange) exchange).getSSLSession().getCreationTime());
             String path = exchange.getRequestURI().getPath();
+            if (path.equals("/chunks")) {
+                byte[] request = exchange.getRequestBody().readAllBytes();
+                exchange.sendResponseHeaders(200, 0);
+                exchange.getResponseBody().write(CHUNKS.getBytes(UTF_8));
+                exchange.getResponseBody().write(request);
+                return;
+            }
             int status = path.equals("/busy") ? 429 : path.endsWith("/token") && !mayRequestTokens ? 403 : 200;
             byte[] body = ("{\"status\": {\"token\": \"" + signingKey + "/requested\"}}").getBytes(UTF_8);
             exchange.getResponseHeaders().set("Retry-After", "3");

@@ -53,8 +53,18 @@ class EvidenceTest {
     void aNeighborThatIsOlderThanTheHoldersSilenceKnowsNothingOfItsKubelet() {
         SimulatedPod neighbor = world.podBeside(holder, CURRENT);
         world.pass(LEASE);
+        world.passUntilWritten();
         deleteBoth();
         assertThat(waitOf(neighbor)).isGreaterThan(TOLERANCE.minus(SLACK));
+    }
+
+    @Test
+    void norDoesOneThatHasStartedBetweenTwoWritesOfAHolderThatWasDeletedLater() {
+        world.passUntilWritten();
+        SimulatedPod neighbor = world.podBeside(holder, SimulatedPod.Kind.NO_WITNESSES);
+        world.pass(SLACK);
+        deleteBoth();
+        assertThat(waitOf(neighbor)).isGreaterThan(TOLERANCE.minus(SLACK.multipliedBy(2)));
     }
 
     @Test

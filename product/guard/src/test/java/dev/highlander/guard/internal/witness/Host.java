@@ -38,6 +38,9 @@ abstract class Host implements Network {
     /** The list in the last write that it has sent. */
     List<Witness> proposed = List.of();
     final Set<Request.Kind> asked = EnumSet.noneOf(Request.Kind.class);
+    /** The proof in the last release that it has announced. */
+    Optional<String> revealed = Optional.empty();
+    int requests;
     private boolean busy;
     private boolean wasCleared;
     private final Set<Witness> everCleared = new HashSet<>();
@@ -127,6 +130,7 @@ abstract class Host implements Network {
     @Override
     public final Map<Witness, Boolean> ask(List<Witness> witnesses, Question question, Duration timeout) {
         asked.add(question.kind());
+        revealed = question.proof().or(() -> revealed);
         Map<Witness, Boolean> responses = new HashMap<>();
         for (Witness witness : witnesses) {
             delay();
@@ -173,6 +177,7 @@ abstract class Host implements Network {
     }
 
     final <T> T request(Supplier<T> effect) throws IOException {
+        requests++;
         travel();
         T result = effect.get();
         travel();
@@ -204,13 +209,13 @@ abstract class Host implements Network {
         boolean vouch = request.kind() == Request.Kind.VOUCH;
         return new Request(request.kind(), request.lease(), request.key(), request.place(),
                 vouch && world.mistake == Mistake.RESTARTED_WITNESS_VOUCHES ? witness.self().id() : request.id(),
-                vouch && world.mistake == Mistake.WITNESS_FORGETS_A_CLEARANCE ? Long.MAX_VALUE : request.version(),
+                vouch && noApi && world.mistake == Mistake.WITNESS_FORGETS_A_CLEARANCE ? Long.MAX_VALUE : request.version(),
                 request.sentAt());
     }
 
     private boolean isTakenForGranted(Witness witness, Request.Kind kind, Map<Witness, Boolean> responses) {
         return switch (kind) {
-            case PING -> false;
+            case PING, RELEASE -> false;
             case CHECK -> world.mistake == Mistake.NO_VETO_FOR_THE_OWN_LEASE
                     || world.mistake == Mistake.NO_VETO_FOR_A_FREE_LEASE;
             case CLEAR -> (world.mistake == Mistake.CLEARANCE_OUTLIVES_A_RENEWAL && wasCleared)

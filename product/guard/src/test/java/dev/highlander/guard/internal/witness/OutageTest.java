@@ -40,6 +40,7 @@ class OutageTest {
         Host witness = standby ? world.pod(CURRENT) : world.controller(true);
         assertThat(world.witnesses()).containsExactly(witness.name);
         holder.hangs = requestsHang;
+        world.passUntilWritten();
         outage(TOLERANCE.multipliedBy(8).dividedBy(10));
         assertThat(world.stops).isEmpty();
     }
@@ -88,6 +89,7 @@ class OutageTest {
     @Test
     void theProgramStopsBeforeTheToleranceEnds() {
         world.controller(true);
+        world.passUntilWritten();
         long began = world.millis();
         outage(TOLERANCE.plus(LEASE));
         assertThat(world.stops.getFirst() - began).isBetween(TOLERANCE.toMillis() * 9 / 10, TOLERANCE.toMillis());
@@ -171,6 +173,7 @@ class OutageTest {
     void aDamagedListOfThreeIsWaitedOut() {
         threeControllers();
         world.pod(NO_WITNESSES);
+        world.passUntilWritten();
         assertThat(failoverAfter(() -> {
             world.isolate(holder);
             world.lease.edit(Field.WITNESS_QUORUM,
@@ -205,6 +208,7 @@ class OutageTest {
     void aWitnessClearsNoEarlierVersionThanItHasSeen() {
         world.controller(false);
         LeaseRecord snapshot = world.record();
+        world.passUntilWritten();
         world.pass(LEASE);
         holder.frozen = true;
         world.lease.restore(snapshot, snapshot.uid());
@@ -227,6 +231,7 @@ class OutageTest {
     void aHolderThatIsLostWithItsWitnessesFailsOverAfterTheTolerance() {
         Host witness = world.controller(false);
         world.pod(NO_WITNESSES);
+        world.passUntilWritten();
         assertThat(failoverAfter(() -> world.isolate(holder, witness))).isBetween(TOLERANCE.minus(LEASE),
                 TOLERANCE.plusSeconds(2));
     }
@@ -242,7 +247,7 @@ class OutageTest {
                 "kubectl -n default annotate --overwrite lease lease guard.highlander.plexobject.io/force-failover="
                         + world.record().epoch());
         assertThat(failoverAfter(() -> world.lease.edit(Field.FORCE_FAILOVER, world.record().get(Field.EPOCH))))
-                .isLessThan(Duration.ofSeconds(2));
+                .as("one lease, as the holder's last heartbeat may be of just now").isBetween(LEASE, LEASE.plusSeconds(4));
         assertThat(world.record().get(Field.FORCE_FAILOVER)).isEmpty();
     }
 
@@ -272,6 +277,7 @@ class OutageTest {
     void aWitnessThatCanReadTheLeaseRefusesADeposedHolder(String change) {
         world.controller(false);
         LeaseRecord backup = world.record();
+        world.passUntilWritten();
         world.pass(LEASE);
         holder.noApi = true;
         world.pass(A_WHILE);

@@ -55,6 +55,10 @@ final class SimulatedController extends Host {
             observer.restart();
         }
         LeaseRecord shortened = takeover.observe(found.get());
+        Optional<LeaseRecord> released = promises.orElseThrow().released(World.NAME, shortened, world.clock.instant());
+        if (released.isPresent() && takeover.isCurrent(shortened)) {
+            return released;
+        }
         return observer.observe(shortened, LEASE).isZero() && !shortened.isFree()
                 && takeover.remaining(found.get(), marker(), LEASE).isZero()
                         ? Optional.of(shortened.expired(world.clock.instant()))

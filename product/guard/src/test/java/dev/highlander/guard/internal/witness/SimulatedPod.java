@@ -29,7 +29,8 @@ import java.util.function.Consumer;
 final class SimulatedPod extends Host implements Gate, LeaseObject, Holder.Memory, AgentWitnessing.Pods {
     private static final long WARNING = LEASE.toMillis() / 100;
     private static final Set<Field> NEW_FIELDS = Set.of(Field.WITNESS_TERMS, Field.WITNESSES, Field.WITNESS_OFFERS,
-            Field.SETTLED, Field.FORCE_FAILOVER, Field.RECORDED_UID, Field.WITNESS_QUORUM);
+            Field.SETTLED, Field.FORCE_FAILOVER, Field.RECORDED_UID, Field.WITNESS_QUORUM, Field.WRITE_INTERVAL,
+            Field.RELEASE_HASHES);
 
     final List<String> log = new ArrayList<>();
     /** The gate does not run, so it misses its deadline and may later take a grant that revives the program. */
@@ -42,7 +43,7 @@ final class SimulatedPod extends Host implements Gate, LeaseObject, Holder.Memor
     /** What the API server shows, whether or not a kubelet has reported it. */
     boolean failedPhase;
     /** Its watch of the Lease works, so it does not have to wait for its next request to see a change. */
-    boolean watches;
+    boolean watches = true;
     /** Runs before a write is sent. */
     Consumer<LeaseRecord> beforeWrite = _ -> {};
     /** Runs between a write and its response. */
@@ -60,6 +61,8 @@ final class SimulatedPod extends Host implements Gate, LeaseObject, Holder.Memor
     private long epoch;
     private long deadline;
     private long restartAt;
+    private long exitAt = Long.MAX_VALUE;
+    private State afterExit = State.DONE;
     private Optional<Grant> grant = Optional.empty();
 
     enum Kind {
@@ -86,6 +89,23 @@ final class SimulatedPod extends Host implements Gate, LeaseObject, Holder.Memor
         saved = "";
         bootId = world.unique();
         restartGate();
+        restart();
+    }
+
+    /** The program ends after so long, and its gate reports that state. Until then it is stopping. */
+    void exit(Duration after, State reported) {
+        exitAt = state == State.RUNNING ? world.millis() + after.toMillis() : Long.MAX_VALUE;
+        afterExit = reported;
+    }
+
+    /** The agent restarts beside a gate that has the claim of an ended one, and runs the program if it is granted. */
+    void reviveClaim(String claim, long claimedEpoch) {
+        id = claim;
+        epoch = claimedEpoch;
+        state = State.RUNNING;
+        gatePaused = true;
+        grant = Optional.empty();
+        deadline = 0;
         restart();
     }
 
@@ -152,13 +172,15 @@ final class SimulatedPod extends Host implements Gate, LeaseObject, Holder.Memor
         Duration tolerance = isWitness()
                 ? TOLERANCE.multipliedBy(world.mistake == Mistake.NO_LIMIT ? 10 : 1)
                 : Duration.ZERO;
-        AgentWitnessing current = new AgentWitnessing(new WitnessSettings("default", "lease", name, LEASE, tolerance),
-                new AgentWitnessing.Ports(remote(world.lease), marker(), this, this, world::unique,
+        AgentWitnessing current = new AgentWitnessing(new WitnessSettings("default", "lease", name, LEASE, tolerance, world.work),
+                new AgentWitnessing.Ports(remote(world.lease), marker(), this, this,
+                        () -> world.mistake == Mistake.RELEASE_OUTLIVES_ITS_CLAIM ? "constant" : world.unique(),
                         this, log::add),
                 time);
+        promises.filter(_ -> kind == Kind.CURRENT).ifPresent(current::listenTo);
         witnessing = Optional.of(current).filter(_ -> kind != Kind.RELEASED);
         agent = Optional.of(new Agent(this,
-                new KubernetesGuardLease(this, new LeaseRecord.Candidate(name, name, node, LEASE), "", () -> true,
+                new KubernetesGuardLease(this, new LeaseRecord.Candidate(name, name, node, LEASE), world.work, () -> true,
                         kind == Kind.RELEASED ? new Witnessing() {} : current, time, world.clock),
                 LEASE, Duration.ZERO, time, new Agent.Listener() {}));
     }
@@ -220,12 +242,13 @@ final class SimulatedPod extends Host implements Gate, LeaseObject, Holder.Memor
 
     @Override
     public void save(String text) {
-        saved = text;
+        saved = text.isEmpty() && world.mistake == Mistake.GRANT_FOLLOWS_THE_RELEASE ? saved : text;
     }
 
     @Override
     public Optional<GateStatus> status() {
-        return Optional.of(new GateStatus(id, state, epoch, clock, signalled ? Set.of(Flag.NOT_RENEWED) : Set.of(),
+        boolean early = exitAt != Long.MAX_VALUE && world.mistake == Mistake.RELEASE_AT_THE_STOP_SIGNAL;
+        return Optional.of(new GateStatus(id, early ? afterExit : state, epoch, clock, signalled ? Set.of(Flag.NOT_RENEWED) : Set.of(),
                 Liveness.ALIVE)).filter(_ -> !id.isEmpty());
     }
 
@@ -250,8 +273,8 @@ final class SimulatedPod extends Host implements Gate, LeaseObject, Holder.Memor
                 signalled = true;
                 world.stops.add(world.millis());
             }
-            if (now() >= deadline || handOver) {
-                state = State.DONE;
+            if (now() >= deadline || handOver || world.millis() >= exitAt) {
+                state = world.millis() >= exitAt ? afterExit : State.DONE;
                 restartAt = world.millis() + 1000;
             }
         } else if (state == State.WAITING) {
@@ -270,6 +293,7 @@ final class SimulatedPod extends Host implements Gate, LeaseObject, Holder.Memor
         id = "gate-" + world.unique();
         state = State.WAITING;
         signalled = false;
+        exitAt = Long.MAX_VALUE;
         epoch = 0;
         clock = now();
     }
@@ -278,7 +302,11 @@ final class SimulatedPod extends Host implements Gate, LeaseObject, Holder.Memor
         if (kind == Kind.WITHOUT_MAJORITIES) {
             return (world.mistake == Mistake.EARLIER_TAKER_READS_THE_LIST_OF_THREE
                     ? stored.with(Field.WITNESSES, Witness.format(new WitnessedLease(stored).witnesses()))
-                    : stored).with(Field.WITNESS_QUORUM, "");
+                    : stored).with(Field.WITNESS_QUORUM, "").with(Field.WRITE_INTERVAL, "").with(Field.RELEASE_HASHES, "");
+        }
+        if (kind == Kind.NO_WITNESSES && world.mistake == Mistake.NO_WAIT_AFTER_A_WRITE) {
+            return stored.with(Field.WITNESS_TERMS,
+                    stored.get(Field.WITNESS_TERMS).replace("," + LEASE.toMillis() + ",", ",1,"));
         }
         if (kind != Kind.RELEASED) {
             return stored;
@@ -299,7 +327,7 @@ final class SimulatedPod extends Host implements Gate, LeaseObject, Holder.Memor
         }
         Set<Field> unknown = switch (kind) {
             case RELEASED -> NEW_FIELDS;
-            case WITHOUT_MAJORITIES -> Set.of(Field.WITNESS_QUORUM);
+            case WITHOUT_MAJORITIES -> Set.of(Field.WITNESS_QUORUM, Field.WRITE_INTERVAL, Field.RELEASE_HASHES);
             case CURRENT, NO_WITNESSES -> Set.of();
         };
         for (Field field : unknown) {

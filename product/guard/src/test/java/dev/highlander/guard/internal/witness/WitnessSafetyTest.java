@@ -8,11 +8,13 @@ import static dev.highlander.guard.internal.witness.World.LEASE;
 import static dev.highlander.guard.internal.witness.World.TOLERANCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.guard.gate.GateStatus.State;
 import dev.highlander.guard.internal.witness.World.Mistake;
 import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.guard.lease.LeaseRecord.Field;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -40,11 +42,11 @@ class WitnessSafetyTest {
     void theScheduleThatAMistakeFailsIsSafeWithoutIt(Mistake mistake) {
         World right = new World(Mistake.NONE, 1);
         provoke(mistake, right);
-        assertThat(right.violations).isEmpty();
+        assertThat(right.violations).as("%s", mistake).isEmpty();
 
         World wrong = new World(mistake, 1);
         provoke(mistake, wrong);
-        assertThat(wrong.violations).anyMatch(violation -> violation.endsWith("run at once"));
+        assertThat(wrong.violations).as("%s", mistake).anyMatch(violation -> violation.endsWith("run at once"));
     }
 
     private static void provoke(Mistake mistake, World world) {
@@ -52,7 +54,7 @@ class WitnessSafetyTest {
         LeaseRecord backup = world.record();
         Host witness = world.controller(false);
         SimulatedPod taker = world.pod(switch (mistake) {
-            case ONE_WITNESS_IS_ENOUGH -> CURRENT;
+            case ONE_WITNESS_IS_ENOUGH, RELEASE_AT_THE_STOP_SIGNAL, RELEASE_OUTLIVES_ITS_CLAIM -> CURRENT;
             case OLD_AGENTS_SEE_ONE_LEASE -> RELEASED;
             default -> NO_WITNESSES;
         });
@@ -63,6 +65,42 @@ class WitnessSafetyTest {
                     EARLIER_TAKER_READS_THE_LIST_OF_THREE, LIST_OF_THREE_LASTS_ONE_LEASE ->
                 provokeMajority(mistake, world, holder, taker,
                         List.of(witness, world.controller(false), world.controller(false)));
+            case NO_WAIT_AFTER_A_WRITE -> {
+                // With a witness of version 0.3.0, every renewal is a write.
+                world.pod(WITHOUT_MAJORITIES);
+                world.passUntilWritten();
+                world.isolate(holder);
+            }
+            case RELEASE_AT_THE_STOP_SIGNAL -> {
+                holder.noApi = true;
+                holder.exit(Duration.ofSeconds(10), State.DONE);
+            }
+            case GRANT_FOLLOWS_THE_RELEASE -> {
+                SimulatedPod unlisted = world.podBeside(holder, CURRENT);
+                world.pass(LEASE);
+                LeaseRecord held = world.record();
+                taker.frozen = true;
+                holder.noApi = true;
+                witness.noApi = true;
+                holder.unreachable.add(witness);
+                holder.exit(Duration.ZERO, State.DONE);
+                world.pass(LEASE.dividedBy(3));
+                assertThat(unlisted.runs()).isTrue();
+                holder.unreachable.clear();
+                holder.reviveClaim(held.get(Field.CLAIM), held.epoch());
+            }
+            case RELEASE_OUTLIVES_ITS_CLAIM -> {
+                holder.noApi = true;
+                holder.exit(Duration.ZERO, State.DONE);
+                world.pass(LEASE);
+                holder.heal();
+                world.pass(LEASE);
+                assertThat(taker.runs()).isTrue();
+                taker.noApi = true;
+                WitnessedLease lease = new WitnessedLease(world.record());
+                Map<Witness, Boolean> _ = witness.ask(lease.offers(), new Network.Question(Request.Kind.RELEASE,
+                        World.NAME, lease.terms().orElseThrow().key(), 0, 0, _ -> false, holder.revealed), LEASE);
+            }
             case FORGED_RESPONSE_COUNTS -> world.isolate(holder);
             case DEADLINE_FROM_THE_RESPONSE -> {
                 holder.noApi = true;
@@ -210,7 +248,7 @@ class WitnessSafetyTest {
             Host host = world.random.nextInt(3) == 0
                     ? holder
                     : world.hosts.get(world.random.nextInt(world.hosts.size()));
-            switch (world.random.nextInt(third == RELEASED ? 15 : 18)) {
+            switch (world.random.nextInt(third == RELEASED ? 17 : 20)) {
                 case 0 -> world.apiDown = !world.apiDown;
                 case 1 -> host.noApi = !host.noApi;
                 case 2 -> world.isolate(host);
@@ -225,15 +263,19 @@ class WitnessSafetyTest {
                 case 8 -> holder.gatePaused = !holder.gatePaused;
                 case 9 -> world.pods.get(world.random.nextInt(world.pods.size())).reboot();
                 case 10 -> world.lease.edit(
-                        List.of(Field.HOLDER, Field.WITNESSES, Field.WITNESS_QUORUM).get(world.random.nextInt(3)), "");
+                        List.of(Field.HOLDER, Field.WITNESSES, Field.WITNESS_QUORUM, Field.WRITE_INTERVAL)
+                                .get(world.random.nextInt(4)),
+                        "");
                 case 11 -> host.heal();
                 case 12, 13 -> world.heal();
                 case 14 -> {
                     holder.noApi = true;
                     holder.unreachable.add(host);
                 }
-                case 15 -> world.lease.record = Optional.empty();
-                case 16 -> backup = world.lease.record.filter(record -> !record.get(Field.RECORDED_UID).isEmpty())
+                case 15 -> holder.exit(Duration.ofMillis(world.random.nextInt(5000)), State.DONE);
+                case 16 -> holder.watches = !holder.watches;
+                case 17 -> world.lease.record = Optional.empty();
+                case 18 -> backup = world.lease.record.filter(record -> !record.get(Field.RECORDED_UID).isEmpty())
                         .orElse(backup);
                 default -> world.lease.restore(backup);
             }

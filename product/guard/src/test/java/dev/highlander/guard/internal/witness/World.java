@@ -35,6 +35,8 @@ final class World {
     final List<Long> starts = new ArrayList<>();
     final List<Long> stops = new ArrayList<>();
     boolean apiDown;
+    /** What the pods are to do once; empty for a program that always runs. */
+    String work = "";
     private long millis;
     private long highestEpoch;
     private int names;
@@ -48,7 +50,8 @@ final class World {
         NEIGHBOR_HAS_NO_GRACE_PERIOD, CONTROLLER_COUNTS_AS_NEIGHBOR, EVIDENCE_OVERRULES_A_WITNESS,
         OTHER_NODES_BOOT_ID_COUNTS, PHASE_ALONE_COUNTS, ONE_CLEARANCE_OF_THREE, CLEARANCES_OF_TWO_VERSIONS_ADD_UP,
         OLD_QUORUM_IS_DROPPED,
-        MAJORITY_OF_BOTH_LISTS_TOGETHER, EARLIER_TAKER_READS_THE_LIST_OF_THREE, LIST_OF_THREE_LASTS_ONE_LEASE
+        MAJORITY_OF_BOTH_LISTS_TOGETHER, EARLIER_TAKER_READS_THE_LIST_OF_THREE, LIST_OF_THREE_LASTS_ONE_LEASE,
+        NO_WAIT_AFTER_A_WRITE, RELEASE_AT_THE_STOP_SIGNAL, GRANT_FOLLOWS_THE_RELEASE, RELEASE_OUTLIVES_ITS_CLAIM
     }
 
     /** One object of the API server. */
@@ -138,6 +141,17 @@ final class World {
                 violations.add(millis + " ms: " + running().map(pod -> pod.name).toList() + " run at once");
             }
             List.copyOf(hosts).forEach(Host::tick);
+        }
+    }
+
+    /** Lets time pass until the holder has just written its Lease, from which the outage tolerance counts. */
+    void passUntilWritten() {
+        String before = record().get(Field.RENEWED);
+        for (long end = millis + TOLERANCE.toMillis(); record().get(Field.RENEWED).equals(before);) {
+            if (millis > end) {
+                throw new AssertionError("the holder does not write its Lease");
+            }
+            pass(Duration.ofMillis(TICK_MILLIS));
         }
     }
 

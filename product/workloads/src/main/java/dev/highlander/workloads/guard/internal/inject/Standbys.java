@@ -114,6 +114,6 @@ final class Standbys {
         rule.putArray("apiGroups").add("apps");
         rule.putArray("resourceNames").add(name);
         rule.putArray("resources").add(resource);
-        rule.putArray("verbs").add("get");
+        rule.putArray("verbs").add("get").add("watch");
     }
 }

@@ -22,15 +22,15 @@ public record LeaseView(State state, LeaseRecord record, Obstacle obstacle) {
     /** In the order in which a lost holder's Lease passes through them. */
     public enum State {
         MISSING,
-        /** It was renewed lately. A placeholder has no holder. */
+        /** It was renewed lately, by a write or a heartbeat. A placeholder has no holder. */
         HELD,
         /** Several renewals are missing, so its program does not count as running. */
         SILENT,
-        /** It is not renewed, and a witness keeps its holder running. */
+        /** Its holder cannot write it, and a witness keeps its holder running. */
         VOUCHED,
         /** It has been unchanged for its duration, and no witness clears it. */
         AWAITING_WITNESSES,
-        /** Its holder has stopped for certain, and it may be freed. */
+        /** Its holder has stopped for certain, and it may be freed. If that holder has announced its release, the record is the one to write. */
         EXPIRED,
         FREE
     }
@@ -74,7 +74,8 @@ public record LeaseView(State state, LeaseRecord record, Obstacle obstacle) {
 
     /** The view after a single read, which has to trust the holder's clock. */
     public static LeaseView at(LeaseRecord record, Instant now) {
-        return of(record, Duration.between(now, record.time(Field.RENEWED).plus(durationOf(record))), false);
+        return of(record, Duration.between(now,
+                record.time(Field.RENEWED).plus(record.writeInterval()).plus(durationOf(record))), false);
     }
 
     /** A Lease's duration without the tolerance that its witnesses add. */
@@ -162,6 +163,6 @@ public record LeaseView(State state, LeaseRecord record, Obstacle obstacle) {
 
     /** The record that frees the lease of a holder that has stopped. */
     public LeaseRecord expired(Instant now) {
-        return witnessed().shortened().expired(now);
+        return record.isFree() ? record : witnessed().shortened().expired(now);
     }
 }

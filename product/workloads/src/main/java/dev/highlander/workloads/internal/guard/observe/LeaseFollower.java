@@ -8,6 +8,7 @@ import dev.highlander.guard.internal.witness.Takeover.Obstacle;
 import dev.highlander.guard.lease.LeaseObject;
 import dev.highlander.guard.lease.LeaseObserver;
 import dev.highlander.guard.lease.LeaseRecord;
+import dev.highlander.guard.lease.LeaseRecord.Field;
 import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.workloads.guard.ClientApi;
 import dev.highlander.workloads.guard.LeaseWatch;
@@ -25,17 +26,20 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Function;
 
 /**
  * Follows one Lease as a taker does, for one term. Not thread-safe.
  *
- * <p>A Lease whose renewals arrive by the watch costs no request. One that has been quiet for half its duration is polled, so nothing depends on the watch.
+ * <p>A Lease whose renewals arrive by the watch or as heartbeats costs no request. One that has been quiet for half its duration is polled, so nothing depends
+ * on the watch. A leader that does not hear the heartbeats asks the witnesses instead.
  * An outage of the API server is no node loss: the holder gets a whole lease to renew after it, and kubelets two minutes to report.
  */
 final class LeaseFollower {
     /** For how long after an outage a silent node may only be late: Kubernetes' own clients back off for up to a minute. */
     static final Duration RECOVERY = Duration.ofMinutes(2);
     private static final int POLLS_PER_LEASE = 15;
+    private static final int QUESTIONS_PER_LEASE = 6;
     private static final Duration LONGEST_POLL = Duration.ofSeconds(2);
 
     private final String qualifiedName;
@@ -56,12 +60,11 @@ final class LeaseFollower {
     private record OutOfService(LeaseView.Holder holder, long since) {}
 
     /** A term may have begun because the API server was away, so {@code termStart} counts as the end of an outage. */
-    LeaseFollower(String namespace, String name, ClusterReads reads, WatchedLeases watch, Network network,
-            long termStart,
-            TimeSource time) {
+    LeaseFollower(String namespace, String name, Function<String, LeaseObject> leases, WatchedLeases watch,
+            Network network, long termStart,             TimeSource time) {
         this.qualifiedName = namespace + "/" + name;
-        this.object = reads.lease(namespace, name);
-        this.marker = new Marker(reads.lease(namespace, PodLayout.markerName(name)));
+        this.object = leases.apply(name);
+        this.marker = new Marker(leases.apply(PodLayout.markerName(name)));
         this.watch = watch;
         this.time = time;
         this.observer = new LeaseObserver(time);
@@ -104,13 +107,14 @@ final class LeaseFollower {
     }
 
     private Reading follow(Duration duration, Instant now) throws IOException {
-        Duration trusted = duration.dividedBy(2);
         // A lower epoch than before means that the watch is behind a direct read.
-        Optional<LeaseWatch.Seen> watched = watch.latest(qualifiedName).filter(
-                seen -> time.since(seen.at()).compareTo(trusted) < 0
-                        && seen.record().epoch() >= observer.highestEpoch());
-        Duration poll = watched.map(seen -> trusted.minus(time.since(seen.at())))
-                .orElseGet(() -> shorter(duration.dividedBy(POLLS_PER_LEASE), LONGEST_POLL));
+        Optional<LeaseWatch.Seen> watched = watch.latest(qualifiedName)
+                .filter(seen -> seen.record().epoch() >= observer.highestEpoch());
+        Optional<Duration> trusted = watched.map(seen -> trustedFor(seen, duration)).filter(Duration::isPositive);
+        if (trusted.isEmpty()) {
+            watched = Optional.empty();
+        }
+        Duration poll = trusted.orElseGet(() -> shorter(duration.dividedBy(POLLS_PER_LEASE), LONGEST_POLL));
         Optional<LeaseRecord> found = watched.isPresent() ? watched.map(LeaseWatch.Seen::record) : object.read();
         // The holder could not renew either. Its run may have completed meanwhile, which only its agent and its kubelet know.
         if (failingSince.isPresent() && time.since(failingSince.getAsLong()).compareTo(duration.dividedBy(3)) >= 0) {
@@ -127,15 +131,52 @@ final class LeaseFollower {
         Duration left = watched.isPresent()
                 ? observer.observe(shortened, duration, watched.get().at())
                 : observer.observe(shortened, duration);
-        if (left.isZero() && !record.isFree() && takeover.remaining(record, marker, duration).isZero()) {
-            return new Reading(new LeaseView(State.EXPIRED, record, Obstacle.NONE), poll);
+        Optional<LeaseRecord> released = watch.released(qualifiedName, record, now)
+                .filter(_ -> takeover.isCurrent(record));
+        if (released.isPresent()) {
+            return new Reading(new LeaseView(State.EXPIRED, released.get(), Obstacle.NONE), poll);
         }
-        Obstacle obstacle = takeover.obstacle();
+        return judge(record, left, duration, poll, now);
+    }
+
+    /** For how much longer the watch's version can stand for a read. */
+    private Duration trustedFor(LeaseWatch.Seen seen, Duration duration) {
+        Duration sinceWrite = time.since(seen.at());
+        if (WatchedLeases.isOverdue(seen.record(), sinceWrite)) {
+            return duration.dividedBy(2).minus(sinceWrite);
+        }
+        Optional<Duration> silence = watch.silence(qualifiedName, seen.record(), sinceWrite);
+        boolean asksWitnesses = takeover.obstacle() == Obstacle.VOUCHED
+                || (silence.isEmpty() && sinceWrite.compareTo(duration) < 0);
+        return silence.map(duration.dividedBy(2)::minus).filter(Duration::isPositive)
+                .orElse(asksWitnesses ? duration.dividedBy(QUESTIONS_PER_LEASE) : Duration.ZERO);
+    }
+
+    /** {@code unwritten} is how much longer the record must stay unchanged before its witnesses may be asked. */
+    private Reading judge(LeaseRecord record, Duration unwritten, Duration duration, Duration poll, Instant now)
+            throws IOException {
+        Duration sinceWrite = watch.latest(qualifiedName)
+                .filter(seen -> seen.record().time(Field.RENEWED).equals(record.time(Field.RENEWED)))
+                .map(seen -> time.since(seen.at())).orElseGet(takeover::unchangedFor);
+        boolean overdue = WatchedLeases.isOverdue(record, sinceWrite);
+        Optional<Duration> silence = watch.silence(qualifiedName, record, sinceWrite);
+        Duration left = silence.map(LeaseView.durationOf(record)::minus).filter(heard -> heard.compareTo(unwritten) > 0)
+                .orElse(unwritten);
+        boolean asked = left.isZero() && !record.isFree();
+        if (asked && takeover.remaining(record, marker, duration).isZero()) {
+            return new Reading(new LeaseView(State.EXPIRED,
+                    silence.map(now::minus).map(record::lastHeardAt).orElse(record), Obstacle.NONE), poll);
+        }
+        Obstacle obstacle = asked || silence.isEmpty() ? takeover.obstacle() : Obstacle.NONE;
+        Duration next = left.isPositive() ? shorter(left, poll) : poll;
         boolean vouched = obstacle == Obstacle.VOUCHED || watch.isVouching(qualifiedName);
-        return new Reading(vouched || obstacle == Obstacle.NONE || record.isFree()
-                ? LeaseView.of(record, left, vouched)
-                : new LeaseView(State.AWAITING_WITNESSES, record, obstacle),
-                left.isPositive() ? shorter(left, poll) : poll);
+        if (!vouched && obstacle != Obstacle.NONE && !record.isFree()) {
+            return new Reading(new LeaseView(State.AWAITING_WITNESSES, record, obstacle), next);
+        }
+        // Between two writes, only heartbeats that were heard and have stopped show silence.
+        boolean presumedAlive = !overdue && (silence.isEmpty() || obstacle == Obstacle.VOUCHED);
+        return new Reading(LeaseView.of(record, presumedAlive ? LeaseView.durationOf(record) : left, vouched && overdue),
+                next);
     }
 
     private static Duration shorter(Duration one, Duration other) {

@@ -1,12 +1,14 @@
 package dev.highlander.workloads.internal.guard.observe;
 
 import dev.highlander.guard.internal.witness.Promises;
+import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.workloads.guard.LeaseWatch;
 import dev.highlander.workloads.internal.guard.model.GuardSnapshot;
 import dev.highlander.workloads.internal.guard.model.GuardTarget;
 import dev.highlander.workloads.internal.guard.model.LeaseView;
 import dev.highlander.workloads.internal.guard.model.ObservedLease;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,14 +36,42 @@ public final class WatchedLeases {
     public GuardSnapshot read(GuardTarget target, Instant now) {
         List<ObservedLease> leases = new ArrayList<>();
         target.podsByLease().forEach((name, pods) -> latest(target.qualified(name))
-                .ifPresent(seen -> leases.add(new ObservedLease(name, pods, LeaseView.of(seen.record(),
-                        LeaseView.durationOf(seen.record()).minus(time.since(seen.at())),
-                        isVouching(target.qualified(name)))))));
+                .ifPresent(seen -> leases.add(new ObservedLease(name, pods, view(target.qualified(name), seen)))));
         return new GuardSnapshot(target, leases, now);
     }
 
     Optional<LeaseWatch.Seen> latest(String lease) {
         return watch.apply(lease);
+    }
+
+    /**
+     * The time since the last heartbeat of a holder that writes rarely. Empty if this controller has heard none for a lease before that write, as it then
+     * knows nothing of the holder's silence.
+     */
+    Optional<Duration> silence(String lease, LeaseRecord record, Duration sinceWrite) {
+        return witness.filter(_ -> record.writeInterval().isPositive())
+                .flatMap(promises -> promises.silence(lease, record))
+                .filter(silence -> silence.compareTo(sinceWrite.plus(LeaseView.durationOf(record))) < 0)
+                .map(silence -> silence.compareTo(sinceWrite) < 0 ? silence : sinceWrite);
+    }
+
+    /** The record that frees a Lease, if its holder has announced its release to this controller. */
+    Optional<LeaseRecord> released(String lease, LeaseRecord record, Instant now) {
+        return witness.flatMap(promises -> promises.released(lease, record, now));
+    }
+
+    /** Whether a holder should have written its Lease again by now. Until then it is normal that witnesses vouch for it. */
+    static boolean isOverdue(LeaseRecord record, Duration sinceWrite) {
+        return record.writeInterval().isZero()
+                || sinceWrite.compareTo(record.writeInterval().plus(LeaseView.durationOf(record).dividedBy(2))) >= 0;
+    }
+
+    private LeaseView view(String lease, LeaseWatch.Seen seen) {
+        LeaseRecord record = seen.record();
+        Duration sinceWrite = time.since(seen.at());
+        Duration silent = silence(lease, record, sinceWrite).orElse(sinceWrite.minus(record.writeInterval()));
+        return LeaseView.of(record, LeaseView.durationOf(record).minus(silent),
+                isOverdue(record, sinceWrite) && isVouching(lease));
     }
 
     /** Whether a holder runs on this controller's promise, although its Lease may be missing from a restored etcd. */
