@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The start-up cache of the guard's agent. A real agent holds a lease for a real gate, against an API server that stores one Lease. */
 final class AgentCache {
@@ -24,6 +25,8 @@ final class AgentCache {
     private static final List<String> LIBRARIES = List.of("highlander-guard-", "highlander-ownership-core-",
             "jackson-core-", "slf4j-api-");
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
+    private static final String AGENT = "dev.highlander.guard.agent.PodAgent";
+    private static final int USAGE_EXIT = 2;
     private static final int RENEWALS = 3;
     private static final String POD = """
             {"metadata":{"name":"training","uid":"1"},"status":{"conditions":[{"type":"ContainersReady","status":"True"}]}}""";
@@ -48,17 +51,28 @@ final class AgentCache {
             Folders.delete(root);
             Path unfinished = Files.createDirectories(root).resolve("agent.aot");
             Path log = root.resolve("log");
-            new AgentCache().train(List.of(java.resolve("bin/java").toString(), "@" + options,
-                    "-XX:AOTCacheOutput=" + unfinished, "-Dhighlander.guard.root=" + root, "-cp",
-                    classPath.stream().map(Path::toString).collect(Collectors.joining(":")),
-                    "dev.highlander.guard.agent.PodAgent", "agent"), checkout.gate(), java, root, log);
+            List<String> jvm = List.of(java.resolve("bin/java").toString(), "@" + options, "-cp",
+                    classPath.stream().map(Path::toString).collect(Collectors.joining(":")));
+            new AgentCache().train(Stream.concat(jvm.stream(), Stream.of("-XX:AOTCacheOutput=" + unfinished,
+                    "-Dhighlander.guard.root=" + root, AGENT, "agent")).toList(), checkout.gate(), java, root, log);
             if (!Files.exists(unfinished)) {
                 throw new IOException("the training run of the guard's agent made no start-up cache; see " + log);
             }
+            checkStart(jvm, unfinished, log);
             Files.move(unfinished, cache);
             Folders.delete(root);
         }
         return cache;
+    }
+
+    /** With options that do not fit the cache, no agent would start. Without a subcommand, one that does start prints its usage. */
+    private static void checkStart(List<String> jvm, Path cache, Path log) throws IOException, InterruptedException {
+        Process agent = new ProcessBuilder(
+                Stream.concat(jvm.stream(), Stream.of("-XX:AOTMode=on", "-XX:AOTCache=" + cache, AGENT)).toList())
+                .redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile())).start();
+        if (agent.waitFor() != USAGE_EXIT) {
+            throw new IOException("the guard's agent does not start with its start-up cache; see " + log);
+        }
     }
 
     private void train(List<String> command, Path gateProgram, Path java, Path root, Path log)

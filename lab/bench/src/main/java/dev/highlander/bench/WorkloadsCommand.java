@@ -4,6 +4,7 @@ import dev.highlander.bench.cluster.ClusterReport;
 import dev.highlander.bench.load.LoadException;
 import dev.highlander.bench.server.JvmFlags;
 import dev.highlander.bench.workloads.NodeLossRun;
+import dev.highlander.bench.workloads.WitnessRun;
 import dev.highlander.bench.workloads.WorkloadsRun;
 import java.io.IOException;
 import java.time.InstantSource;
@@ -14,6 +15,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** Measures the singleton controller with many workloads. */
@@ -24,6 +26,7 @@ import picocli.CommandLine.Spec;
         "  highlander bench workloads                          10,000 workloads, in two minutes or so",
         "  highlander bench workloads --quick                  1,000",
         "  highlander bench workloads --node-loss              1,000 guarded workloads lose a tenth of their nodes",
+        "  highlander bench workloads --witness                one controller is the witness of 10,000 holders",
         "  highlander bench workloads --count 3000 --out result.json", "",
         "Exit code 0 if all was measured, whether or not the targets are met, 1 if the cluster failed or a guarded",
         "workload ran twice, 2 if the command line is invalid."})
@@ -42,6 +45,9 @@ public final class WorkloadsCommand implements Callable<Integer> {
     @Option(names = "--node-loss", description = "Measure instead how guarded workloads recover when a tenth of the nodes is lost at once.")
     boolean nodeLoss;
 
+    @Option(names = "--witness", description = "Measure instead one controller as the witness of a tenth of that many guarded holders, and then of all.")
+    boolean witness;
+
     @Mixin
     ResultFile out = new ResultFile();
 
@@ -51,6 +57,9 @@ public final class WorkloadsCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
+        if (nodeLoss && witness) {
+            throw new ParameterException(spec.commandLine(), "--node-loss and --witness are two runs; choose one");
+        }
         int usual = nodeLoss ? USUAL_GUARDED : USUAL;
         int workloads = new Arguments(spec).within("--count", count != null ? count : quick ? usual / 10 : usual, 1,
                 MOST);
@@ -60,6 +69,11 @@ public final class WorkloadsCommand implements Callable<Integer> {
             Measurement measurement;
             if (nodeLoss) {
                 NodeLossRun run = new NodeLossRun(workloads, JvmFlags.inherited(false), place.folder(), place.time(),
+                        InstantSource.system(), place.progress());
+                soFar = run::report;
+                measurement = run::run;
+            } else if (witness) {
+                WitnessRun run = new WitnessRun(workloads, JvmFlags.inherited(false), place.folder(), place.time(),
                         InstantSource.system(), place.progress());
                 soFar = run::report;
                 measurement = run::run;

@@ -14,6 +14,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Objects;
 import java.util.Optional;
@@ -34,6 +35,8 @@ final class Database implements AutoCloseable {
     private final DiskCluster disks;
     private final Optional<CompletableFuture<Release>> release;
     private @Nullable CommitClient client;
+    /** The default of {@code inject}. */
+    private Duration lease = Duration.ofSeconds(15);
 
     /** The chart of a controller, and the tag of its image, which also supplies {@code inject} and the agent. */
     record Version(String chart, String tag) {
@@ -69,6 +72,12 @@ final class Database implements AutoCloseable {
         return new Database(cluster, Optional.of(version), accessMode);
     }
 
+    /** Call it before the start. */
+    Database withLease(Duration duration) {
+        lease = duration;
+        return this;
+    }
+
     /** Starts it on the faulty node, and waits until the client commits. */
     void start() {
         disks.onlyOn(FAULTY_NODE, this::deploy);
@@ -78,7 +87,8 @@ final class Database implements AutoCloseable {
     /** Applies the manifest, and waits only until the pod has a node. */
     void deploy() {
         TwinProgram.POSTGRES.load(cluster);
-        String manifest = guard.map(version -> namespace.injectWith("k8-highlander:" + version.tag, manifest()))
+        String manifest = guard.map(version -> namespace.injectWith("k8-highlander:" + version.tag, manifest(),
+                "--lease-duration", lease.toSeconds() + "s"))
                 .orElseGet(this::manifest);
         disks.awaitDriver();
         cluster.apply(namespace.name(), manifest);
@@ -110,7 +120,7 @@ final class Database implements AutoCloseable {
     /** An outage that begins now, with what the caller does next. */
     Outage beginOutage(String name) {
         String uid = pod().getMetadata().getUid();
-        return new Outage(name, clock.instant(), uid, pods, leases, disks.disk(), client());
+        return new Outage(name, clock.instant(), uid, pods, leases, disks.disk(), client(), lease);
     }
 
     /** Begins an outage with {@code scripts/kubernetes VERB} for the faulty node, where the pod must be. */

@@ -29,10 +29,8 @@ import java.util.stream.Stream;
 
 /** The time from a fault until a client commits to a newly started PostgreSQL, split at each step that was seen in between. */
 record Outage(String name, Instant start, String oldPodUid, Changes<Pod> pods, Changes<Lease> leases, Disk disk,
-        CommitClient client) {
+        CommitClient client, Duration lease) {
     private static final String POD_UID = "guard.highlander.plexobject.io/pod-uid";
-    /** The default of {@code inject}. A Lease with witnesses names the outage tolerance instead. */
-    private static final Duration LEASE = Duration.ofSeconds(15);
 
     private record Step(String name, Instant time) {}
 
@@ -103,8 +101,8 @@ record Outage(String name, Instant start, String oldPodUid, Changes<Pod> pods, C
     private Optional<Step> leaseEnd() {
         // The leader writes the last heartbeat that it has heard into the Lease that it frees.
         Optional<Step> expiry = leases.all().reversed().stream().map(Change::object)
-                .filter(lease -> !isHeld(lease) || isOld(lease)).findFirst()
-                .map(lease -> new Step("lease expired", lease.getSpec().getRenewTime().toInstant().plus(LEASE)));
+                .filter(seen -> !isHeld(seen) || isOld(seen)).findFirst()
+                .map(seen -> new Step("lease expired", seen.getSpec().getRenewTime().toInstant().plus(lease)));
         Optional<Step> release = leases.first(start, change -> !isHeld(change.object()))
                 .map(time -> new Step("lease released", time));
         return Stream.concat(expiry.stream(), release.stream()).min(Comparator.comparing(Step::time));

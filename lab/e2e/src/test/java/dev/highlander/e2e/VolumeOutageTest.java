@@ -35,16 +35,12 @@ class VolumeOutageTest {
 
     @Test
     void guarded() throws Exception {
-        try (Database database = Database.guarded(cluster)) {
-            database.start();
-            for (int run = 1; run <= RUNS; run++) {
-                if (run > 1) {
-                    database.drain("guarded, drain before run " + run);
-                    database.assertIntact();
-                }
-                cut(database, "guarded, node cut " + run);
-            }
-        }
+        measure(Database.guarded(cluster), "guarded");
+    }
+
+    @Test
+    void shortLease() throws Exception {
+        measure(Database.guarded(cluster).withLease(Duration.ofSeconds(3)), "lease of 3 s");
     }
 
     @Test
@@ -78,6 +74,19 @@ class VolumeOutageTest {
                 database.assertIntact();
                 database.drain("plain, replacement on the other node " + run);
                 database.assertIntact();
+            }
+        }
+    }
+
+    private static void measure(Database database, String name) throws Exception {
+        try (database) {
+            database.start();
+            for (int run = 1; run <= RUNS; run++) {
+                if (run > 1) {
+                    database.drain(name + ", drain before run " + run);
+                    database.assertIntact();
+                }
+                cut(database, name + ", node cut " + run);
             }
         }
     }

@@ -1,5 +1,6 @@
 package dev.highlander.workloads;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -9,6 +10,7 @@ import dev.highlander.guard.internal.StandbyScaler;
 import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.workloads.guard.GuardedPod;
 import dev.highlander.workloads.guard.internal.InjectedMarks;
+import dev.highlander.workloads.render.Marks;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
@@ -19,6 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -87,6 +90,23 @@ class InjectedRollbackTest {
     }
 
     @Test
+    void aBarrierCarriesTheEpochAndAnEarlierLeaderLeavesItAlone() {
+        install("Deployment", Author.V0_2_0);
+        Deployment barrier = barriers().getFirst();
+        String epoch = requireNonNull(barrier.getMetadata().getAnnotations().get(Marks.EPOCH));
+        annotate(barrier, Long.toString(Long.parseLong(epoch) + 1));
+
+        replace(object("Deployment", Author.USER, "v1", "{type: Recreate}"), "/spec/template", "/spec/strategy");
+        until("only the barrier is left to lift", () -> pods("app").size() == 1 && running().isEmpty());
+        AtomicInteger steps = new AtomicInteger();
+        until("five seconds have passed", () -> steps.incrementAndGet() > 50);
+        assertThat(barriers().getFirst().getSpec().getReplicas()).isEqualTo(1);
+
+        annotate(barrier, epoch);
+        until("the unguarded pod runs", () -> barriers().isEmpty() && running().size() == 1);
+    }
+
+    @Test
     void theBarrierLetsThePodsOfAnotherObjectPass() {
         cluster.client.resource(parse("""
                 {apiVersion: apps/v1, kind: Deployment, metadata: {name: worker, namespace: default}, spec: {
@@ -124,6 +144,12 @@ class InjectedRollbackTest {
                 && running().stream()
                         .allMatch(pod -> pod.getMetadata().getLabels().containsKey(InjectedMarks.INJECTED)));
         assertThat(uids()).isEqualTo(before);
+    }
+
+    private void annotate(Deployment barrier, String epoch) {
+        cluster.client.apps().deployments().inNamespace("default").withName(barrier.getMetadata().getName()).patch(
+                PatchContext.of(PatchType.JSON_MERGE),
+                "{\"metadata\":{\"annotations\":{\"%s\":\"%s\"}}}".formatted(Marks.EPOCH, epoch));
     }
 
     private void until(String what, BooleanSupplier condition) {

@@ -105,7 +105,10 @@ class WitnessesTest {
         assertThat(guard().protectionMessage()).endsWith(new WitnessedLease(record()).forceCommand("default", NAME));
 
         assertThat(lease(NAME).write(record().with(Field.FORCE_FAILOVER, record().get(Field.EPOCH)))).isPresent();
-        cluster.until("it is freed", () -> record().isFree());
+        cluster.until("it is freed a lease later", () -> {
+            cluster.pass(LEASE.dividedBy(5));
+            return record().isFree();
+        });
     }
 
     @Test

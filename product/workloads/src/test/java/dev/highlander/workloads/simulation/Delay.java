@@ -31,7 +31,7 @@ enum Delay {
     NO_LEADER(Delay.UNTIL_THE_FAULT_ENDS),
     /** A pod is on a node that is away, and no controller is installed, so it is replaced when Kubernetes evicts it. */
     NOT_EVICTED_YET(55 + 300 + 20),
-    /** A pod is on a node that is away: Kubernetes needs 55 s to notice, and the leader may wait two minutes more. */
+    /** The only pod, or a holder that still runs, is on a node that is away: Kubernetes needs 55 s to notice, and the leader may wait two minutes more. */
     NODE_NOT_GIVEN_UP(55 + 120 + 20),
     /** A lease is waited out, and the next pod starts. */
     FAILOVER(45);
@@ -66,9 +66,9 @@ enum Delay {
             case NO_NODE -> hasNoNode(cluster);
             case NO_LEADER -> cluster.shape.controller() && cluster.controlPlane.leader().isEmpty();
             case NOT_EVICTED_YET -> !cluster.shape.controller() && NODE_NOT_GIVEN_UP.applies(cluster);
-            case NODE_NOT_GIVEN_UP -> cluster.guarded().noneMatch(GuardedPodModel::standsBy)
-                    && cluster.guarded()
-                            .anyMatch(pod -> !pod.deleted && pod.bound.filter(node -> !node.connected).isPresent());
+            case NODE_NOT_GIVEN_UP -> cluster.guarded()
+                    .anyMatch(pod -> !pod.deleted && pod.bound.filter(node -> !node.connected).isPresent()
+                            && (pod.gate.hasProcesses() || cluster.guarded().noneMatch(GuardedPodModel::standsBy)));
             case FAILOVER -> true;
         };
     }

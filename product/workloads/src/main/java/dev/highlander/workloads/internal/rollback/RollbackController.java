@@ -19,6 +19,7 @@ import dev.highlander.workloads.guard.internal.InjectedMarks;
 import dev.highlander.workloads.internal.apply.ApiErrors;
 import dev.highlander.workloads.internal.apply.ApiReader;
 import dev.highlander.workloads.internal.apply.ApiWriter;
+import dev.highlander.workloads.internal.apply.StaleEpochException;
 import dev.highlander.workloads.internal.cache.ObjectName;
 import dev.highlander.workloads.internal.rollback.RollbackPlanner.Observed;
 import dev.highlander.workloads.internal.rollback.RollbackPlanner.Plan;
@@ -26,6 +27,7 @@ import dev.highlander.workloads.internal.rollback.RollbackPlanner.Step;
 import dev.highlander.workloads.render.MarkedObject;
 import dev.highlander.workloads.render.Marks;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
@@ -50,6 +52,7 @@ import org.slf4j.LoggerFactory;
 public final class RollbackController implements LeaseWatch.Listener, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(RollbackController.class);
     private static final Duration RETRY = Duration.ofMillis(200);
+    private static final Duration AFTER_STALE_EPOCH = Duration.ofSeconds(30);
     private static final List<Class<? extends HasMetadata>> TYPES = List.of(Deployment.class, StatefulSet.class);
 
     private final KubernetesClient client;
@@ -118,6 +121,10 @@ public final class RollbackController implements LeaseWatch.Listener, AutoClosea
         } catch (OwnershipLostException e) {
             log.debug("write withheld object=\"{}\" error=\"{}\"", name, e.getMessage());
             return Outcome.again(RETRY);
+        } catch (StaleEpochException e) {
+            log.warn("a later leader has written, so the barrier is left to it; if the tenant's epochs have started again,"
+                    + " remove the annotation object=\"{}\" annotation={} error=\"{}\"", name, Marks.EPOCH, e.getMessage());
+            return Outcome.again(AFTER_STALE_EPOCH);
         } catch (KubernetesClientException e) {
             if (!ApiErrors.isConflict(e)) {
                 throw e;
@@ -198,12 +205,14 @@ public final class RollbackController implements LeaseWatch.Listener, AutoClosea
     private void apply(ObjectName name, Step step) {
         switch (step) {
             case Step.Create(Deployment barrier) -> {
-                writer.createIfAbsent(barrier, false);
+                Deployment _ = writer.create(barrier);
                 log.info("created a barrier against unguarded pods object=\"{}\" barrier={}", name,
                         barrier.getMetadata().getName());
             }
-            case Step.Patch(HasMetadata object, ObjectNode patch) -> writer.patchWithoutEpoch(object, patch);
+            case Step.Patch(Pod pod, ObjectNode patch) -> writer.patchWithoutEpoch(pod, patch);
+            case Step.Patch(HasMetadata object, ObjectNode patch) -> writer.patch(object, patch);
             case Step.Delete(HasMetadata object) -> {
+                writer.checkEpoch(object);
                 writer.delete(object);
                 log.info("deleted a barrier, or a pod that waited for it object=\"{}\" deleted=\"{}\"", name,
                         ObjectName.of(object));
