@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 /** Supplies {@code highlander-guard} to pods that are processes; other runtimes take it from Highlander's image. */
 final class GuardProgram {
     /** As in the image, whose file {@code guard-options} says why. */
-    private static final String JVM_OPTIONS = "-Xms4m -Xmx24m -Xmn1m -Xss256k -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=16m -XX:-UsePerfData"
+    private static final String JVM_OPTIONS = "-Xms4m -Xmx24m -Xmn768k -Xss256k -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=16m -XX:-UsePerfData"
             + " -XX:MinHeapFreeRatio=10 -XX:MaxHeapFreeRatio=20 -XX:-ShrinkHeapInSteps"
             + " -XX:TrimNativeHeapInterval=10000 -XX:+ExitOnOutOfMemoryError -Xlog:disable -Xlog:all=error:stderr -Dslf4j.internal.verbosity=ERROR";
     private static final String WITH_STORE = "-Xmx48m -Xss512k -XX:ReservedCodeCacheSize=32m --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow";

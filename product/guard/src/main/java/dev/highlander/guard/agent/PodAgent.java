@@ -45,6 +45,10 @@ public final class PodAgent implements Agent.Listener {
 
     private static final Duration WATCH_RETRY = Duration.ofSeconds(1);
     private static final Duration GATES_POLL = Duration.ofMillis(250);
+    /** Gates announce every change but their own death. */
+    private static final Duration STEADY_GATES_POLL = Duration.ofSeconds(1);
+    /** For a request on which no running program depends, however short the lease is. A first TLS handshake on a busy node takes seconds. */
+    private static final Duration SHORTEST_TIMEOUT = Duration.ofSeconds(5);
     /** For a request on which the restart of a program waits. */
     private static final Duration QUICK = Duration.ofSeconds(1);
 
@@ -66,6 +70,7 @@ public final class PodAgent implements Agent.Listener {
     private final OwnPod pod;
     private final PodWitnesses witnesses;
     private final PodRole role;
+    private final List<GuardedContainer> containers;
     private final PodGates gates;
     private final MainRestarts restarts;
     private final Agent agent;
@@ -105,7 +110,9 @@ public final class PodAgent implements Agent.Listener {
                 duration, time);
         this.object = new RemoteLeaseObject(api.within(this::requestTimeout), namespace,
                 PodLayout.leaseName(leaseName, name));
-        this.cache = new WatchCache(api, api::watch, Thread.ofPlatform().daemon().name("watch")::start,
+        KubernetesApi background = api
+                .within(() -> Collections.max(List.of(duration.multipliedBy(2).dividedBy(3), SHORTEST_TIMEOUT)));
+        this.cache = new WatchCache(background, api::watch, Thread.ofPlatform().daemon().name("watch")::start,
                 roleChanged::release, time, this::log);
         this.pod = new OwnPod(cache, api.within(this::requestTimeout), namespace, name, uid, time);
         this.role = new PodRole(environment, pod, new PodRole.Apis(cache, api.within(this::requestTimeout)),
@@ -117,7 +124,7 @@ public final class PodAgent implements Agent.Listener {
         LeaseRecord.Candidate me = new LeaseRecord.Candidate(name, uid,
                 required(environment, Variable.NODE_NAME.name()), duration);
         String work = environment.getOrDefault(Variable.GUARD_WORK.name(), job);
-        this.witnesses = new PodWitnesses(environment, namespace, PodLayout.leaseName(leaseName, name), me, work, api, time,
+        this.witnesses = new PodWitnesses(environment, namespace, PodLayout.leaseName(leaseName, name), me, work, background, time,
                 this::log);
         this.lease = new KubernetesGuardLease(object, me, work, this::isEligible, witnesses.protocol(), time,
                 clock);
@@ -128,6 +135,7 @@ public final class PodAgent implements Agent.Listener {
                                 PodLayout.leaseName(leaseName, name)),
                         required(environment, Variable.GUARD_CLUSTER.name()) + "/" + name, duration, time, clock));
         PodGates.Settings settings = gateSettings(environment, duration);
+        this.containers = settings.containers();
         this.labelsHolder = isSet(environment, Variable.GUARD_LABELS_HOLDER);
         this.hasStandbys = labelsHolder || isSet(environment, Variable.GUARD_STANDBYS)
                 || (shared.isPresent() && settings.containers().size() == 1);
@@ -227,7 +235,8 @@ public final class PodAgent implements Agent.Listener {
     }
 
     private Duration requestTimeout() {
-        return agent.requestTimeout();
+        boolean waits = !holder && gates.current().filter(claim -> claim.epoch() == 0).isPresent();
+        return Collections.max(List.of(agent.requestTimeout(), waits ? SHORTEST_TIMEOUT : Duration.ZERO));
     }
 
     private KubernetesApi.Response sendCached(String method, String path, String body) throws IOException {
@@ -275,11 +284,15 @@ public final class PodAgent implements Agent.Listener {
     }
 
     private void startThreads() {
-        repeat("gate-events", "follow the gate", WATCH_RETRY, () -> GateEvents.follow(PodLayout.FILES, () -> {
-            changed.release();
-            gatesChanged.release();
-        }));
-        new RepeatedTask("grant the gates", this::log, this::keepGates).start("gates", gatesChanged, GATES_POLL);
+        for (GuardedContainer container : containers) {
+            repeat("gate-events", "follow the gate", WATCH_RETRY,
+                    () -> GateEvents.follow(container.files(PodLayout.FILES), () -> {
+                        changed.release();
+                        gatesChanged.release();
+                    }));
+        }
+        new RepeatedTask("grant the gates", this::log, this::keepGates).start("gates", gatesChanged,
+                () -> gates.isSteady() ? STEADY_GATES_POLL : GATES_POLL);
         repeat("probes", "serve probes", WATCH_RETRY, probes::serve);
         repeat("lease-watch", "watch the lease", WATCH_RETRY, () -> cache.follow(object.path(), event -> {
             witnesses.announce(event);

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** Work that an agent repeats beside its renewals. A step that fails stops neither the later steps nor the next turn. */
 final class RepeatedTask {
@@ -28,11 +29,16 @@ final class RepeatedTask {
 
     /** Takes a turn after each period, or sooner when woken, for as long as the process lives. */
     void start(String thread, Semaphore wakeUp, Duration period) {
+        start(thread, wakeUp, () -> period);
+    }
+
+    /** The same with a period that is asked for after each turn. */
+    void start(String thread, Semaphore wakeUp, Supplier<Duration> period) {
         Thread.ofPlatform().daemon().name(thread).uncaughtExceptionHandler(this::halt).start(() -> {
             while (true) {
                 runOnce();
                 try {
-                    sleep(wakeUp, period);
+                    sleep(wakeUp, period.get());
                 } catch (InterruptedException _) {
                     log.accept("interrupted while waiting to " + what); // nothing does
                 }

@@ -50,7 +50,7 @@ class GuardSimulationTest {
             KILLS_SLOW_START,               STOPS_FOR_A_REASON,      5
             IGNORES_OUT_OF_SERVICE,         DOWN_FOR_A_BOUNDED_TIME, 1
             IGNORES_PAUSE,                  PAUSE_HOLDS,             26
-            FREES_WITHOUT_CLEARANCE,        NEVER_TWICE,             1
+            FREES_WITHOUT_CLEARANCE,        NEVER_TWICE,             737
             FREES_TOO_EARLY,                NEVER_TWICE,             8
             """)
     void aPlantedMistakeIsFound(Mistake mistake, Checker.Rule rule, long from, @TempDir Path folder) {

@@ -105,7 +105,7 @@ public final class WatchCache implements KubernetesApi {
         entries.put(object, entry);
         boolean lasted = true;
         while (lasted) {
-            lasted = watch(object, entry, events);
+            lasted = watch(object, "?", entry, events);
         }
     }
 
@@ -115,7 +115,8 @@ public final class WatchCache implements KubernetesApi {
             boolean lasted = true;
             while (lasted && entry.wanted) {
                 entry.wanted = false;
-                lasted = watch(object, entry, _ -> {});
+                // Without a version, the API server may end the watch of a kind that rarely changes, because its cache seems behind.
+                lasted = watch(object, CACHED + "&", entry, WatchCache::failOnError);
             }
         } catch (IOException e) {
             boolean denied = e instanceof RejectedException rejected && rejected.status() == 403;
@@ -129,11 +130,11 @@ public final class WatchCache implements KubernetesApi {
     }
 
     /** Returns whether the watch has lasted. An object that is deleted between two watches gets no event, so nothing is kept for the next. */
-    private boolean watch(String object, Entry entry, InClusterApi.Lines events) throws IOException {
+    private boolean watch(String object, String query, Entry entry, InClusterApi.Lines events) throws IOException {
         int slash = object.lastIndexOf('/');
         long began = time.nanos();
         try {
-            watches.watch(object.substring(0, slash) + "?watch=true&fieldSelector=metadata.name%3D"
+            watches.watch(object.substring(0, slash) + query + "watch=true&fieldSelector=metadata.name%3D"
                     + object.substring(slash + 1), event -> {
                         entry.response = responseOf(event);
                         events.accept(event);
@@ -143,6 +144,12 @@ public final class WatchCache implements KubernetesApi {
             entry.response = Optional.empty();
         }
         return time.since(began).compareTo(LASTING) >= 0;
+    }
+
+    private static void failOnError(String event) throws IOException {
+        if ("ERROR".equals(Json.flatten(event, "type").get(""))) {
+            throw new IOException("the watch has failed: " + Json.flatten(event, "object").get("/message"));
+        }
     }
 
     private static Optional<Response> responseOf(String event) throws IOException {

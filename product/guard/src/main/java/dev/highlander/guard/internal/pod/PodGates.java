@@ -176,6 +176,12 @@ public final class PodGates implements Gate {
                 : isAdmitted(main) ? main.report().filter(_ -> main.isOver(killTime)) : replacedMain;
     }
 
+    /** Whether nothing is due until a gate changes: the claim waits for the lease, or every program runs or has completed. */
+    public synchronized boolean isSteady() {
+        return claim.phase == Phase.WAITING || (claim.phase == Phase.HOLDING
+                && gates.stream().allMatch(gate -> gate.hasCompleted() || (gate.isLive() && !gate.isWaiting())));
+    }
+
     /** Whether a gate waits in the main container. */
     public synchronized boolean isMainWaiting() {
         return main.isWaiting();

@@ -31,6 +31,8 @@ public final class AgentWitnessing implements Witnessing {
     /** The offers in {@link #latest} if its holder wants witnesses and has none. */
     private volatile Optional<Offers> openOffers = Optional.empty();
     private volatile Optional<Offers> maintained = Optional.empty();
+    /** Whether the last renewal was a heartbeat to which every listed witness had to respond. */
+    private volatile boolean allVouch;
     private List<String> reportedWitnesses = List.of();
     private Takeover.Obstacle reportedObstacle = Takeover.Obstacle.NONE;
 
@@ -133,15 +135,18 @@ public final class AgentWitnessing implements Witnessing {
 
     @Override
     public LeaseRecord propose(LeaseRecord next) throws IOException {
+        allVouch = false;
         return holder.propose(updated(next), selection.chosen(next.get(Field.CLAIM)));
     }
 
     @Override
     public boolean heartbeat(LeaseRecord written) throws IOException {
         WitnessedLease lease = new WitnessedLease(written);
-        return updated(written).equals(written)
+        boolean vouched = updated(written).equals(written)
                 && selection.chosen(written.get(Field.CLAIM)).map(lease.witnesses()::equals).orElse(true)
                 && holder.heartbeat(lease);
+        allVouch = vouched && lease.witnesses().size() < Quorum.MAJORITY_OF;
+        return vouched;
     }
 
     @Override
@@ -241,7 +246,8 @@ public final class AgentWitnessing implements Witnessing {
         maintained = Optional.of(Offers.of(lease));
         LeaseRecord record = lease.record();
         if (isOwn(record)) {
-            if (!selection.probe(lease).isEmpty() && lease.witnesses().isEmpty()) {
+            boolean needsPings = !allVouch || !lease.witnesses().containsAll(lease.candidates());
+            if (needsPings && !selection.probe(lease).isEmpty() && lease.witnesses().isEmpty()) {
                 foundWitnesses.set(true);
             }
             return;

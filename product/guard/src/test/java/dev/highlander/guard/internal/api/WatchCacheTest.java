@@ -49,7 +49,7 @@ class WatchCacheTest implements TimeSource {
         scripts.add(_ -> now = now.plusMinutes(1));
         threads.remove().run();
 
-        String watch = "WATCH /api/v1/namespaces/default/pods?watch=true&fieldSelector=metadata.name%3Da";
+        String watch = "WATCH /api/v1/namespaces/default/pods?resourceVersion=0&watch=true&fieldSelector=metadata.name%3Da";
         assertThat(requests).containsExactly("GET " + POD + WatchCache.CACHED, watch, watch);
         assertThat(changes).isEqualTo(2);
     }
@@ -67,16 +67,14 @@ class WatchCacheTest implements TimeSource {
     }
 
     @Test
-    void nothingIsKeptFromAWatchThatHasBrokenOrReportedAnError() throws IOException {
+    void nothingIsKeptFromAWatchThatHasFailed() throws IOException {
         assertThat(get().status()).isEqualTo(200);
         scripts.add(lines -> {
             lines.accept("{\"type\":\"ADDED\",\"object\":{}}");
-            lines.accept("{\"type\":\"ERROR\",\"object\":{\"code\":410}}");
-            assertThat(get().body()).isEqualTo("from the server");
-            lines.accept("{\"type\":\"MODIFIED\",\"object\":{}}");
-            throw new IOException("reset");
+            lines.accept("{\"type\":\"ERROR\",\"object\":{\"message\":\"too old\"}}");
         });
         threads.remove().run();
+        assertThat(log).singleElement().asString().contains("too old");
         assertThat(get().body()).isEqualTo("from the server");
         assertThat(threads).isEmpty();
 

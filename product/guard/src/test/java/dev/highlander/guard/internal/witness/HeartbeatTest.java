@@ -50,6 +50,17 @@ class HeartbeatTest {
     }
 
     @Test
+    void heartbeatsToWhichAllWitnessesRespondReplaceThePings() {
+        SimulatedPod holder = world.pod(CURRENT);
+        world.controller(true);
+        world.passUntilWritten();
+        world.pass(LEASE.dividedBy(3));
+        holder.asked.clear();
+        world.pass(LEASE);
+        assertThat(holder.asked).containsExactly(Request.Kind.VOUCH);
+    }
+
+    @Test
     void everyRenewalIsWrittenWhileAWitnessOfAnEarlierVersionOffersItself() {
         SimulatedPod holder = world.pod(CURRENT);
         world.controller(true);
