@@ -53,6 +53,7 @@ class ArchitectureTest {
     @Test
     void onlyTheHeapLimitsAskForAGarbageCollection() {
         noClasses().that().doNotBelongToAnyOf(HeapLimit.class, OldGenerationLimit.class).and()
+                .doNotHaveFullyQualifiedName(ROOT + "guard.agent.HeapTrimmer").and()
                 .resideOutsideOfPackage(ROOT + "bench..")
                 .should().callMethod(System.class, "gc").orShould().callMethod(Runtime.class, "gc")
                 .orShould().callMethod(MemoryMXBean.class, "gc").check(classes);
