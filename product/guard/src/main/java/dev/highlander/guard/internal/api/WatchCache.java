@@ -94,7 +94,7 @@ public final class WatchCache implements KubernetesApi {
             if (watching) {
                 threads.execute(() -> followWhileWanted(object, fresh));
             } else {
-                entries.remove(object);
+                entries.remove(object, fresh);
             }
         }
     }

@@ -246,7 +246,7 @@ public final class AgentWitnessing implements Witnessing {
         maintained = Optional.of(Offers.of(lease));
         LeaseRecord record = lease.record();
         if (isOwn(record)) {
-            boolean needsPings = !allVouch || !lease.witnesses().containsAll(lease.candidates());
+            boolean needsPings = !allVouch || !lease.witnesses().containsAll(lease.offersOfOthers());
             if (needsPings && !selection.probe(lease).isEmpty() && lease.witnesses().isEmpty()) {
                 foundWitnesses.set(true);
             }

@@ -155,9 +155,8 @@ public final class Holder {
         Optional<State> before = of(claim);
         if (before.isPresent()) {
             WitnessedLease lease = new WitnessedLease(written);
-            listeners = Witness.union(lease.witnesses(), lease.offers()).stream()
-                    .filter(witness -> !witness.place().equals(settings.podUid()) && witness.knowsHeartbeats())
-                    .toList();
+            listeners = Witness.union(lease.witnesses(), lease.offersOfOthers()).stream()
+                    .filter(Witness::knowsHeartbeats).toList();
             // A holder that is asked to hand over does so even if the API server goes away.
             save(Optional.of(new State(claim, before.get().key, epoch, lease.version(), sentAt,
                     written.get(Field.SWITCHOVER).isEmpty() && !lease.witnesses().isEmpty()

@@ -38,21 +38,22 @@ final class Selection {
         this.time = time;
     }
 
-    /** Pings the candidates of a Lease that this agent holds, and returns the chosen ones. */
+    /** Pings all who offer themselves to this holder, and returns the chosen ones. An offer from its own node is never chosen, but must go when it is dead. */
     List<Witness> probe(WitnessedLease held) throws IOException {
         Terms terms = held.terms().orElseThrow();
         List<Witness> candidates = Witness.union(held.witnesses(), held.candidates());
-        Map<Witness, Boolean> responses = network.ask(candidates,
+        List<Witness> all = Witness.union(candidates, held.offersOfOthers());
+        Map<Witness, Boolean> responses = network.ask(all,
                 new Network.Question(Request.Kind.PING, settings.qualifiedName(), terms.key(), 0, time.nanos()),
                 settings.lease().dividedBy(10));
-        missedRounds.keySet().retainAll(candidates);
+        missedRounds.keySet().retainAll(all);
         List<Witness> usable = new ArrayList<>();
-        for (Witness witness : candidates) {
+        for (Witness witness : all) {
             boolean willing = responses.getOrDefault(witness, false);
             int missed = willing ? 0 : missedRounds.getOrDefault(witness, 0) + 1;
             missedRounds.put(witness, missed);
-            if (willing || (!responses.containsKey(witness) && missed < ROUNDS_TO_DROP
-                    && held.witnesses().contains(witness))) {
+            if ((willing && candidates.contains(witness)) || (!responses.containsKey(witness)
+                    && missed < ROUNDS_TO_DROP && held.witnesses().contains(witness))) {
                 usable.add(witness);
             }
         }
@@ -61,7 +62,7 @@ final class Selection {
             markedClaim = terms.claim();
         }
         // While none responds they all stay, so that the status can name them.
-        List<Witness> gone = candidates.stream()
+        List<Witness> gone = all.stream()
                 .filter(witness -> !usable.isEmpty() && missedRounds.getOrDefault(witness, 0) >= ROUNDS_TO_FORGET)
                 .toList();
         gone.forEach(missedRounds::remove);

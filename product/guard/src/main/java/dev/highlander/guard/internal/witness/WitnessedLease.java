@@ -51,6 +51,12 @@ public record WitnessedLease(LeaseRecord record) {
                 && !(offer.isAgent() && offer.name().equals(record.get(Field.HOLDER)))).toList();
     }
 
+    /** The offers that a holder must keep track of: all but its own agent's, from when that was a standby. */
+    List<Witness> offersOfOthers() {
+        return offers().stream()
+                .filter(offer -> !(offer.place().equals(record.get(Field.POD_UID)) && offer.knowsHeartbeats())).toList();
+    }
+
     /** The record with this offer; empty if it has it, or wants none. */
     public Optional<LeaseRecord> offering(Witness witness) {
         if (!wantsWitnesses() || offers().contains(witness)) {

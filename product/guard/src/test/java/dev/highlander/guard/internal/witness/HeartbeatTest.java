@@ -60,11 +60,15 @@ class HeartbeatTest {
         assertThat(holder.asked).containsExactly(Request.Kind.VOUCH);
     }
 
-    @Test
-    void everyRenewalIsWrittenWhileAWitnessOfAnEarlierVersionOffersItself() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void everyRenewalIsWrittenWhileAWitnessOfAnEarlierVersionOffersItself(boolean onTheHoldersNode) {
         SimulatedPod holder = world.pod(CURRENT);
         world.controller(true);
-        SimulatedPod earlier = world.pod(WITHOUT_MAJORITIES);
+        SimulatedPod earlier = onTheHoldersNode
+                ? world.podBeside(holder, WITHOUT_MAJORITIES)
+                : world.pod(WITHOUT_MAJORITIES);
+        world.pass(LEASE);
         assertThat(world.record().writeInterval()).isZero();
         assertThat(writes(holder, LEASE)).hasSizeBetween(5, 6);
 
