@@ -67,7 +67,8 @@ class WitnessQuorumTest {
             awaitThreeWitnesses(release, client);
             assertThat(program.starts()).as("starts after the outage").isEqualTo(1);
 
-            await("a controller of this term leads").ignoreExceptions().until(() -> release.controllers().epoch() > term);
+            await("a controller of this term leads").ignoreExceptions()
+                    .until(() -> release.controllers().epoch() > term);
             failOverWithAWitnessLost(release, program, client);
         }
     }

@@ -88,7 +88,8 @@ public final class WitnessRun {
         try (SimulatedCluster cluster = SimulatedCluster.start("witness", 1, flags, folder, time);
                 Child controller = startController(cluster.kubeconfig());
                 KubernetesClient client = new KubernetesClientBuilder().withConfig(
-                        new ConfigBuilder(Kubeconfigs.read(cluster.kubeconfig())).withRequestRetryBackoffLimit(0).build())
+                        new ConfigBuilder(Kubeconfigs.read(cluster.kubeconfig())).withRequestRetryBackoffLimit(0)
+                                .build())
                         .build()) {
             KubernetesApi direct = new ClientApi(client, LEASE.dividedBy(3));
             KubernetesApi api = (method, path, body) -> {
@@ -160,8 +161,10 @@ public final class WitnessRun {
 
     private void acquire(Semaphore starting, int permits) throws LoadException, InterruptedException {
         if (!starting.tryAcquire(permits, START_TIMEOUT.toSeconds(), TimeUnit.SECONDS) || !failures.isEmpty()) {
-            throw new LoadException("one of the first " + threads.size() + " holders has failed, or has no witness after "
-                    + START_TIMEOUT.toSeconds() + " s; each needs a file descriptor (ulimit -n)", failures.peek());
+            throw new LoadException(
+                    "one of the first " + threads.size() + " holders has failed, or has no witness after "
+                            + START_TIMEOUT.toSeconds() + " s; each needs a file descriptor (ulimit -n)",
+                    failures.peek());
         }
     }
 }

@@ -45,7 +45,8 @@ class WitnessUpgradeTest {
             current.hold();
 
             current.assertATakerNeedsTheWitness();
-            assertThat(current.read(WitnessPeer.VOUCHED).writeInterval()).as("the release would call it silent").isZero();
+            assertThat(current.read(WitnessPeer.VOUCHED).writeInterval()).as("the release would call it silent")
+                    .isZero();
             assertThat(new WitnessedLease(current.read(WitnessPeer.VOUCHED)).witnesses()).singleElement()
                     .extracting(Witness::name, Witness::place, Witness::node, Witness::zone)
                     .containsExactly("witness", "witness-uid", "node-b", "zone-b");

@@ -116,7 +116,8 @@ public final class PodAgent implements Agent.Listener {
                 roleChanged::release, time, this::log);
         this.pod = new OwnPod(cache, api.within(this::requestTimeout), namespace, name, uid, time);
         this.role = new PodRole(environment, pod, new PodRole.Apis(cache, api.within(this::requestTimeout)),
-                new RemoteLeaseObject(this::sendCached, namespace, PodLayout.leaseName(leaseName, name)), PodLayout.FILES,
+                new RemoteLeaseObject(this::sendCached, namespace, PodLayout.leaseName(leaseName, name)),
+                PodLayout.FILES,
                 new ProbeFiles(PodLayout.GRANT_VOLUME, PodLayout.STATUS_VOLUME),
                 new InboundCheck(InboundCheck::connect), time, this::log);
         String job = environment.getOrDefault(Variable.GUARD_JOB.name(), "");
@@ -124,7 +125,8 @@ public final class PodAgent implements Agent.Listener {
         LeaseRecord.Candidate me = new LeaseRecord.Candidate(name, uid,
                 required(environment, Variable.NODE_NAME.name()), duration);
         String work = environment.getOrDefault(Variable.GUARD_WORK.name(), job);
-        this.witnesses = new PodWitnesses(environment, namespace, PodLayout.leaseName(leaseName, name), me, work, background, time,
+        this.witnesses = new PodWitnesses(environment, namespace, PodLayout.leaseName(leaseName, name), me, work,
+                background, time,
                 this::log);
         this.lease = new KubernetesGuardLease(object, me, work, this::isEligible, witnesses.protocol(), time,
                 clock);

@@ -104,7 +104,8 @@ class PodSimulationTest {
             renewed = world.record.get(Field.RENEWED);
         }
         assertThat(millis).contains(2500L).allMatch(quiet -> quiet <= 2500);
-        assertThat(world.pods.getLast().quietTime()).as("of a standby").isBetween(Duration.ZERO, Duration.ofMillis(2500));
+        assertThat(world.pods.getLast().quietTime()).as("of a standby").isBetween(Duration.ZERO,
+                Duration.ofMillis(2500));
 
         holder.cutOff = true;
         world.pass(SOON);

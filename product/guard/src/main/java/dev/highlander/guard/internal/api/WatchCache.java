@@ -122,7 +122,8 @@ public final class WatchCache implements KubernetesApi {
             boolean denied = e instanceof RejectedException rejected && rejected.status() == 403;
             pause = denied ? AFTER_DENIAL : AFTER_FAILURE;
             if (!denied || !wasDenied.getAndSet(true)) {
-                log.accept("cannot watch an object, so it is polled path=" + object + " error=\"" + e.getMessage() + "\"");
+                log.accept(
+                        "cannot watch an object, so it is polled path=" + object + " error=\"" + e.getMessage() + "\"");
             }
         } finally {
             entry.retryAt = Optional.of(time.nanos() + pause.toNanos());

@@ -27,7 +27,8 @@ public final class Datagrams {
     private static final byte YES = 1;
     private static final byte NO = 2;
     private static final Pattern FORMAT = Pattern
-            .compile("witness/1 (PING|VOUCH|CLEAR|CHECK|RELEASE) (\\S+) (\\S+) (\\S+) ([0-9a-f]{16}) ([0-9a-f]{16}) \\S+");
+            .compile(
+                    "witness/1 (PING|VOUCH|CLEAR|CHECK|RELEASE) (\\S+) (\\S+) (\\S+) ([0-9a-f]{16}) ([0-9a-f]{16}) \\S+");
     private static final HexFormat HEX = HexFormat.of();
     private static final SecureRandom RANDOM = new SecureRandom();
 

@@ -157,7 +157,8 @@ public final class Promises {
     }
 
     private Optional<Claim> claimOf(String lease, LeaseRecord record) {
-        return Optional.ofNullable(claims.get(lease)).filter(claim -> Terms.of(record).equals(Optional.of(claim.terms)));
+        return Optional.ofNullable(claims.get(lease))
+                .filter(claim -> Terms.of(record).equals(Optional.of(claim.terms)));
     }
 
     private static boolean release(Claim claim, String proof) {

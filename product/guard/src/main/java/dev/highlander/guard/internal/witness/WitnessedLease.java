@@ -54,7 +54,8 @@ public record WitnessedLease(LeaseRecord record) {
     /** The offers that a holder must keep track of: all but its own agent's, from when that was a standby. */
     List<Witness> offersOfOthers() {
         return offers().stream()
-                .filter(offer -> !(offer.place().equals(record.get(Field.POD_UID)) && offer.knowsHeartbeats())).toList();
+                .filter(offer -> !(offer.place().equals(record.get(Field.POD_UID)) && offer.knowsHeartbeats()))
+                .toList();
     }
 
     /** The record with this offer; empty if it has it, or wants none. */

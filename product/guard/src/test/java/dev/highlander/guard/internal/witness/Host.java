@@ -209,7 +209,9 @@ abstract class Host implements Network {
         boolean vouch = request.kind() == Request.Kind.VOUCH;
         return new Request(request.kind(), request.lease(), request.key(), request.place(),
                 vouch && world.mistake == Mistake.RESTARTED_WITNESS_VOUCHES ? witness.self().id() : request.id(),
-                vouch && noApi && world.mistake == Mistake.WITNESS_FORGETS_A_CLEARANCE ? Long.MAX_VALUE : request.version(),
+                vouch && noApi && world.mistake == Mistake.WITNESS_FORGETS_A_CLEARANCE
+                        ? Long.MAX_VALUE
+                        : request.version(),
                 request.sentAt());
     }
 

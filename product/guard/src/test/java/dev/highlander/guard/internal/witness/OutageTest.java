@@ -247,7 +247,8 @@ class OutageTest {
                 "kubectl -n default annotate --overwrite lease lease guard.highlander.plexobject.io/force-failover="
                         + world.record().epoch());
         assertThat(failoverAfter(() -> world.lease.edit(Field.FORCE_FAILOVER, world.record().get(Field.EPOCH))))
-                .as("one lease, as the holder's last heartbeat may be of just now").isBetween(LEASE, LEASE.plusSeconds(4));
+                .as("one lease, as the holder's last heartbeat may be of just now")
+                .isBetween(LEASE, LEASE.plusSeconds(4));
         assertThat(world.record().get(Field.FORCE_FAILOVER)).isEmpty();
     }
 

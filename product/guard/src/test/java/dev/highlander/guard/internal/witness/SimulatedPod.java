@@ -172,7 +172,8 @@ final class SimulatedPod extends Host implements Gate, LeaseObject, Holder.Memor
         Duration tolerance = isWitness()
                 ? TOLERANCE.multipliedBy(world.mistake == Mistake.NO_LIMIT ? 10 : 1)
                 : Duration.ZERO;
-        AgentWitnessing current = new AgentWitnessing(new WitnessSettings("default", "lease", name, LEASE, tolerance, world.work),
+        AgentWitnessing current = new AgentWitnessing(
+                new WitnessSettings("default", "lease", name, LEASE, tolerance, world.work),
                 new AgentWitnessing.Ports(remote(world.lease), marker(), this, this,
                         () -> world.mistake == Mistake.RELEASE_OUTLIVES_ITS_CLAIM ? "constant" : world.unique(),
                         this, log::add),
@@ -180,7 +181,8 @@ final class SimulatedPod extends Host implements Gate, LeaseObject, Holder.Memor
         promises.filter(_ -> kind == Kind.CURRENT).ifPresent(current::listenTo);
         witnessing = Optional.of(current).filter(_ -> kind != Kind.RELEASED);
         agent = Optional.of(new Agent(this,
-                new KubernetesGuardLease(this, new LeaseRecord.Candidate(name, name, node, LEASE), world.work, () -> true,
+                new KubernetesGuardLease(this, new LeaseRecord.Candidate(name, name, node, LEASE), world.work,
+                        () -> true,
                         kind == Kind.RELEASED ? new Witnessing() {} : current, time, world.clock),
                 LEASE, Duration.ZERO, time, new Agent.Listener() {}));
     }
@@ -248,7 +250,8 @@ final class SimulatedPod extends Host implements Gate, LeaseObject, Holder.Memor
     @Override
     public Optional<GateStatus> status() {
         boolean early = exitAt != Long.MAX_VALUE && world.mistake == Mistake.RELEASE_AT_THE_STOP_SIGNAL;
-        return Optional.of(new GateStatus(id, early ? afterExit : state, epoch, clock, signalled ? Set.of(Flag.NOT_RENEWED) : Set.of(),
+        return Optional.of(new GateStatus(id, early ? afterExit : state, epoch, clock,
+                signalled ? Set.of(Flag.NOT_RENEWED) : Set.of(),
                 Liveness.ALIVE)).filter(_ -> !id.isEmpty());
     }
 
@@ -302,7 +305,8 @@ final class SimulatedPod extends Host implements Gate, LeaseObject, Holder.Memor
         if (kind == Kind.WITHOUT_MAJORITIES) {
             return (world.mistake == Mistake.EARLIER_TAKER_READS_THE_LIST_OF_THREE
                     ? stored.with(Field.WITNESSES, Witness.format(new WitnessedLease(stored).witnesses()))
-                    : stored).with(Field.WITNESS_QUORUM, "").with(Field.WRITE_INTERVAL, "").with(Field.RELEASE_HASHES, "");
+                    : stored).with(Field.WITNESS_QUORUM, "").with(Field.WRITE_INTERVAL, "")
+                    .with(Field.RELEASE_HASHES, "");
         }
         if (kind == Kind.NO_WITNESSES && world.mistake == Mistake.NO_WAIT_AFTER_A_WRITE) {
             return stored.with(Field.WITNESS_TERMS,

@@ -122,8 +122,10 @@ public final class RollbackController implements LeaseWatch.Listener, AutoClosea
             log.debug("write withheld object=\"{}\" error=\"{}\"", name, e.getMessage());
             return Outcome.again(RETRY);
         } catch (StaleEpochException e) {
-            log.warn("a later leader has written, so the barrier is left to it; if the tenant's epochs have started again,"
-                    + " remove the annotation object=\"{}\" annotation={} error=\"{}\"", name, Marks.EPOCH, e.getMessage());
+            log.warn(
+                    "a later leader has written, so the barrier is left to it; if the tenant's epochs have started again,"
+                            + " remove the annotation object=\"{}\" annotation={} error=\"{}\"",
+                    name, Marks.EPOCH, e.getMessage());
             return Outcome.again(AFTER_STALE_EPOCH);
         } catch (KubernetesClientException e) {
             if (!ApiErrors.isConflict(e)) {

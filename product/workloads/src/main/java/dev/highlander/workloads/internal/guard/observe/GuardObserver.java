@@ -114,6 +114,7 @@ public final class GuardObserver {
 
     private LeaseFollower follower(WorkloadKey key, String lease) {
         return followers.computeIfAbsent(key, _ -> new HashMap<>()).computeIfAbsent(lease,
-                _ -> new LeaseFollower(key.namespace(), lease, name -> reads.lease(key.namespace(), name), watch, witnesses.get(), termStart, time));
+                _ -> new LeaseFollower(key.namespace(), lease, name -> reads.lease(key.namespace(), name), watch,
+                        witnesses.get(), termStart, time));
     }
 }

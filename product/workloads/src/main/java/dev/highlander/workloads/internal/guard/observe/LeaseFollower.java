@@ -61,7 +61,7 @@ final class LeaseFollower {
 
     /** A term may have begun because the API server was away, so {@code termStart} counts as the end of an outage. */
     LeaseFollower(String namespace, String name, Function<String, LeaseObject> leases, WatchedLeases watch,
-            Network network, long termStart,             TimeSource time) {
+            Network network, long termStart, TimeSource time) {
         this.qualifiedName = namespace + "/" + name;
         this.object = leases.apply(name);
         this.marker = new Marker(leases.apply(PodLayout.markerName(name)));
@@ -175,7 +175,8 @@ final class LeaseFollower {
         }
         // Between two writes, only heartbeats that were heard and have stopped show silence.
         boolean presumedAlive = !overdue && (silence.isEmpty() || obstacle == Obstacle.VOUCHED);
-        return new Reading(LeaseView.of(record, presumedAlive ? LeaseView.durationOf(record) : left, vouched && overdue),
+        return new Reading(
+                LeaseView.of(record, presumedAlive ? LeaseView.durationOf(record) : left, vouched && overdue),
                 next);
     }
 
