@@ -65,7 +65,7 @@ final class BatchQueue {
         }
         Step step = new Step(request, line);
         line.waiting.addLast(step);
-        line.urgent |= !(request instanceof LeaseRequest.Renew);
+        line.urgent |= !(request instanceof LeaseRequest.Renew renew) || renew.outlivesProcess();
         waiting++;
         if (line.underWay == 0) {
             place(line, now);

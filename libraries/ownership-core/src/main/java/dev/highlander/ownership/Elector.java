@@ -67,7 +67,7 @@ public final class Elector implements AutoCloseable {
         this.core = new ElectorCore(rules);
     }
 
-    /** Starts an elector with the {@linkplain ElectorContext#of default context}: no fence, and listeners on virtual threads. */
+    /** Starts an elector with the {@linkplain ElectorContext#of default context}: no fence, and listeners on platform threads. */
     public static Elector start(ElectorConfig config, LeaseStore store, TimeSource time, OwnershipListener listener) {
         return start(config, ElectorContext.of(store, time), listener);
     }
@@ -85,7 +85,8 @@ public final class Elector implements AutoCloseable {
 
     /**
      * Runs a task on its own thread whenever this process holds the lease, and interrupts it when the lease is lost. When the task
-     * returns, the elector stops. When it throws, the lease is handed over.
+     * returns while it holds the lease, the elector stops. If it ends in any other way, the lease is handed over and this process stays a
+     * candidate.
      *
      * @param config the lease, the holder's name and the timing
      * @param context the store, clock and fence, which must outlive the elector
@@ -287,6 +288,14 @@ public final class Elector implements AutoCloseable {
         }
     }
 
+    /** Hands the lease over, unless it is a later claim's by now. */
+    private void resign(HolderId claim) {
+        step(() -> {
+            Ownership held = ownership;
+            return held != null && held.holder().equals(claim) ? new Input.HandOver(null, closeHeld()) : new Input.Tick();
+        });
+    }
+
     /** Lets nothing more begin, and says when what has begun is over. Under the lock. */
     private long closeHeld() {
         Ownership held = ownership;
@@ -339,7 +348,7 @@ public final class Elector implements AutoCloseable {
                 gains++;
                 Ownership gained = new Ownership(config.lease(), holder, epoch, origin + core.deadline(),
                         context.time(),
-                        () -> step(new Input.Tick()), seen -> step(new Input.Refused(seen)));
+                        () -> step(new Input.Tick()), seen -> step(new Input.Refused(seen)), () -> resign(holder));
                 ownership = gained;
                 CompletableFuture<Ownership> waiting = nextGain;
                 yield () -> {

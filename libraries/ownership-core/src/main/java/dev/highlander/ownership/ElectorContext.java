@@ -1,5 +1,6 @@
 package dev.highlander.ownership;
 
+import dev.highlander.ownership.internal.LibraryThreads;
 import dev.highlander.ownership.time.TimeSource;
 import java.security.SecureRandom;
 import java.util.concurrent.Executor;
@@ -20,10 +21,12 @@ import org.slf4j.LoggerFactory;
 public record ElectorContext(LeaseStore store, TimeSource time, Fence fence, RandomGenerator random,
         Executor listenerExecutor,
         Logger log) {
-    /** No fence to raise, a secure random seed, virtual threads for the listeners, and the elector's own log. */
+    private static final Executor LISTENER_THREADS = LibraryThreads.unbounded("ownership-listener");
+
+    /** No fence to raise, a secure random seed, platform threads for the listeners, and the elector's own log. */
     public static ElectorContext of(LeaseStore store, TimeSource time) {
         return new ElectorContext(store, time, Fence.none(), new SecureRandom(),
-                task -> Thread.ofVirtual().name("ownership-listener").start(task),
+                LISTENER_THREADS,
                 LoggerFactory.getLogger(Elector.class));
     }
 

@@ -504,6 +504,8 @@ final class ElectorCore {
         findings.lease = null;
         forgottenUntil = now + rules.forgottenLeaseTime();
         agenda.ask = forgottenUntil;
+        // The store may have tied the grant to this process, whose death must not end the wait.
+        agenda.renew = now;
     }
 
     private void report(EpochRegression found) {
@@ -577,7 +579,8 @@ final class ElectorCore {
 
     private void renewIfDue(long now) {
         if (!calls.isAwaiting() && now >= agenda.renew) {
-            await(new LeaseRequest.Renew(config.lease(), claims.holder(), claims.epoch(), config.ttl()), now);
+            await(new LeaseRequest.Renew(config.lease(), claims.holder(), claims.epoch(), config.ttl(),
+                    state == ElectorState.REGRESSED), now);
         }
     }
 

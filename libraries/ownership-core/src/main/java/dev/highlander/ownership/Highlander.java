@@ -1,5 +1,6 @@
 package dev.highlander.ownership;
 
+import dev.highlander.ownership.internal.PrefixedLeaseStore;
 import dev.highlander.ownership.time.SystemTime;
 import dev.highlander.ownership.time.TimeSource;
 import java.lang.management.ManagementFactory;
@@ -34,14 +35,20 @@ public final class Highlander implements AutoCloseable {
     }
 
     /**
-     * Opens the store at a URL with the default settings. It connects in the background, so the store need not be up yet.
+     * Opens the store at a URL with the default settings. It waits up to 15 s for the store to respond.
      *
      * @param url {@code redis://}, {@code postgres://}, {@code jdbc:postgresql:}, {@code jdbc:mysql:} or {@code jdbc:mariadb:}, each with
      *            its module on the class path; or {@code memory:}, which excludes no other instance and is for tests
      * @throws IllegalArgumentException if the URL is invalid, or its module is missing
+     * @throws LeaseStoreException with the cause, if the store cannot be used
      */
     public static Highlander connect(String url) {
         return builder().connect(url);
+    }
+
+    /** As {@link #connect(String)}, with a {@linkplain Builder#keyPrefix key prefix}. */
+    public static Highlander connect(String url, String keyPrefix) {
+        return builder().keyPrefix(keyPrefix).connect(url);
     }
 
     /**
@@ -66,7 +73,7 @@ public final class Highlander implements AutoCloseable {
 
     /**
      * Joins an election, and runs a task on its own thread whenever this process leads. The task is interrupted when the leadership is
-     * lost. When it returns, this process leaves the election.
+     * lost. If it returns while this process leads, the process leaves the election; if it ends in any other way, it stays a candidate.
      */
     public Elector runAsLeader(String name, OwnedTask task) {
         return leases.runWhileOwner(name, task);
@@ -83,7 +90,8 @@ public final class Highlander implements AutoCloseable {
     }
 
     /**
-     * Takes a lock if it is free. It is not reentrant.
+     * Takes a lock if it is free. It is not reentrant. A store keeps each name's epoch for ever, so end the name of a lock for one entity with
+     * {@code .ephemeral}: Redis, PostgreSQL and MySQL delete such a record ten minutes after its last use, and its epochs still grow.
      *
      * @return the lock, to be closed; empty if it is held
      * @throws LeaseStoreException if the store does not respond within the TTL
@@ -136,6 +144,8 @@ public final class Highlander implements AutoCloseable {
         private String holder = ManagementFactory.getRuntimeMXBean().getName();
         private Duration ttl = ElectorConfig.DEFAULT_TTL;
         private Fence fence = Fence.none();
+        private String keyPrefix = "";
+        private Duration connectTimeout = Duration.ofSeconds(15);
 
         private Builder() {}
 
@@ -157,14 +167,36 @@ public final class Highlander implements AutoCloseable {
             return this;
         }
 
+        /**
+         * What {@code connect} puts before each lease's name in the store, such as {@code shop:}; nothing by default. Processes with different
+         * prefixes do not exclude each other.
+         */
+        public Builder keyPrefix(String value) {
+            if (!value.matches("([A-Za-z0-9][A-Za-z0-9._:/-]{0,99})?")) {
+                throw new IllegalArgumentException("keyPrefix: '" + value
+                        + "', expected up to 100 letters, digits or '. _ : / -', beginning with a letter or digit");
+            }
+            keyPrefix = value;
+            return this;
+        }
+
+        /** How long {@code connect} waits for the store before it fails; 15 s by default. With zero, it connects in the background. */
+        public Builder connectTimeout(Duration value) {
+            if (value.isNegative()) {
+                throw new IllegalArgumentException("connectTimeout: " + value + ", expected zero or more");
+            }
+            connectTimeout = value;
+            return this;
+        }
+
         /** As {@link Highlander#connect(String)}, with these settings. */
         public Highlander connect(String url) {
-            return open(time -> StoreLocator.open(url, time));
+            return probed(open(time -> StoreLocator.open(url, keyPrefix, time)));
         }
 
         /** As {@link Highlander#connect(DataSource)}, with these settings. */
         public Highlander connect(DataSource dataSource) {
-            return open(time -> StoreLocator.open(dataSource, time));
+            return probed(open(time -> PrefixedLeaseStore.of(StoreLocator.open(dataSource, time), keyPrefix)));
         }
 
         /**
@@ -183,6 +215,18 @@ public final class Highlander implements AutoCloseable {
                                 .open());
             } catch (RuntimeException e) {
                 time.close();
+                throw e;
+            }
+        }
+
+        private Highlander probed(Highlander opened) {
+            try {
+                if (connectTimeout.isPositive()) {
+                    StoreProbe.await(opened.store, opened.time, connectTimeout);
+                }
+                return opened;
+            } catch (RuntimeException e) {
+                opened.close();
                 throw e;
             }
         }

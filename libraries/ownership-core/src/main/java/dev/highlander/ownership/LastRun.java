@@ -18,9 +18,9 @@ public record LastRun(Instant scheduledTime, Epoch epoch, Status status, @Nullab
         RUNNING,
         /** The task returned. */
         SUCCEEDED,
-        /** The task threw an exception. */
+        /** The task threw an exception, or was given up. */
         FAILED,
-        /** Its process crashed, it lost the lease, or it was interrupted. */
+        /** Its process crashed, it lost the lease or its database, or it was interrupted. */
         ABANDONED,
         /** It was started by version 0.2.0, which records no result. */
         UNKNOWN

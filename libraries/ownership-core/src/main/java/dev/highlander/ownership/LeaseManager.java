@@ -33,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 public sealed class LeaseManager implements AutoCloseable permits Ownerships {
     private static final Duration GRAIN = Duration.ofMillis(5);
+    private static final int DEFAULT_MAX_CRASHES = 3;
 
     private final Builder settings;
     private final BatchingLeaseStore store;
@@ -137,17 +138,32 @@ public sealed class LeaseManager implements AutoCloseable permits Ownerships {
      */
     public <E extends Exception> RunOutcome runOnce(String lease, Instant scheduled, ExclusiveTask<E> task)
             throws E, InterruptedException {
-        return runner.run(runAttempt(lease, scheduled, false), task);
+        return runner.run(runAttempt(lease, scheduled, 0), task);
     }
 
     /**
      * Like {@link #runOnce}, but runs the task again, under a higher epoch, if the run for this time was
-     * {@linkplain LastRun.Status#ABANDONED abandoned}. A task that throws is not repeated. Somebody has to call again, and before any call for
-     * a later time: {@link #lastRun} tells which time is open.
+     * {@linkplain LastRun.Status#ABANDONED abandoned}. A task that throws is not repeated, unless it lost its connection to a SQL
+     * database. Somebody has to call again, and before any call for a later time: {@link #lastRun} tells which time is open. After three
+     * crashes, the time is {@linkplain RunOutcome#GAVE_UP given up}.
      */
     public <E extends Exception> RunOutcome runAtLeastOnce(String lease, Instant scheduled, ExclusiveTask<E> task)
             throws E, InterruptedException {
-        return runner.run(runAttempt(lease, scheduled, true), task);
+        return runAtLeastOnce(lease, scheduled, DEFAULT_MAX_CRASHES, task);
+    }
+
+    /**
+     * Like {@link #runAtLeastOnce(String, Instant, ExclusiveTask)}, with a limit of your own.
+     *
+     * @param maxCrashes 1 to 127: how many runs for one time may end with their process, be cut off from the store, or
+     *            {@linkplain Ownership#resign resign}
+     */
+    public <E extends Exception> RunOutcome runAtLeastOnce(String lease, Instant scheduled, int maxCrashes,
+            ExclusiveTask<E> task) throws E, InterruptedException {
+        if (maxCrashes < 1 || maxCrashes > RunRepeats.MOST) {
+            throw new IllegalArgumentException("maxCrashes: " + maxCrashes + ", expected 1 to " + RunRepeats.MOST);
+        }
+        return runner.run(runAttempt(lease, scheduled, maxCrashes), task);
     }
 
     /**
@@ -180,7 +196,7 @@ public sealed class LeaseManager implements AutoCloseable permits Ownerships {
      * Runs a task on a thread of its own whenever this process is the owner of a lease: {@link Elector#runWhileOwner}.
      *
      * @param lease the name of the lease
-     * @param task run by one process at a time; when it returns, this process leaves the lease to others
+     * @param task run by one process at a time; when it returns while it holds the lease, this process leaves the lease to others
      * @return the elector, for its status; closed with this
      * @throws IllegalStateException if this process is a candidate for the lease already, or this is closed
      */
@@ -279,10 +295,10 @@ public sealed class LeaseManager implements AutoCloseable permits Ownerships {
         store.close();
     }
 
-    RunAttempt runAttempt(String lease, Instant scheduled, boolean repeatAbandoned) {
+    RunAttempt runAttempt(String lease, Instant scheduled, int maxCrashes) {
         LeaseName name = LeaseName.of(lease);
         electors.requireOpen(name);
-        return new RunAttempt(scheduled, repeatAbandoned, settings.config(name), context, epochs,
+        return new RunAttempt(scheduled, maxCrashes, settings.config(name), context, epochs,
                 () -> electors.attempt(name));
     }
 

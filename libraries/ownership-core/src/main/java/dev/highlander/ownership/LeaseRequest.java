@@ -41,11 +41,19 @@ public sealed interface LeaseRequest {
      * @param holder who holds it
      * @param epoch the epoch it was granted with
      * @param ttl for how long, counted from the arrival by the store's clock
+     * @param outlivesProcess whether the lease must last that long even if the store sees the holder's process die
      */
-    record Renew(LeaseName lease, HolderId holder, Epoch epoch, Duration ttl) implements LeaseRequest {
+    record Renew(LeaseName lease, HolderId holder, Epoch epoch, Duration ttl, boolean outlivesProcess)
+            implements
+                LeaseRequest {
         /** Checks the TTL. */
         public Renew {
             positive(ttl);
+        }
+
+        /** A renewal that may end with the holder's process. */
+        public Renew(LeaseName lease, HolderId holder, Epoch epoch, Duration ttl) {
+            this(lease, holder, epoch, ttl, false);
         }
     }
 

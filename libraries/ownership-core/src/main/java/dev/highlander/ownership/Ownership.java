@@ -22,6 +22,8 @@ public final class Ownership {
     private final TimeSource time;
     private final Runnable deadlineFound;
     private final Consumer<Epoch> refusalHeard;
+    private final Runnable handOver;
+    private volatile boolean resigned;
 
     private volatile Phase phase = Phase.OPEN;
     /** By {@link #time}, in nanoseconds; only ever moves forward. */
@@ -48,9 +50,10 @@ public final class Ownership {
      * @param time the elector's monotonic clock
      * @param deadlineFound told when a check finds the deadline passed
      * @param refusalHeard told of a higher epoch that a target has seen
+     * @param handOver makes the elector release this ownership
      */
     Ownership(LeaseName lease, HolderId holder, Epoch epoch, long deadline, TimeSource time,
-            Runnable deadlineFound, Consumer<Epoch> refusalHeard) {
+            Runnable deadlineFound, Consumer<Epoch> refusalHeard, Runnable handOver) {
         this.lease = lease;
         this.holder = holder;
         this.epoch = epoch;
@@ -59,6 +62,7 @@ public final class Ownership {
         this.busyUntil = time.nanos();
         this.deadlineFound = deadlineFound;
         this.refusalHeard = refusalHeard;
+        this.handOver = handOver;
     }
 
     /** The lease that is owned. */
@@ -159,6 +163,16 @@ public final class Ownership {
     }
 
     /**
+     * Gives the lease up, without blocking; for example to put a time limit on a task. A task under this ownership is interrupted. The lease
+     * is released when the task has ended, or after {@link ElectorConfig#drain} beside one that goes on. A candidate stays one. Does nothing
+     * if this ownership has ended.
+     */
+    public void resign() {
+        resigned = true;
+        handOver.run();
+    }
+
+    /**
      * Reports that a target rejected a write because it has seen a higher epoch. The ownership ends with {@link Loss#SUPERSEDED}, the lease
      * is released once running actions have finished, and the elector acts only above that epoch from now on ({@link EpochRegression}).
      *
@@ -214,6 +228,10 @@ public final class Ownership {
     @Override
     public String toString() {
         return lease + " epoch " + epoch + " (" + holder + ", " + phase + ")";
+    }
+
+    boolean hasResigned() {
+        return resigned;
     }
 
     void prolong(long until) {

@@ -4,6 +4,7 @@ import dev.highlander.ownership.internal.ExponentialBackoff;
 import dev.highlander.ownership.time.TimeSource;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -11,6 +12,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
  * Decides whether this process runs one scheduled time. It never blocks, so a simulation can drive it.
@@ -21,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * <li>If a run holds the lease and renews it on time, skip. Any other holder is about to release the lease, start a run or expire: wait,
  * and begin again.
  * <li>Take the lease, and read the record again under it.
+ * <li>Before repeating an abandoned run, count its crashes ({@link RunRepeats}). At the limit, record it as failed instead.
  * <li>Record the start. The task starts only if the lease is still held after that, so every later holder reads the new record.
  * </ol>
  */
@@ -37,10 +40,11 @@ final class RunAttempt {
 
     private final RunRecord.Names names;
     private final Instant scheduled;
-    private final boolean repeatAbandoned;
+    private final int maxCrashes;
     private final ElectorConfig config;
     private final LeaseStore store;
     private final TimeSource time;
+    private final Logger log;
     private final EpochCache cache;
     private final Supplier<LeaseLock> locks;
     private final CompletableFuture<Decision> decision = new CompletableFuture<>();
@@ -51,9 +55,10 @@ final class RunAttempt {
     /**
      * Prepares an attempt.
      *
+     * @param maxCrashes after how many an abandoned run is given up; 0 if it is never repeated
      * @param locks begins a single try for the lease
      */
-    RunAttempt(Instant scheduled, boolean repeatAbandoned, ElectorConfig config, ElectorContext context,
+    RunAttempt(Instant scheduled, int maxCrashes, ElectorConfig config, ElectorContext context,
             EpochCache cache,
             Supplier<LeaseLock> locks) {
         if (scheduled.toEpochMilli() <= 0) {
@@ -61,10 +66,11 @@ final class RunAttempt {
         }
         this.names = RunRecord.Names.of(config.lease().value());
         this.scheduled = scheduled;
-        this.repeatAbandoned = repeatAbandoned;
+        this.maxCrashes = maxCrashes;
         this.config = config;
         this.store = context.store();
         this.time = context.time();
+        this.log = context.log();
         this.cache = cache;
         this.locks = locks;
     }
@@ -83,6 +89,15 @@ final class RunAttempt {
         return store.submit(List.of(end));
     }
 
+    /** Records that the run is abandoned by a process that goes on, which is no crash. */
+    CompletionStage<List<LeaseAnswer>> recordSurvival(Epoch run) {
+        return store.submit(List.of(RunRepeats.recordSurvival(names.lease(), run)));
+    }
+
+    boolean repeatsAbandoned() {
+        return maxCrashes > 0;
+    }
+
     private void look() {
         if (!decision.isDone()) {
             orFail(read().thenAccept(this::decide), null);
@@ -90,7 +105,7 @@ final class RunAttempt {
     }
 
     private void decide(RunRecord record) {
-        Optional<RunOutcome> settled = record.settled(scheduled, repeatAbandoned);
+        Optional<RunOutcome> settled = record.settled(scheduled, repeatsAbandoned());
         if (settled.isPresent()) {
             skip(settled.get());
         } else if (record.status() == LastRun.Status.RUNNING && isRenewedOnTime(record.lease())) {
@@ -135,21 +150,45 @@ final class RunAttempt {
 
     private void decideUnder(LeaseLock lock, RunRecord record) {
         Ownership ownership = lock.ownership();
-        Optional<RunOutcome> settled = record.settled(scheduled, repeatAbandoned);
+        Optional<RunOutcome> settled = record.settled(scheduled, repeatsAbandoned());
         if (settled.isPresent()) {
             lock.elector().stop().thenRun(() -> skip(settled.get()));
         } else if (decision.isDone() || !ownership.isHeld() || !ownership.epoch().isAfter(record.runEpoch())) {
             // In the last case another process has restored a higher epoch after a data loss, which the next try knows.
             lock.elector().stop().thenRun(this::look);
+        } else if (record.started().value() == scheduled.toEpochMilli()) {
+            orFail(send(RunRepeats.read(names.lease())).thenAccept(
+                    responses -> repeat(lock, RunRepeats.of(responses).count(scheduled, record.runEpoch()))), lock);
         } else {
-            orFail(send(names.recordStart(scheduled, ownership.epoch())).thenRun(() -> {
-                cache.observe(names.started(), new Epoch(scheduled.toEpochMilli()));
-                cache.observe(names.runEpoch(), ownership.epoch());
-                if (!decision.complete(new Decision(RunOutcome.RAN, lock))) {
-                    lock.elector().stop();
-                }
-            }), lock);
+            begin(lock, List.of());
         }
+    }
+
+    private void repeat(LeaseLock lock, int crashes) {
+        if (crashes < maxCrashes) {
+            begin(lock, List.of(RunRepeats.recordCrashes(names.lease(), scheduled, crashes)));
+        } else if (lock.ownership().isHeld()) {
+            orFail(send(List.of(names.recordEnd(scheduled, false))).thenRun(() -> {
+                log.error("lease={} scheduled={} event=gave-up reason=\"{} runs for this time crashed or hung\"",
+                        names.lease(), scheduled, crashes);
+                lock.elector().stop().thenRun(() -> skip(RunOutcome.GAVE_UP));
+            }), lock);
+        } else {
+            lock.elector().stop().thenRun(this::look);
+        }
+    }
+
+    private void begin(LeaseLock lock, List<LeaseRequest> alsoRecorded) {
+        Epoch epoch = lock.ownership().epoch();
+        List<LeaseRequest> start = new ArrayList<>(names.recordStart(scheduled, epoch));
+        start.addAll(alsoRecorded);
+        orFail(send(start).thenRun(() -> {
+            cache.observe(names.started(), new Epoch(scheduled.toEpochMilli()));
+            cache.observe(names.runEpoch(), epoch);
+            if (!decision.complete(new Decision(RunOutcome.RAN, lock))) {
+                lock.elector().stop();
+            }
+        }), lock);
     }
 
     private void skip(RunOutcome outcome) {

@@ -9,5 +9,7 @@ public enum RunOutcome {
     /** Skipped: a run for a later time has been started. If this persists, some process's clock is or was ahead. */
     OUTDATED,
     /** Skipped: the lease is held by a run for an earlier time that has not ended, or as a plain lock. */
-    BUSY
+    BUSY,
+    /** Skipped, and recorded as failed: too many runs for this time have crashed or hung. Only from {@link LeaseManager#runAtLeastOnce}. */
+    GAVE_UP
 }

@@ -18,12 +18,12 @@ final class StoreLocator {
 
     private StoreLocator() {}
 
-    static LeaseStore open(String url, TimeSource time) {
+    static LeaseStore open(String url, String keyPrefix, TimeSource time) {
         if (url.equals("memory:")) {
             return new InProcessLeaseStore(time);
         }
         Matcher scheme = SCHEME.matcher(url);
-        return first(provider -> provider.open(url, time)).orElseThrow(() -> new IllegalArgumentException("url: "
+        return first(provider -> provider.open(url, keyPrefix, time)).orElseThrow(() -> new IllegalArgumentException("url: "
                 + (scheme.matches() ? "no store on the class path for '" + scheme.group(1) + "'" : "it has no scheme")
                 + ", expected redis:// with highlander-ownership-redis, postgres:// or jdbc:postgresql: with"
                 + " highlander-ownership-postgres, jdbc:mysql: or jdbc:mariadb: with highlander-ownership-mysql, or memory:"));

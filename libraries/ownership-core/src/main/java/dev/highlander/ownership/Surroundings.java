@@ -19,7 +19,7 @@ import org.slf4j.Logger;
 @Deprecated(since = "0.3.0")
 public record Surroundings(LeaseStore store, TimeSource time, Fence fence, RandomGenerator random, Executor announcer,
         Logger log) {
-    /** No fence to raise, a secure random seed, virtual threads for the listeners, and the elector's own log. */
+    /** No fence to raise, a secure random seed, platform threads for the listeners, and the elector's own log. */
     public static Surroundings of(LeaseStore store, TimeSource time) {
         ElectorContext defaults = ElectorContext.of(store, time);
         return new Surroundings(store, time, defaults.fence(), defaults.random(), defaults.listenerExecutor(),

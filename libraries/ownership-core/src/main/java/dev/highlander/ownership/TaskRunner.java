@@ -1,5 +1,6 @@
 package dev.highlander.ownership;
 
+import dev.highlander.ownership.internal.LibraryThreads;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -23,7 +24,12 @@ final class TaskRunner implements OwnershipListener {
 
     @Override
     public void gained(Ownership ownership) {
-        thread = Thread.ofVirtual().name("owner-of-" + ownership.lease()).start(() -> run(ownership));
+        try {
+            thread = LibraryThreads.named("owner-of-" + ownership.lease()).start(() -> run(ownership));
+        } catch (OutOfMemoryError e) {
+            ownership.resign();
+            throw e;
+        }
     }
 
     @Override
@@ -45,22 +51,23 @@ final class TaskRunner implements OwnershipListener {
     private void run(Ownership ownership) {
         try {
             task.run(ownership);
-            elector.join().stop();
+            // A task that returns because it was told to stop has not finished its work.
+            if (ownership.isHeld() && !Thread.currentThread().isInterrupted()) {
+                elector.join().stop();
+            }
         } catch (InterruptedException e) {
-            // The ownership is over, or somebody else wants the task ended: then another candidate shall have it.
-            elector.join().handOver();
+            log.debug("lease={} epoch={} event=task-interrupted", ownership.lease(), ownership.epoch());
         } catch (OwnershipLostException e) {
             log.info("lease={} epoch={} event=task-refused reason={}", ownership.lease(), ownership.epoch(),
                     e.getMessage());
-            elector.join().handOver();
         } catch (StaleEpochException e) {
             log.warn("lease={} epoch={} event=task-refused reason={}", ownership.lease(), ownership.epoch(),
                     e.getMessage());
             ownership.markFenced(e);
-            elector.join().handOver();
-        } catch (Exception e) {
+        } catch (Exception | Error e) {
             log.error("lease={} epoch={} event=task-failed", ownership.lease(), ownership.epoch(), e);
-            elector.join().handOver();
+        } finally {
+            ownership.resign();
         }
     }
 }

@@ -81,7 +81,7 @@ public abstract class JdbcLeaseStoreContract extends LeaseStoreContract {
         LeaseAnswer.Granted granted = (LeaseAnswer.Granted) get(store().acquire(lease, ann, ttl()));
         ManualTime time = new ManualTime();
         return new Ownership(lease, ann, granted.epoch(), time.nanos() + ofSeconds(60).toNanos(), time, () -> {},
-                seen -> {});
+                seen -> {}, () -> {});
     }
 
     private Connection begin(int isolation) throws SQLException {

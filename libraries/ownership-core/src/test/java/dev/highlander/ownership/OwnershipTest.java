@@ -24,7 +24,7 @@ class OwnershipTest {
     private final AtomicInteger deadlineFound = new AtomicInteger();
     private final List<Epoch> seen = new ArrayList<>();
     private final Ownership ownership = new Ownership(LeaseName.of("lease"), HolderId.of("ann", "1"), new Epoch(4),
-            time.nanos() + ofSeconds(10).toNanos(), time, deadlineFound::incrementAndGet, seen::add);
+            time.nanos() + ofSeconds(10).toNanos(), time, deadlineFound::incrementAndGet, seen::add, () -> {});
 
     @Test
     void anActionThatFitsRunsAndItsResultOrExceptionComesThrough() {
@@ -109,7 +109,7 @@ class OwnershipTest {
     void noActionBeginsUnseenWhileTheOwnershipIsBeingClosed() throws Exception {
         for (int round = 0; round < 200; round++) {
             Ownership contended = new Ownership(LeaseName.of("lease"), HolderId.of("ann", "1"), new Epoch(4),
-                    time.nanos() + ofSeconds(10).toNanos(), time, () -> {}, ignored -> {});
+                    time.nanos() + ofSeconds(10).toNanos(), time, () -> {}, ignored -> {}, () -> {});
             AtomicInteger inFlight = new AtomicInteger();
             CountDownLatch start = new CountDownLatch(1);
             try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {

@@ -127,4 +127,41 @@ class RunWhileOwnerTest {
             did.add("lost " + ownership.epoch());
         }
     }
+
+    @Test
+    void aTaskThatReturnsBecauseItLostTheLeaseRunsAgain() {
+        assertRunsAgainAfter(ownership -> {
+            ownership.resign();
+            while (ownership.isHeld()) {
+                Thread.onSpinWait();
+            }
+        });
+    }
+
+    @Test
+    void aTaskThatDiesOfAnErrorRunsAgain() {
+        assertRunsAgainAfter(ownership -> {
+            throw new OutOfMemoryError("on purpose");
+        });
+    }
+
+    @Test
+    void neitherTasksNorListenersShareTheCarriersOfVirtualThreads() {
+        ElectorContext.of(store, time).listenerExecutor().execute(() -> did.add("" + Thread.currentThread().isVirtual()));
+        try (Elector ignored = run("ann", ownership -> did.add("" + Thread.currentThread().isVirtual()))) {
+            await().until(() -> did.size() == 2);
+        }
+        assertThat(did).containsOnly("false");
+    }
+
+    private void assertRunsAgainAfter(OwnedTask first) {
+        try (Elector ignored = run("ann", ownership -> {
+            did.add("epoch " + ownership.epoch());
+            if (did.size() == 1) {
+                first.run(ownership);
+            }
+        })) {
+            await().until(() -> did.contains("epoch 2"));
+        }
+    }
 }

@@ -33,7 +33,7 @@ final class SimulatedScheduler implements TimeSource, LeaseStore {
     }
 
     RunAttempt attempt(Instant scheduled, boolean repeatAbandoned) {
-        return leases.runAttempt("job", scheduled, repeatAbandoned);
+        return leases.runAttempt("job", scheduled, repeatAbandoned ? RunRepeats.MOST : 0);
     }
 
     void pause(Duration length) {

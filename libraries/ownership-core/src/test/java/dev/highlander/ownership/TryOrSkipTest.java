@@ -190,7 +190,7 @@ class TryOrSkipTest {
     @Test
     void aHolderThatIsNotRunningTheTaskIsWaitedFor() throws Exception {
         LeaseLock latecomer = ann.tryTake("job").orElseThrow();
-        CompletableFuture<RunAttempt.Decision> decision = bob.runAttempt("job", NOON, false).start();
+        CompletableFuture<RunAttempt.Decision> decision = bob.runAttempt("job", NOON, 0).start();
         assertThat(decision).isNotDone();
 
         latecomer.close();

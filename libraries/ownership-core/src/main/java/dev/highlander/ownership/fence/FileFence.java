@@ -6,6 +6,7 @@ import dev.highlander.ownership.HolderId;
 import dev.highlander.ownership.LeaseName;
 import dev.highlander.ownership.Ownership;
 import dev.highlander.ownership.StaleEpochException;
+import dev.highlander.ownership.internal.LibraryThreads;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -60,9 +61,9 @@ public final class FileFence implements Fence {
         this.thread = thread;
     }
 
-    /** Opens a fence whose raising runs on virtual threads: {@link #open(Path, Executor)}. */
+    /** Opens a fence whose raising runs on a thread of its own: {@link #open(Path, Executor)}. */
     public static FileFence open(Path file) throws IOException {
-        return open(file, task -> Thread.ofVirtual().name("file-fence").start(task));
+        return open(file, LibraryThreads.bounded("file-fence", 1));
     }
 
     /**

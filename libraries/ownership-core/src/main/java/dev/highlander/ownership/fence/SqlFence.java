@@ -6,6 +6,7 @@ import dev.highlander.ownership.HolderId;
 import dev.highlander.ownership.LeaseName;
 import dev.highlander.ownership.Ownership;
 import dev.highlander.ownership.StaleEpochException;
+import dev.highlander.ownership.internal.LibraryThreads;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -76,9 +77,9 @@ public final class SqlFence implements Fence {
         this.executor = executor;
     }
 
-    /** A fence in {@link #DEFAULT_TABLE}, whose raising runs on virtual threads. */
+    /** A fence in {@link #DEFAULT_TABLE}, whose raising runs on threads of its own. */
     public static SqlFence in(DataSource database) {
-        return in(database, DEFAULT_TABLE, task -> Thread.ofVirtual().name("sql-fence").start(task));
+        return in(database, DEFAULT_TABLE, LibraryThreads.bounded("sql-fence", 32));
     }
 
     /**

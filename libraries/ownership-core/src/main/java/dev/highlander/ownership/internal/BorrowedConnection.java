@@ -5,25 +5,29 @@ import java.sql.SQLException;
 import java.time.Duration;
 
 /**
- * A connection set up for the store: auto-commit, read committed, with a timeout. Closing restores its settings, because not every pool
+ * A connection set up for the store: auto-commit, an isolation level and a timeout. Closing restores its settings, because not every pool
  * does.
  */
-public record BorrowedConnection(Connection connection, boolean autoCommit, int isolation, int networkTimeout)
+public record BorrowedConnection(Connection connection, boolean autoCommit, int isolation, boolean isolationChanged, int networkTimeout)
         implements
             AutoCloseable {
-    /** Takes over a connection; closes it if that fails. */
+    /** Takes over a connection at read committed, where each statement sees what was committed while it waited for a lock. */
     public static BorrowedConnection of(Connection connection, Duration timeout) throws SQLException {
+        return of(connection, timeout, Connection.TRANSACTION_READ_COMMITTED);
+    }
+
+    /** Takes over a connection; closes it if that fails. */
+    public static BorrowedConnection of(Connection connection, Duration timeout, int level) throws SQLException {
         try {
             int networkTimeout = connection.getNetworkTimeout();
             connection.setNetworkTimeout(Runnable::run, Math.toIntExact(Math.max(1, timeout.toMillis())));
             boolean autoCommit = connection.getAutoCommit();
             connection.setAutoCommit(true);
             int isolation = connection.getTransactionIsolation();
-            if (isolation != Connection.TRANSACTION_READ_COMMITTED) {
-                // Each statement must see what was committed while it waited for a lock.
-                connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
+            if (isolation != level) {
+                connection.setTransactionIsolation(level);
             }
-            return new BorrowedConnection(connection, autoCommit, isolation, networkTimeout);
+            return new BorrowedConnection(connection, autoCommit, isolation, isolation != level, networkTimeout);
         } catch (SQLException | RuntimeException e) {
             try (connection) {
                 throw e;
@@ -42,7 +46,7 @@ public record BorrowedConnection(Connection connection, boolean autoCommit, int 
                 borrowed.rollback();
                 borrowed.setAutoCommit(true);
             }
-            if (isolation != Connection.TRANSACTION_READ_COMMITTED) {
+            if (isolationChanged) {
                 borrowed.setTransactionIsolation(isolation);
             }
             borrowed.setAutoCommit(autoCommit);

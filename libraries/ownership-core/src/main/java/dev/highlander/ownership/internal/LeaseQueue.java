@@ -176,7 +176,8 @@ public final class LeaseQueue {
                 for (int from = 0; from < steps.size(); from += LARGEST_CALL) {
                     answers.addAll(caller.call(steps.subList(from, Math.min(steps.size(), from + LARGEST_CALL))));
                 }
-            } catch (RuntimeException e) {
+            } catch (RuntimeException | Error e) {
+                // Errors too: a worker that died would count as running for ever.
                 batches.forEach(pending -> pending.answers.completeExceptionally(e));
                 return;
             }

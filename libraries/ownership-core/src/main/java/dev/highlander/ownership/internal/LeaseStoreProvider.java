@@ -10,6 +10,11 @@ public interface LeaseStoreProvider {
     /** Opens the store at a URL; empty if the scheme is another store's. */
     Optional<LeaseStore> open(String url, TimeSource time);
 
+    /** The same, with a prefix before each lease's key; it may be empty. */
+    default Optional<LeaseStore> open(String url, String keyPrefix, TimeSource time) {
+        return open(url, time).map(store -> PrefixedLeaseStore.of(store, keyPrefix));
+    }
+
     /**
      * Opens a store on a data source; empty if the database is another store's.
      *

@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 public final class StoreConnections implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(StoreConnections.class);
 
-    /** Something to do on a connection that is in auto-commit mode at read committed. */
+    /** Something to do on a connection that is in auto-commit mode. */
     @FunctionalInterface
     public interface Work<T> {
         /** Does it. */
@@ -42,6 +42,7 @@ public final class StoreConnections implements AutoCloseable {
     private final @Nullable DataSource source;
     private final int limit;
     private final Duration timeout;
+    private final int isolation;
     private final Deque<BorrowedConnection> idle = new ConcurrentLinkedDeque<>();
     private final ReentrantLock choosing = new ReentrantLock();
     /** Written under {@link #choosing}. */
@@ -53,15 +54,18 @@ public final class StoreConnections implements AutoCloseable {
      *
      * @param limit how many at most
      * @param timeout of each read and write, and of the wait for one of these connections
+     * @param isolation their transaction isolation level
      */
-    public StoreConnections(DataSource source, int limit, Duration timeout) {
+    public StoreConnections(DataSource source, int limit, Duration timeout, int isolation) {
+        this.isolation = isolation;
         this.source = source;
         this.limit = limit;
         this.timeout = timeout;
     }
 
     /** Connections straight from a driver. */
-    public StoreConnections(DataSources.Opener driver, int limit, Duration timeout) {
+    public StoreConnections(DataSources.Opener driver, int limit, Duration timeout, int isolation) {
+        this.isolation = isolation;
         this.source = null;
         this.limit = limit;
         this.timeout = timeout;
@@ -76,7 +80,7 @@ public final class StoreConnections implements AutoCloseable {
         BorrowedConnection connection = idle.pollFirst();
         try {
             if (connection == null) {
-                connection = BorrowedConnection.of(from.opener().open(), timeout);
+                connection = BorrowedConnection.of(from.opener().open(), timeout, isolation);
             }
             T result = work.apply(connection.connection());
             succeeded = true;

@@ -5,6 +5,7 @@ import dev.highlander.ownership.LeaseName;
 import dev.highlander.ownership.LeaseRequest;
 import dev.highlander.ownership.LeaseStore;
 import dev.highlander.ownership.LeaseStoreException;
+import dev.highlander.ownership.internal.LibraryThreads;
 import dev.highlander.ownership.time.TimeSource;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.time.Duration;
@@ -22,10 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
@@ -70,7 +68,7 @@ import org.jspecify.annotations.Nullable;
  * that has seen them) waits out a lease and then continues above them. A new observer waits a whole TTL from its first look. Wake-ups come by one
  * watch for all subscriptions; if watching is forbidden or fails, candidates poll.
  *
- * <p>Steps run on virtual threads, {@link KubernetesLeaseOptions#inFlight} at a time; nothing here blocks the caller. The client stays the
+ * <p>Steps run on the store's own threads, {@link KubernetesLeaseOptions#inFlight} at a time; nothing here blocks the caller. The client stays the
  * caller's and is not closed.
  */
 public final class KubernetesLeaseStore implements LeaseStore {
@@ -84,11 +82,9 @@ public final class KubernetesLeaseStore implements LeaseStore {
     private final LeaseRules rules;
     private final Wakers wakers = new Wakers();
     private final Sightings sightings;
-    private final Semaphore inFlight;
+    private final ExecutorService threads;
     /** For those who have a lease: thousands who want one must not make them late. */
-    private final Semaphore holdersInFlight;
-    private final ExecutorService threads = Executors
-            .newThreadPerTaskExecutor(Thread.ofVirtual().name("lease-step-", 0).factory());
+    private final ExecutorService holdersThreads;
     private final Set<Batch> underWay = ConcurrentHashMap.newKeySet();
 
     private final ReentrantLock lock = new ReentrantLock();
@@ -113,8 +109,8 @@ public final class KubernetesLeaseStore implements LeaseStore {
         this.api = new LeaseApi(client, options.namespace());
         this.rules = new LeaseRules(options.namespace(), options.labels());
         this.sightings = new Sightings(time, wakers::wake);
-        this.inFlight = new Semaphore(options.inFlight(), true);
-        this.holdersInFlight = new Semaphore(options.inFlight(), true);
+        this.threads = LibraryThreads.bounded("lease-step", options.inFlight());
+        this.holdersThreads = LibraryThreads.bounded("lease-holder-step", options.inFlight());
     }
 
     /** Whether the latest request reached the API server; true before the first. Sends no request. */
@@ -160,6 +156,7 @@ public final class KubernetesLeaseStore implements LeaseStore {
         closed = true;
         follow();
         threads.shutdownNow();
+        holdersThreads.shutdownNow();
         underWay.forEach(Batch::abandon);
     }
 
@@ -175,6 +172,7 @@ public final class KubernetesLeaseStore implements LeaseStore {
         private final CompletableFuture<List<LeaseAnswer>> result = new CompletableFuture<>();
         private final @Nullable LeaseAnswer[] answers;
         private final AtomicInteger left;
+        private final long submitted = time.nanos();
         private volatile @Nullable RuntimeException failure;
 
         Batch(List<LeaseRequest> requests) {
@@ -190,7 +188,11 @@ public final class KubernetesLeaseStore implements LeaseStore {
             }
             left.set(rows.size());
             try {
-                rows.values().forEach(row -> threads.execute(() -> run(row)));
+                for (List<Integer> row : rows.values()) {
+                    LeaseRequest first = requests.get(row.getFirst());
+                    boolean isHolders = first instanceof LeaseRequest.Renew || first instanceof LeaseRequest.Release;
+                    (isHolders ? holdersThreads : threads).execute(() -> run(row));
+                }
             } catch (RejectedExecutionException ignored) {
                 abandon();
             }
@@ -203,8 +205,14 @@ public final class KubernetesLeaseStore implements LeaseStore {
 
         private void run(List<Integer> row) {
             try {
+                // So that an outage does not pile up steps that nobody waits for any more.
+                if (time.since(submitted).compareTo(options.requestTimeout()) > 0) {
+                    throw new LeaseStoreException("lease " + requests.get(row.getFirst()).lease() + ": "
+                            + options.inFlight() + " requests were in flight for "
+                            + options.requestTimeout().toMillis() + " ms");
+                }
                 for (int index : row) {
-                    answers[index] = admitted(requests.get(index));
+                    answers[index] = step(requests.get(index));
                 }
             } catch (InterruptedException ignored) {
                 failure = closedException();
@@ -230,21 +238,6 @@ public final class KubernetesLeaseStore implements LeaseStore {
                         : new LeaseStoreException("lease store of namespace " + options.namespace() + ": " + failed,
                                 failed));
             }
-        }
-    }
-
-    private LeaseAnswer admitted(LeaseRequest request) throws InterruptedException {
-        boolean isHolders = request instanceof LeaseRequest.Renew || request instanceof LeaseRequest.Release;
-        Semaphore permits = isHolders ? holdersInFlight : inFlight;
-        // Bounded, so that an outage does not pile up steps that nobody waits for any more.
-        if (!permits.tryAcquire(options.requestTimeout().toMillis(), TimeUnit.MILLISECONDS)) {
-            throw new LeaseStoreException("lease " + request.lease() + ": " + options.inFlight()
-                    + " requests were in flight for " + options.requestTimeout().toMillis() + " ms");
-        }
-        try {
-            return step(request);
-        } finally {
-            permits.release();
         }
     }
 

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The requests about Lease objects of one namespace, over a Kubernetes client's connections and with its credentials.
  *
- * <p>Each blocks its (virtual) thread until answered, failed or out of time. An answer that decides something is a return value; whatever
+ * <p>Each blocks its thread until answered, failed or out of time. An answer that decides something is a return value; whatever
  * leaves the outcome open, or needs somebody's help, is a {@link LeaseStoreException} that says what was asked of what.
  */
 final class LeaseApi {

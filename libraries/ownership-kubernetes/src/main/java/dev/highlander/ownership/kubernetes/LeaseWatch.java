@@ -3,6 +3,7 @@ package dev.highlander.ownership.kubernetes;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.ownership.LeaseStoreException;
 import dev.highlander.ownership.internal.ExponentialBackoff;
+import dev.highlander.ownership.internal.LibraryThreads;
 import io.fabric8.kubernetes.client.http.AsyncBody;
 import io.fabric8.kubernetes.client.http.HttpResponse;
 import java.io.ByteArrayOutputStream;
@@ -21,7 +22,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One watch of a namespace's leases, or of a single lease: lists, watches from there, watches on when a watch ends in peace, and lists anew
- * when it was lost or the server has forgotten where it stood. Tries for ever, on a virtual thread of its own; closing it interrupts that.
+ * when it was lost or the server has forgotten where it stood. Tries for ever, on a thread of its own; closing it interrupts that.
  */
 final class LeaseWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LeaseWatch.class);
@@ -67,7 +68,7 @@ final class LeaseWatch implements AutoCloseable {
         this.only = only;
         this.timeout = timeout;
         this.sink = sink;
-        this.thread = Thread.ofVirtual().name("lease-watch-" + namespace).unstarted(this::run);
+        this.thread = LibraryThreads.named("lease-watch-" + namespace).unstarted(this::run);
     }
 
     void start() {

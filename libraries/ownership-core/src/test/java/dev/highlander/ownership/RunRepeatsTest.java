@@ -1,0 +1,57 @@
+package dev.highlander.ownership;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.sql.SQLException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+
+class RunRepeatsTest {
+    private static final Instant NOON = Instant.parse("2026-03-01T12:00:00Z");
+
+    @AutoClose
+    private final Highlander highlander = Highlander.connect("memory:");
+    private final LeaseManager leases = highlander.leases();
+
+    @Test
+    void aTimeIsGivenUpAfterThreeCrashesAndTheNextStartsAfresh() throws Exception {
+        for (Instant time : List.of(NOON, NOON.plusSeconds(1))) {
+            for (int i = 0; i < 3; i++) {
+                crash(time);
+            }
+            assertThat(leases.runAtLeastOnce("job", time, ownership -> {})).isEqualTo(RunOutcome.GAVE_UP);
+            assertThat(leases.runAtLeastOnce("job", time, ownership -> {})).isEqualTo(RunOutcome.ALREADY_STARTED);
+            assertThat(leases.lastRun("job").orElseThrow().status()).isEqualTo(LastRun.Status.FAILED);
+        }
+    }
+
+    @Test
+    void interruptsAndLostConnectionsAreRepeatedAndAreNoCrashes() throws Exception {
+        for (Exception failure : List.of(new InterruptedException(), new SQLException("gone", "08006"),
+                new IllegalStateException(new SQLException("shutting down", "57P01")))) {
+            assertThatThrownBy(() -> leases.runAtLeastOnce("job", NOON, 1, ownership -> {
+                throw failure;
+            })).isSameAs(failure);
+        }
+        assertThat(leases.runAtLeastOnce("job", NOON, 1, ownership -> {})).isEqualTo(RunOutcome.RAN);
+    }
+
+    @Test
+    void aViolatedConstraintIsNotRepeated() throws Exception {
+        assertThatThrownBy(() -> leases.runAtLeastOnce("job", NOON, ownership -> {
+            throw new SQLException("duplicate", "23505");
+        })).isInstanceOf(SQLException.class);
+        assertThat(leases.runAtLeastOnce("job", NOON, ownership -> {})).isEqualTo(RunOutcome.ALREADY_STARTED);
+    }
+
+    /** Leaves the store as a crashed run does once its lease is over. */
+    private void crash(Instant time) throws Exception {
+        RunAttempt.Decision decision = leases.runAttempt("job", time, 3).start().get();
+        assertThat(decision.outcome()).isEqualTo(RunOutcome.RAN);
+        Objects.requireNonNull(decision.lock()).close();
+    }
+}
