@@ -5,6 +5,8 @@ import dev.highlander.ownership.Lease;
 import dev.highlander.ownership.LeaseAnswer;
 import dev.highlander.ownership.LeaseName;
 import dev.highlander.ownership.LeaseRequest;
+import dev.highlander.ownership.internal.FailoverWait;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -48,6 +50,10 @@ final class DatabaseServer<R> implements LeaseServer {
     private long lastRestart;
     private long kills;
     private long abandoned;
+    /** Whether it was a replica. */
+    private boolean promoted;
+    /** What its wall clock showed at the first request after its promotion. */
+    private @Nullable Long promotionNoticed;
 
     /** What a write has left of a lease, and when the replica has it. */
     private static final class Write<R> {
@@ -85,6 +91,7 @@ final class DatabaseServer<R> implements LeaseServer {
     /** A server that begins with what the replica of another has. */
     DatabaseServer(DatabaseServer<R> before, String name, long wallOffset) {
         this(before.stage, before.rules, name, wallOffset);
+        promoted = true;
         before.deliver();
         for (LeaseName lease : stage.leases()) {
             R has = Objects.requireNonNull(before.replicated.get(lease));
@@ -107,10 +114,11 @@ final class DatabaseServer<R> implements LeaseServer {
         List<LeaseAnswer> answers = new ArrayList<>(batch.size());
         boolean wrote = false;
         long now = machine.wall();
-        for (LeaseRequest request : batch) {
+        FailoverWait wait = failoverWait(now);
+        for (LeaseRequest request : wait.restrict(batch)) {
             endLifeIfRevoked(request, now);
             LeaseAnswer said = rules.apply(keptOf(request.lease()), request, now, session);
-            answers.add(said);
+            answers.add(wait.answer(batch.get(answers.size()), said));
             world.note(() -> machine.name() + "    " + request + " -> " + said);
             if (changed(request, said)) {
                 wrote = true;
@@ -286,6 +294,9 @@ final class DatabaseServer<R> implements LeaseServer {
                 life = goesOn
                         ? stage.witness().split(lease, life, has)
                         : stage.witness().rolledBack(lease, life, has);
+                if (!goesOn && stage.scenario().topics().stream().anyMatch(topic -> topic.lease().equals(lease) && topic.ttlsAlike())) {
+                    stage.witness().failedOver(lease);
+                }
             } else if (ahead > 0) {
                 life = stage.witness().hurried(lease, life);
             } else if (behind || goesOn) {
@@ -313,7 +324,18 @@ final class DatabaseServer<R> implements LeaseServer {
         for (R each : kept.values()) {
             most = Math.max(most, rules.read(each, now).remaining().toNanos() - ttl);
         }
-        return most;
+        // The wait after a failover is as much longer.
+        return promotionNoticed == null ? most : Math.max(most, promotionNoticed - now);
+    }
+
+    private FailoverWait failoverWait(long now) {
+        if (!promoted) {
+            return FailoverWait.NONE;
+        }
+        if (promotionNoticed == null) {
+            promotionNoticed = now;
+        }
+        return new FailoverWait(Duration.ofNanos(now - promotionNoticed));
     }
 
     /** Who mends a store's epochs takes the lease from whoever holds it with a lower one, and does not wait for the end of its time. */

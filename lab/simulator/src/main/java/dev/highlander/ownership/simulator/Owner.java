@@ -24,7 +24,7 @@ final class Owner implements OwnershipListener {
         this.node = node;
         this.scenario = scenario;
         this.ttl = topic.ttl().toNanos();
-        this.ttlsAlike = topic.ttls().stream().distinct().count() == 1;
+        this.ttlsAlike = topic.ttlsAlike();
     }
 
     boolean isToldToOwn() {

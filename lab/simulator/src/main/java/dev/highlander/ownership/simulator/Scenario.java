@@ -40,6 +40,10 @@ record Scenario(int machines, double drift, List<Topic> topics, Network.Weather 
      */
     record Topic(LeaseName lease, Duration ttl, Duration margin, Duration drain, List<Integer> candidates,
             List<Integer> priorities, List<Duration> ttls) {
+        boolean ttlsAlike() {
+            return ttls.stream().distinct().count() == 1;
+        }
+
         ElectorConfig config(int candidate, String holder, double drift) {
             Duration its = ttls.get(candidates.indexOf(candidate));
             return ElectorConfig.builder(lease.value(), holder).ttl(its).margin(margin).drift(drift).drain(drain)

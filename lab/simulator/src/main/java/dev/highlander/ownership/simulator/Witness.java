@@ -15,8 +15,8 @@ import java.util.Objects;
 /**
  * Sees everything at its instant of true time, which nobody inside the schedule can, and says what promise was broken.
  *
- * <p>Between owners whose leases rest on different {@link Life lives} of the store only the fence is checked, unless an elector has
- * noticed the loss of data between them and so must wait the older owner out. The same for a host whose monotonic clock stood still while it
+ * <p>Between owners whose leases rest on different {@link Life lives} of the store only the fence is checked, unless a failover lies
+ * between them, or an elector has noticed the loss of data: then the older owner must be waited out. The same for a host whose monotonic clock stood still while it
  * was suspended.
  */
 final class Witness {
@@ -45,7 +45,7 @@ final class Witness {
         int losses;
         /** The owners from before the first loss of data. */
         List<Tenancy> forgotten = List.of();
-        /** Whether an elector has noticed that loss. */
+        /** Whether the store or an elector has noticed that loss. */
         boolean noticed;
         /** Whether something has happened that waiting out a lease does not cover. */
         boolean excused;
@@ -104,6 +104,11 @@ final class Witness {
         dossier.epochsLost |= life.last().isAfter(kept);
         dossier.forgotten = ++dossier.losses == 1 ? List.copyOf(dossier.tenancies) : List.of();
         return life.rolledBack(kept);
+    }
+
+    /** That was a failover, which the store itself waits out. */
+    void failedOver(LeaseName lease) {
+        dossier(lease).noticed = true;
     }
 
     /** The same, while another server goes on granting epochs that this one will not know. */

@@ -4,15 +4,18 @@ import dev.highlander.ownership.Epoch;
 import dev.highlander.ownership.HolderId;
 import dev.highlander.ownership.LeaseName;
 import dev.highlander.ownership.LeaseTable;
+import dev.highlander.ownership.internal.EphemeralLeases;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /** The SQL of the table {@code highlander_leases}. Each statement commits by itself, so a paused client holds no lock. */
@@ -45,8 +48,9 @@ final class LeaseRows {
      * The result of one read.
      *
      * @param nowMicros the server's clock when the statement began, since 1970
+     * @param serverId differs between a primary and its replicas
      */
-    record Snapshot(long nowMicros, Map<LeaseName, Row> rows) {}
+    record Snapshot(long nowMicros, long serverId, Map<LeaseName, Row> rows) {}
 
     private LeaseRows() {}
 
@@ -66,7 +70,8 @@ final class LeaseRows {
 
     static Snapshot read(Connection connection, Collection<LeaseName> leases) throws SQLException {
         try (PreparedStatement statement = connection.prepareStatement(
-                "select timestampdiff(microsecond, '1970-01-01 00:00:00', utc_timestamp(6)) as now_micros, l.*"
+                "select timestampdiff(microsecond, '1970-01-01 00:00:00', utc_timestamp(6)) as now_micros,"
+                        + " @@global.server_id as server_id, l.*"
                         + " from (select 1) as always left join highlander_leases l on l.name in ("
                         + String.join(", ", Collections.nCopies(leases.size(), "?")) + ")")) {
             int index = 1;
@@ -75,16 +80,18 @@ final class LeaseRows {
             }
             Map<LeaseName, Row> rows = new HashMap<>();
             long now = 0;
+            long server = 0;
             try (ResultSet result = statement.executeQuery()) {
                 while (result.next()) {
                     now = result.getLong("now_micros");
+                    server = result.getLong("server_id");
                     String name = result.getString("name");
                     if (name != null) {
                         rows.put(LeaseName.of(name), row(LeaseName.of(name), result, now));
                     }
                 }
             }
-            return new Snapshot(now, rows);
+            return new Snapshot(now, server, rows);
         }
     }
 
@@ -108,7 +115,8 @@ final class LeaseRows {
             // Rounded up: the store must never count less than the holder.
             statement.setLong(5, snapshot.nowMicros() + Math.ceilDiv(entry.remaining().toNanos(), 1000L));
             statement.setString(6, entry.name().value());
-            statement.setLong(7, before == null ? 1 : before.version());
+            // A row that was deleted and made again must not repeat a version.
+            statement.setLong(7, before == null ? snapshot.nowMicros() : before.version());
             return statement.executeUpdate() == 1;
         } catch (SQLException e) {
             if (e.getErrorCode() != DUPLICATE_KEY) {
@@ -116,6 +124,32 @@ final class LeaseRows {
             }
             return false;
         }
+    }
+
+    /** Deletes old rows of {@link EphemeralLeases}, and returns how many it found. A delete that searched would lock every row. */
+    static int sweep(Connection connection) throws SQLException {
+        List<String> names = new ArrayList<>();
+        long before = read(connection, List.of(PrimaryRecord.NAME)).nowMicros()
+                - EphemeralLeases.RETENTION.toNanos() / 1000;
+        try (Statement statement = connection.createStatement();
+                ResultSet old = statement.executeQuery("select name from highlander_leases where name like '%"
+                        + EphemeralLeases.SUFFIX + "' and until_micros < " + before + " limit "
+                        + EphemeralLeases.SWEEP_SIZE)) {
+            while (old.next()) {
+                names.add(old.getString(1));
+            }
+        }
+        if (!names.isEmpty()) {
+            try (PreparedStatement statement = connection
+                    .prepareStatement("delete from highlander_leases where until_micros < " + before + " and name in ("
+                            + String.join(", ", Collections.nCopies(names.size(), "?")) + ")")) {
+                for (int i = 0; i < names.size(); i++) {
+                    statement.setString(i + 1, names.get(i));
+                }
+                statement.execute();
+            }
+        }
+        return names.size();
     }
 
     /** A locking read sees the latest commit at every isolation level; the index covers it, so only the index entry is locked. */

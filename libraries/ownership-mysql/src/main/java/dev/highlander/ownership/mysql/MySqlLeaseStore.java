@@ -7,6 +7,7 @@ import dev.highlander.ownership.LeaseName;
 import dev.highlander.ownership.LeaseRequest;
 import dev.highlander.ownership.LeaseStoreException;
 import dev.highlander.ownership.Ownership;
+import dev.highlander.ownership.internal.EphemeralLeases;
 import dev.highlander.ownership.internal.LeaseQueue;
 import dev.highlander.ownership.internal.StoreConnections;
 import dev.highlander.ownership.time.TimeSource;
@@ -32,7 +33,8 @@ import org.slf4j.LoggerFactory;
  * Leases in the table {@code highlander_leases} of a MySQL 8 or MariaDB 10.6 database or later, which the store creates if it is missing.
  *
  * <p>Leases expire by the server's clock. Candidates poll for a release twice a second, and a crashed holder's leases end when they expire.
- * Epochs are as durable as the server's commits. All clients must write to one server.
+ * Epochs are as durable as the server's commits. All clients must write to one server; when its {@code server_id} changes,
+ * nothing is granted for one TTL.
  *
  * <p>The store opens at once and connects when it is first used. It keeps up to two connections, so that a renewal never waits behind the
  * application. Thread-safe.
@@ -44,16 +46,22 @@ public final class MySqlLeaseStore implements JdbcLeaseStore {
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
     private static final int ACCESS_DENIED = 1142;
+    /** Each statement is its own transaction, so any level would do; but a binary log in STATEMENT format refuses writes at lower ones. */
+    private static final int ISOLATION = Connection.TRANSACTION_REPEATABLE_READ;
+    /** How often an idle store asks, so that its next lock need not wait for a failover of long ago. */
+    private static final Duration HEARTBEAT = Duration.ofSeconds(5);
 
     private final @Nullable DataSource source;
     private final StoreConnections connections;
     private final TimeSource time;
     private final LeaseQueue queue;
+    private final EphemeralLeases ephemeral;
     private final LeaseListeners listeners = new LeaseListeners();
     /** One element for each subscription, which its identity tells apart. */
     private final Set<Watch> watches = ConcurrentHashMap.newKeySet();
     /** Known once the table is there. */
     private volatile @Nullable String database;
+    private volatile long calledAt;
     private volatile boolean connected;
     private volatile boolean closed;
 
@@ -61,6 +69,7 @@ public final class MySqlLeaseStore implements JdbcLeaseStore {
         this.source = source;
         this.connections = connections;
         this.time = time;
+        this.ephemeral = new EphemeralLeases(time);
         this.queue = new LeaseQueue("MySQL lease store", time, QUEUE_LIMIT,
                 Collections.<LeaseQueue.Caller>nCopies(CONNECTIONS, this::call));
         time.after(POLL_INTERVAL, this::poll);
@@ -73,7 +82,7 @@ public final class MySqlLeaseStore implements JdbcLeaseStore {
      * @param time for timeouts and polling; outlives the store
      */
     public static MySqlLeaseStore open(DataSource dataSource, TimeSource time) {
-        return new MySqlLeaseStore(dataSource, new StoreConnections(dataSource, CONNECTIONS, TIMEOUT), time);
+        return new MySqlLeaseStore(dataSource, new StoreConnections(dataSource, CONNECTIONS, TIMEOUT, ISOLATION), time);
     }
 
     /**
@@ -114,7 +123,7 @@ public final class MySqlLeaseStore implements JdbcLeaseStore {
             defaults.putAll(login);
             defaults.setProperty("connectTimeout", Long.toString(TIMEOUT.toMillis()));
             return driver.connect(url, defaults);
-        }, CONNECTIONS, TIMEOUT), time);
+        }, CONNECTIONS, TIMEOUT, ISOLATION), time);
     }
 
     /** The statement that creates the table, for your own migrations if the application's user may not. */
@@ -168,6 +177,7 @@ public final class MySqlLeaseStore implements JdbcLeaseStore {
     }
 
     private List<LeaseAnswer> call(List<LeaseRequest> requests) {
+        calledAt = time.nanos();
         boolean reused = connections.hasIdle();
         try {
             try {
@@ -191,11 +201,26 @@ public final class MySqlLeaseStore implements JdbcLeaseStore {
     private List<LeaseAnswer> apply(Connection connection, List<LeaseRequest> requests) throws SQLException {
         if (database == null) {
             LeaseRows.ensureTable(connection);
+            ServerAdvice.warn(connection);
             database = connection.getCatalog();
+        }
+        if (ephemeral.claimSweep(requests)) {
+            sweep(connection);
         }
         List<LeaseAnswer> responses = OptimisticBatch.apply(connection, requests);
         connected = true;
         return responses;
+    }
+
+    private void sweep(Connection connection) throws SQLException {
+        try {
+            ephemeral.swept(LeaseRows.sweep(connection));
+        } catch (SQLException e) {
+            if (e.getErrorCode() != ACCESS_DENIED) {
+                throw e;
+            }
+            log.warn("store=mysql event=ephemeral-rows-kept reason=\"grant DELETE on highlander_leases\"");
+        }
     }
 
     private void poll() {
@@ -204,7 +229,8 @@ public final class MySqlLeaseStore implements JdbcLeaseStore {
         }
         List<LeaseRequest> reads = watches.stream().flatMap(watch -> watch.leases.stream()).distinct()
                 .<LeaseRequest>map(LeaseRequest.Read::new).toList();
-        submit(reads).whenComplete((responses, failure) -> {
+        boolean heartbeat = reads.isEmpty() && database != null && time.since(calledAt).compareTo(HEARTBEAT) >= 0;
+        submit(heartbeat ? List.of(new LeaseRequest.Read(PrimaryRecord.NAME)) : reads).whenComplete((responses, failure) -> {
             if (failure != null) {
                 // The electors report the outage; they also ask again by themselves.
                 log.debug("store=mysql event=poll-failed", failure);

@@ -1,15 +1,20 @@
 package dev.highlander.ownership.mysql;
 
+import dev.highlander.ownership.Epoch;
 import dev.highlander.ownership.LeaseAnswer;
 import dev.highlander.ownership.LeaseName;
 import dev.highlander.ownership.LeaseRequest;
 import dev.highlander.ownership.LeaseTable;
+import dev.highlander.ownership.internal.EphemeralLeases;
+import dev.highlander.ownership.internal.FailoverWait;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTransientException;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Carries out a batch by the rules of {@link LeaseTable}.
@@ -17,7 +22,7 @@ import java.util.Set;
  * <ol>
  * <li>Read the rows and the server's clock in one statement. That instant is after the holder sent its request, so the lease outlasts the
  * holder's deadline.
- * <li>Apply the requests to a copy.
+ * <li>Apply the requests to a copy, except those that have to wait after a failover.
  * <li>Write each changed row if its version is still the one that was read; otherwise start again for that lease.
  * </ol>
  */
@@ -32,12 +37,18 @@ final class OptimisticBatch {
         Set<LeaseName> open = new HashSet<>();
         requests.forEach(request -> open.add(request.lease()));
         for (int round = 0; round < ROUNDS; round++) {
-            LeaseRows.Snapshot snapshot = LeaseRows.read(connection, open);
+            LeaseRows.Snapshot snapshot = LeaseRows.read(connection,
+                    Stream.concat(open.stream(), Stream.of(PrimaryRecord.NAME)).toList());
+            FailoverWait wait = PrimaryRecord.update(connection, snapshot);
+            List<LeaseRequest> allowed = wait.restrict(requests);
             LeaseTable table = new LeaseTable();
+            allowed.stream().filter(request -> EphemeralLeases.acquires(request) && open.contains(request.lease()))
+                    .forEach(request -> table.restore(new LeaseTable.Entry(request.lease(),
+                            new Epoch(snapshot.nowMicros()), null, true, null, Duration.ZERO), 0));
             snapshot.rows().values().forEach(row -> table.restore(row.entry(), 0));
             for (int i = 0; i < responses.length; i++) {
                 if (open.contains(requests.get(i).lease())) {
-                    responses[i] = table.apply(requests.get(i), 0);
+                    responses[i] = wait.answer(requests.get(i), table.apply(allowed.get(i), 0));
                 }
             }
             open.clear();

@@ -11,12 +11,16 @@ import dev.highlander.ownership.HolderId;
 import dev.highlander.ownership.JdbcLeaseStore;
 import dev.highlander.ownership.JdbcLeaseStoreContract;
 import dev.highlander.ownership.LeaseAnswer;
+import dev.highlander.ownership.LeaseLock;
 import dev.highlander.ownership.LeaseName;
 import dev.highlander.ownership.LeaseStoreException;
+import dev.highlander.ownership.internal.EphemeralLeases;
+import dev.highlander.ownership.internal.FailoverWait;
 import dev.highlander.ownership.time.SystemTime;
 import dev.highlander.testsupport.server.MariaDbServer;
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -31,6 +35,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.mariadb.jdbc.MariaDbDataSource;
 
 /** The contracts on a real MariaDB. Time passes by moving the rows' expiry back, except in the test of the server's clock. */
 @SuppressWarnings("NullAway.Init") // set before all tests
@@ -53,6 +58,7 @@ class MySqlLeaseStoreTest extends JdbcLeaseStoreContract {
         pool.setMaximumPoolSize(1);
         pool.setAutoCommit(false);
         store = MySqlLeaseStore.open(pool, time);
+        store.read(LeaseName.of("any")).toCompletableFuture().join();
     }
 
     @AfterAll
@@ -154,6 +160,51 @@ class MySqlLeaseStoreTest extends JdbcLeaseStoreContract {
     }
 
     @Test
+    void anotherServerGrantsNothingForOneTtl() {
+        LeaseName lease = LeaseName.of("failover");
+        store.read(lease).toCompletableFuture().join();
+        server.execute("set global server_id = 2");
+        assertThat(store.acquire(lease, ANN, ttl()).toCompletableFuture().join()).isInstanceOf(LeaseAnswer.Held.class);
+        pass(ttl());
+        assertThat(store.acquire(lease, ANN, ttl()).toCompletableFuture().join())
+                .isEqualTo(new LeaseAnswer.Granted(new Epoch(1)));
+        pass(FailoverWait.LONGEST);
+    }
+
+    @Test
+    void anUnusedEphemeralRowIsDeletedAndItsEpochStillGrows() throws InterruptedException {
+        Epoch first = lock("order/1.ephemeral");
+        pass(EphemeralLeases.RETENTION.plusMinutes(1));
+        lock("order/2.ephemeral");
+        assertThat(store.read(LeaseName.of("order/1.ephemeral")).toCompletableFuture().join().epoch())
+                .isEqualTo(Epoch.NONE);
+        assertThat(lock("order/1.ephemeral")).isGreaterThan(first);
+    }
+
+    @Test
+    void writesUseAnIsolationLevelThatABinaryLogOfStatementsAccepts() throws SQLException {
+        try (Connection connection = DriverManager.getConnection(server.url());
+                MySqlLeaseStore own = MySqlLeaseStore.open(new MariaDbDataSource(server.url()) {
+                    @Override
+                    public Connection getConnection() {
+                        return connection;
+                    }
+                }, time)) {
+            own.advance(LeaseName.of("level"), new Epoch(1)).toCompletableFuture().join();
+            assertThat(connection.getTransactionIsolation()).isEqualTo(Connection.TRANSACTION_REPEATABLE_READ);
+        }
+    }
+
+    @Test
+    void aSettingThatLosesCommitsIsFound() throws SQLException {
+        try (Connection connection = DriverManager.getConnection(server.url())) {
+            assertThat(ServerAdvice.unsafeSettings(connection)).isEmpty();
+            server.execute("set global innodb_flush_log_at_trx_commit = 2");
+            assertThat(ServerAdvice.unsafeSettings(connection)).containsExactly("innodb_flush_log_at_trx_commit=2");
+        }
+    }
+
+    @Test
     void failuresDoNotShowThePassword() {
         assertThatThrownBy(() -> MySqlLeaseStore.open("jdbc:mysql://127.0.0.1/shop?password=secret", time))
                 .hasMessageContaining("mysql-connector-j").hasMessageNotContaining("secret");
@@ -162,6 +213,12 @@ class MySqlLeaseStoreTest extends JdbcLeaseStoreContract {
             assertThatThrownBy(() -> missing.read(LeaseName.of("any")).toCompletableFuture().join()).cause()
                     .isInstanceOf(LeaseStoreException.class).hasMessageContaining("absent")
                     .hasMessageNotContaining("secret");
+        }
+    }
+
+    private static Epoch lock(String name) throws InterruptedException {
+        try (Highlander highlander = Highlander.connect(server.url()); LeaseLock lock = highlander.tryLock(name).orElseThrow()) {
+            return lock.ownership().epoch();
         }
     }
 }

@@ -2,6 +2,8 @@ package dev.highlander.ownership.postgres;
 
 import dev.highlander.ownership.LeaseName;
 import dev.highlander.ownership.LeaseRequest;
+import dev.highlander.ownership.internal.StoreConnections;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -12,17 +14,19 @@ interface Backend {
     interface Status {
         void reached();
 
+        /** A new session has been opened, perhaps on another server. */
+        void reconnected();
+
         void failed(String reason);
     }
 
     /** Carries out calls for one worker; blocks. */
     interface Channel {
-        /**
-         * Makes one call.
-         *
-         * @param afterFailure whether the last call failed, so that its backend may still be waiting for a standby
-         */
-        List<LeaseCall.Found> call(List<LeaseRequest> steps, Duration timeout, boolean afterFailure)
+        /** Runs work on a connection in auto-commit mode. */
+        <T> T use(StoreConnections.Work<T> work) throws SQLException;
+
+        /** Makes one call on that connection, which begins with the {@link Timeline}'s check. */
+        List<LeaseCall.Found> call(Connection connection, List<LeaseRequest> steps, Duration timeout, String check)
                 throws SQLException;
 
         /** Whether the next call would use a connection that has been idle here, and may have died meanwhile. */

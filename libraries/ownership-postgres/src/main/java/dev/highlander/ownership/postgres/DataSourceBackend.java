@@ -4,6 +4,7 @@ import dev.highlander.ownership.LeaseAnswer;
 import dev.highlander.ownership.LeaseName;
 import dev.highlander.ownership.LeaseRequest;
 import dev.highlander.ownership.LeaseStoreException;
+import dev.highlander.ownership.internal.LibraryThreads;
 import dev.highlander.ownership.internal.StoreConnections;
 import dev.highlander.ownership.time.TimeSource;
 import java.sql.Connection;
@@ -28,6 +29,7 @@ final class DataSourceBackend implements Backend, Backend.Channel {
     private final Database database;
     private final StoreConnections connections;
     private final Schema schema;
+    private final Timeline timeline;
     private final Subscriptions subscriptions;
     private final Status status;
     private final TimeSource time;
@@ -36,12 +38,13 @@ final class DataSourceBackend implements Backend, Backend.Channel {
     private final CountDownLatch closed = new CountDownLatch(1);
     private volatile @Nullable UncontendedCall calls;
 
-    DataSourceBackend(DataSource source, Database database, Schema schema, Subscriptions subscriptions, Status status,
+    DataSourceBackend(DataSource source, Database database, Schema schema, Timeline timeline, Subscriptions subscriptions, Status status,
             TimeSource time) {
         this.database = database;
         this.connections = new StoreConnections(source, database.config().connections(),
-                database.config().answerTimeout());
+                database.config().answerTimeout(), Connection.TRANSACTION_READ_COMMITTED);
         this.schema = schema;
+        this.timeline = timeline;
         this.subscriptions = subscriptions;
         this.status = status;
         this.time = time;
@@ -49,7 +52,7 @@ final class DataSourceBackend implements Backend, Backend.Channel {
 
     @Override
     public void start() {
-        Thread.ofVirtual().name("lease-poll").start(this::run);
+        LibraryThreads.named("lease-poll").start(this::run);
     }
 
     @Override
@@ -58,14 +61,14 @@ final class DataSourceBackend implements Backend, Backend.Channel {
     }
 
     @Override
-    public List<LeaseCall.Found> call(List<LeaseRequest> steps, Duration timeout, boolean afterFailure)
+    public <T> T use(StoreConnections.Work<T> work) throws SQLException {
+        return connections.use(work);
+    }
+
+    @Override
+    public List<LeaseCall.Found> call(Connection connection, List<LeaseRequest> steps, Duration timeout, String check)
             throws SQLException {
-        List<LeaseCall.Found> found = connections.use(connection -> {
-            if (afterFailure) {
-                LeaseCall.requireNoneWaiting(connection, timeout);
-            }
-            return calls().carryOut(connection, steps, timeout);
-        });
+        List<LeaseCall.Found> found = calls(check).carryOut(connection, steps, timeout);
         for (LeaseRequest step : steps) {
             if (step instanceof LeaseRequest.Release || step instanceof LeaseRequest.Advance) {
                 subscriptions.wake(step.lease().value());
@@ -99,11 +102,11 @@ final class DataSourceBackend implements Backend, Backend.Channel {
         connections.close();
     }
 
-    /** Made at the first call, when the schema is known. */
-    private UncontendedCall calls() {
+    /** Made at the first call, when the schema is known, and again for each new server. */
+    private UncontendedCall calls(String check) {
         UncontendedCall known = calls;
-        if (known == null) {
-            known = new UncontendedCall(database);
+        if (known == null || !known.check().equals(check)) {
+            known = new UncontendedCall(database, check);
             calls = known;
         }
         return known;
@@ -127,7 +130,13 @@ final class DataSourceBackend implements Backend, Backend.Channel {
     private void poll() {
         try {
             schema.ensure();
-            Set<String> free = connections.use(connection -> freeAmong(connection, Set.copyOf(awaited)));
+            Set<String> free = connections.use(connection -> {
+                // With candidates waiting, their own calls notice a failover.
+                if (awaited.isEmpty()) {
+                    timeline.examine(connection);
+                }
+                return freeAmong(connection, Set.copyOf(awaited));
+            });
             status.reached();
             free.forEach(subscriptions::wake);
         } catch (LeaseStoreException e) {

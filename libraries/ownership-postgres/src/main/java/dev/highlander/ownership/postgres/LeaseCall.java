@@ -22,15 +22,17 @@ final class LeaseCall {
     private static final int PARTS = 7;
     private static final int LONGEST_NAME = 253;
 
-    private final String sql;
-    private final String cluster;
+    private final Database database;
+    private final String start;
+    private final String call;
 
-    LeaseCall(Database database) {
-        // Both statements leave in one packet and are one transaction, in which the time-out and nothing else lives on.
-        sql = "select set_config('statement_timeout', ?, true), " + SynchronousStandby.SHOW_WARNINGS + ";"
-                + "select o_outcome, o_epoch, o_holder, o_token, o_successor, o_remaining, o_session from "
+    /** Each call begins with the {@link Timeline}'s {@code check}. */
+    LeaseCall(Database database, String check) {
+        this.database = database;
+        // The statements leave in one packet and are one transaction, in which the time-out and nothing else lives on.
+        start = "select set_config('statement_timeout', ?, true), " + SynchronousStandby.SHOW_WARNINGS + ", " + check + ";";
+        call = "select o_outcome, o_epoch, o_holder, o_token, o_successor, o_remaining, o_session from "
                 + database.qualified("highlander_lease_steps_1") + "(?, ?, ?, ?, ?, ?, ?, ?, ?) order by o_step";
-        cluster = database.config().clusterName();
     }
 
     /**
@@ -51,21 +53,31 @@ final class LeaseCall {
     List<Found> carryOut(Connection connection, List<LeaseRequest> steps, Duration longest, @Nullable Long session)
             throws SQLException {
         Database.bound(connection, longest);
-        try (PreparedStatement statement = connection.prepareStatement(sql)) {
-            statement.setString(1, statementTimeout(longest));
+        String seed = EphemeralRows.seed(database, steps);
+        try (PreparedStatement statement = connection.prepareStatement(start + seed + call)) {
+            int index = 1;
+            statement.setString(index++, statementTimeout(longest));
+            if (!seed.isEmpty()) {
+                statement.setArray(index++, connection.createArrayOf("text", EphemeralRows.names(steps)));
+            }
             Object[][] columns = columns(steps);
             String[] types = {"text", "text", "text", "text", "bigint", "bigint", "text"};
             for (int i = 0; i < PARTS; i++) {
-                statement.setArray(2 + i, connection.createArrayOf(types[i], columns[i]));
+                statement.setArray(index++, connection.createArrayOf(types[i], columns[i]));
             }
-            statement.setString(2 + PARTS, cluster);
-            if (session == null) {
-                statement.setNull(3 + PARTS, Types.BIGINT);
+            statement.setString(index++, database.config().clusterName());
+            // The session is the whole call's. Its other leases are tied to it again by their next renewal.
+            if (session == null || steps.stream()
+                    .anyMatch(step -> step instanceof LeaseRequest.Renew renew && renew.outlivesProcess())) {
+                statement.setNull(index, Types.BIGINT);
             } else {
-                statement.setLong(3 + PARTS, session);
+                statement.setLong(index, session);
             }
             statement.execute();
             SynchronousStandby.requireConfirmed(statement);
+            if (!seed.isEmpty()) {
+                statement.getMoreResults();
+            }
             if (!statement.getMoreResults()) {
                 throw new SQLException("the call of highlander_lease_steps_1 gave no result");
             }

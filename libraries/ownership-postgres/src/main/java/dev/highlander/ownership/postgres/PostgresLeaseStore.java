@@ -5,6 +5,7 @@ import dev.highlander.ownership.LeaseAnswer;
 import dev.highlander.ownership.LeaseName;
 import dev.highlander.ownership.LeaseRequest;
 import dev.highlander.ownership.Ownership;
+import dev.highlander.ownership.internal.EphemeralLeases;
 import dev.highlander.ownership.internal.LeaseQueue;
 import dev.highlander.ownership.time.TimeSource;
 import java.sql.Connection;
@@ -32,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * <li>Leases expire by the database's {@code clock_timestamp()}, read after the rows are locked. Stepping that host's clock
  * shortens or lengthens leases. No other clock matters.
  * <li>A grant is flushed to disk before the response, even if {@code synchronous_commit} is off. A promoted standby that lagged
- * may reissue epochs, which a fence detects ({@link dev.highlander.ownership.EpochRegression}).
+ * grants nothing for one TTL, and may then reissue epochs, which a fence detects ({@link dev.highlander.ownership.EpochRegression}).
  * <li>Candidates learn of a release by {@code NOTIFY}.
  * <li>Each store keeps a session with an advisory lock. From PostgreSQL 15, a candidate ends a dead process's leases about
  * {@code sessionGrace} after its death, but only if the server reports that the client disconnected. Leases expire by time
@@ -66,14 +67,16 @@ public final class PostgresLeaseStore implements JdbcLeaseStore {
     private PostgresLeaseStore(PostgresLeaseStoreConfig config, TimeSource time) {
         database = new Database(config);
         Schema schema = new Schema(database, time);
+        Timeline timeline = new Timeline(database, time);
+        EphemeralLeases ephemeral = new EphemeralLeases(time);
         Observations observations = new Observations();
         DataSource source = config.dataSource();
         backend = source == null
                 ? new SessionBackend(database, schema, subscriptions, observations, time)
-                : new DataSourceBackend(source, database, schema, subscriptions, observations, time);
+                : new DataSourceBackend(source, database, schema, timeline, subscriptions, observations, time);
         List<RetryingCaller> callers = new ArrayList<>();
         for (int i = 0; i < config.connections(); i++) {
-            callers.add(new RetryingCaller(database, schema, backend.channel(), observations));
+            callers.add(new RetryingCaller(database, schema, timeline, ephemeral, backend.channel(), observations));
         }
         queue = new LeaseQueue("PostgreSQL lease store", time, config.queueLimit(), callers);
     }
@@ -180,6 +183,12 @@ public final class PostgresLeaseStore implements JdbcLeaseStore {
         @Override
         public void reached() {
             found(true, null);
+        }
+
+        /** Any call makes the {@link Timeline} notice a failover; its failure is reported like any other. */
+        @Override
+        public void reconnected() {
+            var ignored = read(LeaseName.of("highlander"));
         }
 
         @Override

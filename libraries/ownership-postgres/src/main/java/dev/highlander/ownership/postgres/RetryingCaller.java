@@ -3,8 +3,10 @@ package dev.highlander.ownership.postgres;
 import dev.highlander.ownership.ElectorConfig;
 import dev.highlander.ownership.LeaseAnswer;
 import dev.highlander.ownership.LeaseRequest;
+import dev.highlander.ownership.internal.EphemeralLeases;
 import dev.highlander.ownership.internal.LeaseQueue;
 import java.net.SocketTimeoutException;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,11 +27,16 @@ final class RetryingCaller implements LeaseQueue.Caller {
 
     private final Database database;
     private final Schema schema;
+    private final Timeline timeline;
+    private final EphemeralLeases ephemeral;
     private final Backend.Channel channel;
     private final Observer observer;
     private boolean failed;
 
-    RetryingCaller(Database database, Schema schema, Backend.Channel channel, Observer observer) {
+    RetryingCaller(Database database, Schema schema, Timeline timeline, EphemeralLeases ephemeral,
+            Backend.Channel channel, Observer observer) {
+        this.timeline = timeline;
+        this.ephemeral = ephemeral;
         this.database = database;
         this.schema = schema;
         this.channel = channel;
@@ -83,7 +90,7 @@ final class RetryingCaller implements LeaseQueue.Caller {
         for (int tried = 1;; tried++) {
             boolean reused = channel.holdsConnection();
             try {
-                List<LeaseCall.Found> found = channel.call(steps, longest, failed);
+                List<LeaseCall.Found> found = channel.use(connection -> send(connection, steps, longest));
                 failed = false;
                 return found;
             } catch (SQLException e) {
@@ -98,5 +105,17 @@ final class RetryingCaller implements LeaseQueue.Caller {
                 }
             }
         }
+    }
+
+    private List<LeaseCall.Found> send(Connection connection, List<LeaseRequest> steps, Duration longest)
+            throws SQLException {
+        if (failed) {
+            // The last call's backend may still be waiting for a standby.
+            LeaseCall.requireNoneWaiting(connection, longest);
+        }
+        if (ephemeral.claimSweep(steps)) {
+            ephemeral.swept(EphemeralRows.sweep(connection, database, longest));
+        }
+        return timeline.carryOut(connection, steps, (sent, check) -> channel.call(connection, sent, longest, check));
     }
 }

@@ -5,6 +5,8 @@ import com.zaxxer.hikari.HikariDataSource;
 import dev.highlander.ownership.LeaseAnswer;
 import dev.highlander.ownership.LeaseName;
 import dev.highlander.ownership.LeaseRequest;
+import dev.highlander.ownership.internal.LibraryThreads;
+import dev.highlander.ownership.internal.StoreConnections;
 import dev.highlander.ownership.time.TimeSource;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -74,7 +76,7 @@ final class SessionBackend implements Backend, SessionKeeper.Observer {
         watch.close();
         sessions.close();
         // Waits for connections to end, which this method doesn't.
-        Thread.ofVirtual().name("lease-pool-close").start(pool::close);
+        LibraryThreads.named("lease-pool-close").start(pool::close);
     }
 
     @Override
@@ -97,6 +99,7 @@ final class SessionBackend implements Backend, SessionKeeper.Observer {
     @Override
     public void opened() {
         status.reached();
+        status.reconnected();
         subscriptions.wakeAll();
     }
 
@@ -131,15 +134,9 @@ final class SessionBackend implements Backend, SessionKeeper.Observer {
         private long heldSince;
 
         @Override
-        public List<LeaseCall.Found> call(List<LeaseRequest> steps, Duration timeout, boolean afterFailure)
-                throws SQLException {
+        public <T> T use(StoreConnections.Work<T> work) throws SQLException {
             try {
-                Connection connection = connection();
-                if (afterFailure) {
-                    LeaseCall.requireNoneWaiting(connection, timeout);
-                }
-                return new LeaseCall(database).carryOut(connection, steps, timeout,
-                        sessions.current(timeout.dividedBy(2)));
+                return work.apply(connection());
             } catch (SQLException e) {
                 // A read-only server may be an old primary; the next connection looks for the new one.
                 if (Database.isConnectionFailure(e) || "25006".equals(e.getSQLState())) {
@@ -147,6 +144,13 @@ final class SessionBackend implements Backend, SessionKeeper.Observer {
                 }
                 throw e;
             }
+        }
+
+        @Override
+        public List<LeaseCall.Found> call(Connection connection, List<LeaseRequest> steps, Duration timeout,
+                String check) throws SQLException {
+            return new LeaseCall(database, check).carryOut(connection, steps, timeout,
+                    sessions.current(timeout.dividedBy(2)));
         }
 
         @Override

@@ -1,6 +1,7 @@
 package dev.highlander.ownership.postgres;
 
 import dev.highlander.ownership.LeaseStoreException;
+import dev.highlander.ownership.internal.LibraryThreads;
 import dev.highlander.ownership.time.TimeSource;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -71,7 +72,7 @@ final class SessionKeeper {
     }
 
     void start() {
-        Thread.ofVirtual().name("lease-session").start(this::run);
+        LibraryThreads.named("lease-session").start(this::run);
     }
 
     /**
@@ -114,7 +115,7 @@ final class SessionKeeper {
         current = null;
         tried.countDown();
         closing.countDown();
-        Thread.ofVirtual().name("lease-session-close").start(this::end);
+        LibraryThreads.named("lease-session-close").start(this::end);
     }
 
     private void run() {
@@ -223,7 +224,7 @@ final class SessionKeeper {
     private String serve(Session session) {
         CountDownLatch ended = new CountDownLatch(1);
         List<String> reasons = new ArrayList<>(1);
-        Thread.ofVirtual().name("lease-listen").start(() -> {
+        LibraryThreads.named("lease-listen").start(() -> {
             SQLException reason = session.serve(observer);
             lock.lock();
             try {

@@ -1,6 +1,7 @@
 package dev.highlander.ownership.postgres;
 
 import dev.highlander.ownership.LeaseName;
+import dev.highlander.ownership.internal.LibraryThreads;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -98,7 +99,7 @@ final class SessionWatch {
             idle.end();
         }
         if (begun != null) {
-            Thread.ofVirtual().name("lease-watch").start(begun);
+            LibraryThreads.named("lease-watch").start(begun);
         }
     }
 

@@ -28,18 +28,20 @@ final class UncontendedCall {
     /** The driver prepares a statement for each size; larger batches share the function's fixed cost well enough. */
     private static final int LARGEST = 16;
 
+    private final String check;
     private final LeaseCall general;
     private final String cluster;
     private final List<String> acquires;
     private final List<String> releases;
 
-    UncontendedCall(Database database) {
-        general = new LeaseCall(database);
+    UncontendedCall(Database database, String check) {
+        this.check = check;
+        general = new LeaseCall(database, check);
         cluster = database.config().clusterName();
         String locks = database.qualified("leader_locks");
         String epochs = database.qualified("leader_epochs");
         // The statement's start is after the request was sent, which is all that the holder's deadline needs.
-        acquires = batches(SynchronousStandby.SHOW_WARNINGS,
+        acquires = batches(SynchronousStandby.SHOW_WARNINGS + ", " + check,
                 """
                         with granted as (
                             update %1$s l
@@ -67,6 +69,11 @@ final class UncontendedCall {
                           and l.holder = l.value and l.own_expires_at = l.expires_at and not l.released
                         returning pg_notify('%s', l.key)"""
                         .formatted(locks, database.channel()));
+    }
+
+    /** The {@link Timeline}'s check, with which each grant begins. */
+    String check() {
+        return check;
     }
 
     /** As {@link LeaseCall#carryOut}. */

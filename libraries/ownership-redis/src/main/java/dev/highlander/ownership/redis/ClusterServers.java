@@ -45,6 +45,17 @@ final class ClusterServers implements Servers {
     }
 
     @Override
+    public String node(int group) {
+        RedisClusterNode node = client.getPartitions().getPartitionBySlot(group);
+        return node == null ? "" : node.getNodeId();
+    }
+
+    @Override
+    public List<Integer> oneGroupOfEachNode() {
+        return client.getPartitions().stream().flatMap(node -> node.getSlots().stream().limit(1)).toList();
+    }
+
+    @Override
     public CompletionStage<RedisClusterAsyncCommands<String, String>> commands(
             StatefulConnection<String, String> connection, int group, boolean alone) {
         RedisClusterNode node = client.getPartitions().getPartitionBySlot(group);

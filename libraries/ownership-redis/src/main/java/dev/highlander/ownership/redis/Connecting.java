@@ -26,6 +26,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** How Lettuce is set up: fail early, come back soon, keep nothing for later. */
@@ -39,11 +40,12 @@ final class Connecting {
 
     private Connecting() {}
 
-    static Servers servers(RedisLeaseStoreConfig config) {
+    /** {@code connecting} is called for each new socket, before anything is sent on it. */
+    static Servers servers(RedisLeaseStoreConfig config, Consumer<Channel> connecting) {
         RedisAddress address = config.address();
         // Before any thread is started, since a certificate's file may be refused.
         ClientOptions options = options(config, ClientOptions.builder()).build();
-        ClientResources resources = resources(config);
+        ClientResources resources = resources(config, connecting);
         return switch (address.kind()) {
             case ALONE -> new OneServer(resources, options, uri(config, address.hosts().getFirst()));
             case SENTINEL -> new OneServer(resources, options, sentinels(config));
@@ -57,7 +59,7 @@ final class Connecting {
         return Delay.fullJitter(Duration.ofMillis(20), Duration.ofSeconds(2), 20, TimeUnit.MILLISECONDS);
     }
 
-    private static ClientResources resources(RedisLeaseStoreConfig config) {
+    private static ClientResources resources(RedisLeaseStoreConfig config, Consumer<Channel> connecting) {
         Duration silence = config.commandTimeout().multipliedBy(2);
         return ClientResources.builder()
                 .ioThreadPoolSize(2)
@@ -69,6 +71,7 @@ final class Connecting {
                     @Override
                     public void afterChannelInitialized(Channel channel) {
                         channel.pipeline().addFirst("silence-watch", new SilenceWatch(silence));
+                        connecting.accept(channel);
                     }
                 })
                 .build();

@@ -3,6 +3,7 @@ package dev.highlander.ownership.redis;
 import dev.highlander.ownership.LeaseName;
 import dev.highlander.ownership.LeaseRequest;
 import dev.highlander.ownership.LeaseStoreException;
+import dev.highlander.ownership.internal.FailoverWait;
 import dev.highlander.ownership.time.TimeSource;
 import io.lettuce.core.api.StatefulConnection;
 import java.time.Duration;
@@ -14,6 +15,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /**
  * Gathers what many electors submit one by one into few calls, and sees to it that every submission is answered in time.
@@ -29,6 +31,8 @@ final class Gatherer implements AutoCloseable {
 
     private final Link<StatefulConnection<String, String>> link;
     private final Servers servers;
+    private final Promotions promotions;
+    private final IoThreads ioThreads;
     private final ScriptCalls calls;
     private final LeaseScript script;
     private final TimeSource time;
@@ -42,16 +46,19 @@ final class Gatherer implements AutoCloseable {
     private final ArrayDeque<Submission> pending = new ArrayDeque<>();
     private int callsUnderWay;
     private boolean flushArmed;
+    private boolean flushQueued;
     private boolean sweepArmed;
     private boolean closed;
 
     private volatile boolean answering = true;
 
-    Gatherer(Link<StatefulConnection<String, String>> link, Servers servers, LeaseScript script,
+    Gatherer(Link<StatefulConnection<String, String>> link, Servers servers, Promotions promotions, IoThreads ioThreads, LeaseScript script,
             RedisLeaseStoreConfig config, TimeSource time, Runnable demoted) {
         this.demoted = demoted;
         this.link = link;
         this.servers = servers;
+        this.promotions = promotions;
+        this.ioThreads = ioThreads;
         this.script = script;
         this.time = time;
         calls = new ScriptCalls(servers, script, config);
@@ -66,6 +73,9 @@ final class Gatherer implements AutoCloseable {
             return submission.batch.get(index);
         }
     }
+
+    /** The script's answers to steps that were restricted by a wait. */
+    private record Reply(List<Object> raw, FailoverWait failoverWait) {}
 
     /** Whether the last call was answered by a server that can take writes, or none has been made. */
     boolean isAnswering() {
@@ -92,9 +102,11 @@ final class Gatherer implements AutoCloseable {
                 flushArmed = true;
                 time.after(gather, this::flushGathered);
             }
+            now &= !flushQueued;
+            flushQueued |= now;
         }
         if (now) {
-            flush();
+            ioThreads.execute(this::flush);
         }
         return submission;
     }
@@ -121,6 +133,7 @@ final class Gatherer implements AutoCloseable {
     private void flush() {
         List<Submission> taken;
         synchronized (this) {
+            flushQueued = false;
             taken = gathered;
             gathered = new ArrayList<>();
         }
@@ -167,34 +180,40 @@ final class Gatherer implements AutoCloseable {
         synchronized (this) {
             callsUnderWay++;
         }
-        CompletionStage<List<Object>> answer;
+        List<LeaseRequest> requests = steps.stream().map(Step::request).toList();
+        Function<FailoverWait, CompletionStage<Reply>> call = wait -> calls
+                .call(connection, place, wait.restrict(requests)).thenApply(raw -> new Reply(raw, wait));
+        CompletionStage<Reply> answer;
         try {
-            answer = calls.call(connection, place, steps.stream().map(Step::request).toList());
+            answer = requests.stream().anyMatch(LeaseRequest.Acquire.class::isInstance)
+                    ? promotions.call(connection, place, call)
+                    : call.apply(FailoverWait.NONE);
         } catch (RuntimeException e) {
             // Lettuce refuses at once on a connection that has just been closed.
             answer = CompletableFuture.failedFuture(e);
         }
-        answer.whenComplete((raw, failure) -> {
+        answer.whenComplete((reply, failure) -> {
             synchronized (this) {
                 callsUnderWay--;
             }
             if (failure == null) {
+                ioThreads.chooseCurrent();
                 answering = true;
                 // The script catches each step's error, so that one bad key does not spoil the others.
-                raw.stream().map(LeaseScript::error).filter(Causes::isOfUnavailableServer).findFirst()
+                reply.raw().stream().map(LeaseScript::error).filter(Causes::isOfUnavailableServer).findFirst()
                         .ifPresent(error -> unavailable(connection, error));
-                answered(steps, raw);
+                answered(steps, reply);
             } else {
                 failed(connection, steps, failure);
             }
         });
     }
 
-    private void answered(List<Step> steps, List<Object> raw) {
+    private void answered(List<Step> steps, Reply reply) {
         for (int i = 0; i < steps.size(); i++) {
             Step step = steps.get(i);
             try {
-                step.submission.answered(step.index, script.answer(step.request(), raw.get(i)));
+                step.submission.answered(step.index, reply.failoverWait().answer(step.request(), script.answer(step.request(), reply.raw().get(i))));
             } catch (LeaseStoreException e) {
                 step.submission.failed(new LeaseStoreException(where + ": " + e.getMessage(), e));
             }

@@ -7,6 +7,7 @@ import dev.highlander.ownership.LeaseAnswer;
 import dev.highlander.ownership.LeaseName;
 import dev.highlander.ownership.LeaseRequest;
 import dev.highlander.ownership.LeaseStoreException;
+import dev.highlander.ownership.internal.EphemeralLeases;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -81,10 +82,15 @@ final class LeaseScript {
         int at = 2;
         for (LeaseRequest step : steps) {
             switch (step) {
+                case LeaseRequest.Acquire(LeaseName lease, HolderId holder, Duration ttl) when isPlain(lease) ->
+                    put(arguments, at, "lock", holder.toString(), "", ttl, valueUpToEpoch(holder));
+                case LeaseRequest.Release release when release.successor() == null && isPlain(release.lease()) ->
+                    put(arguments, at, "unlock", release.holder().toString(), release.epoch().toString(),
+                            release.successorGracePeriod(), valueUpToEpoch(release.holder()));
                 case LeaseRequest.Acquire(LeaseName ignored, HolderId holder, Duration ttl) ->
                     put(arguments, at, "acquire", holder.toString(), "", ttl, "");
-                case LeaseRequest.Renew(LeaseName ignored, HolderId holder, Epoch epoch, Duration ttl) ->
-                    put(arguments, at, "renew", holder.toString(), epoch.toString(), ttl, "");
+                case LeaseRequest.Renew renew ->
+                    put(arguments, at, "renew", renew.holder().toString(), renew.epoch().toString(), renew.ttl(), "");
                 case LeaseRequest.Release(LeaseName ignored, HolderId holder, Epoch epoch, @Nullable String successor, Duration courtesy) ->
                     put(arguments, at, "release", holder.toString(), epoch.toString(), courtesy,
                             successor == null ? "" : successor);
@@ -121,6 +127,9 @@ final class LeaseScript {
      * @throws LeaseStoreException if the step failed
      */
     LeaseAnswer answer(LeaseRequest step, Object raw) {
+        if (raw instanceof Long epoch) {
+            return epoch == 0 ? new LeaseAnswer.Released(true) : new LeaseAnswer.Granted(new Epoch(epoch));
+        }
         if (!(raw instanceof List<?> fields) || fields.isEmpty()) {
             throw new LeaseStoreException("lease " + step.lease() + ": answer " + raw + ", expected a list");
         }
@@ -148,11 +157,37 @@ final class LeaseScript {
 
     /** Whether a raw answer tells of a grant, a renewal or a release. */
     static boolean isChange(Object raw) {
+        if (raw instanceof Long) {
+            return true;
+        }
         return raw instanceof List<?> fields && !fields.isEmpty() && switch (String.valueOf(fields.getFirst())) {
             case "G", "R" -> true;
             case "D" -> "1".equals(fields.get(1));
             default -> false;
         };
+    }
+
+    /** Whether the script's short way suits a lease. It writes no dates into the key, which only the Go controller reads. */
+    private static boolean isPlain(LeaseName lease) {
+        return !lease.value().contains("highlander-leader-lock") && !EphemeralLeases.isEphemeral(lease);
+    }
+
+    private String valueUpToEpoch(HolderId holder) {
+        return "{\"value\":\"" + escaped(holder.toString()) + "\",\"clusterName\":\"" + escaped(clusterName)
+                + "\",\"version\":";
+    }
+
+    private static String escaped(String text) {
+        StringBuilder json = new StringBuilder(text.length());
+        for (int i = 0; i < text.length(); i++) {
+            char each = text.charAt(i);
+            if (each < ' ' || each == '"' || each == '\\') {
+                json.append('\\').append('u').append(HexFormat.of().toHexDigits(each));
+            } else {
+                json.append(each);
+            }
+        }
+        return json.toString();
     }
 
     private static void put(String[] arguments, int at, String operation, String holder, String epoch, Duration time,

@@ -10,6 +10,7 @@ import io.lettuce.core.cluster.api.async.RedisClusterAsyncCommands;
 import io.lettuce.core.codec.StringCodec;
 import io.lettuce.core.pubsub.StatefulRedisPubSubConnection;
 import io.lettuce.core.resource.ClientResources;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -44,6 +45,16 @@ final class OneServer implements Servers {
     @Override
     public int group(String key) {
         return 0;
+    }
+
+    @Override
+    public String node(int group) {
+        return "";
+    }
+
+    @Override
+    public List<Integer> oneGroupOfEachNode() {
+        return List.of(0);
     }
 
     @Override

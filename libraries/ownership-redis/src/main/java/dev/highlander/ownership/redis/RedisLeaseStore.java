@@ -7,6 +7,8 @@ import dev.highlander.ownership.LeaseStore;
 import dev.highlander.ownership.time.TimeSource;
 import io.lettuce.core.api.StatefulConnection;
 import io.lettuce.core.resource.Delay;
+import io.netty.channel.Channel;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +24,7 @@ import java.util.function.Consumer;
  * <li>Leases expire by the server's {@code TIME}, which is a wall clock. If it is stepped forward, leases end early and two
  * processes may own one; if back, they end late. Let it be slewed.
  * <li>The hash {@code {lease}:epoch} holds the epoch and the latest holder, and never expires. Each lease name costs about 200
- * bytes for good.
+ * bytes for good, unless it ends with {@code .ephemeral}.
  * <li>Late and repeated requests follow the rules of {@code LeaseTable}.
  * </ol>
  *
@@ -30,28 +32,37 @@ import java.util.function.Consumer;
  * {@code highlander-leader-lock:<tenant>}. Each side renews and deletes only a value with its own id. A Go controller's lock is
  * reported with the token {@value LeaseScript#FOREIGN_TOKEN}. It has no epoch, so its writes are not fenced.
  *
- * <p><strong>Replication is asynchronous.</strong> A failover may lose an acknowledged grant. Two processes may then own the
- * lease until the first one's deadline, and an epoch may be issued twice. A fence rejects the lower epoch, and the second
+ * <p><strong>Replication is asynchronous.</strong> A failover may lose an acknowledged grant. The new primary therefore
+ * grants nothing for one TTL, but may then issue an epoch twice. A fence rejects the lower epoch, and the second
  * holder of the same one, and the elector reports an {@code EpochRegression}. {@link RedisLeaseStoreConfig.Builder#replicas}
  * makes this rare, but not impossible. {@code docs/ownership-redis.md} lists the server settings.
  *
  * <p>While Redis is unreachable, requests fail at once. One that was already sent fails after the command timeout.
  */
 public final class RedisLeaseStore implements LeaseStore {
+    /** Long enough for a new socket to have become a connection. */
+    private static final Duration EXAMINE_AFTER = Duration.ofSeconds(1);
+
+    private final TimeSource time;
     private final Servers servers;
+    private final Promotions promotions;
+    private final IoThreads ioThreads = new IoThreads();
     private final Link<StatefulConnection<String, String>> link;
     private final Gatherer gatherer;
     private final WakeUps wakeUps;
     private final SentinelWatch sentinels;
+    private volatile boolean closed;
 
     private RedisLeaseStore(RedisLeaseStoreConfig config, TimeSource time) {
-        servers = Connecting.servers(config);
+        this.time = time;
+        servers = Connecting.servers(config, this::connecting);
+        promotions = new Promotions(servers, config, time);
         Delay backoff = Connecting.backoff();
         String where = "redis '" + config.address() + "'";
         ServerAdvice advice = new ServerAdvice(where);
         link = new Link<>(where, servers::connect, connection -> advice.look(servers.info(connection)), time,
                 backoff);
-        gatherer = new Gatherer(link, servers, new LeaseScript(config), config, time, this::findPrimary);
+        gatherer = new Gatherer(link, servers, promotions, ioThreads, new LeaseScript(config), config, time, this::findPrimary);
         wakeUps = new WakeUps(servers, config.channel(), where, time);
         sentinels = new SentinelWatch(servers, config, time, this::findPrimary);
     }
@@ -121,11 +132,25 @@ public final class RedisLeaseStore implements LeaseStore {
 
     @Override
     public void close() {
+        closed = true;
         gatherer.close();
         // Lettuce's threads go last: it complains about a connection that comes about when they are gone.
         wakeUps.close().thenCombine(link.close(), (ignored, unused) -> true)
                 .thenCombine(sentinels.close(), (ignored, unused) -> true)
                 .whenComplete((ignored, ignoredFailure) -> servers.close());
+    }
+
+    private void connecting(Channel channel) {
+        ioThreads.add(channel.eventLoop());
+        promotions.connecting();
+        if (!closed) {
+            time.after(EXAMINE_AFTER, () -> {
+                StatefulConnection<String, String> connection = link.now();
+                if (connection != null && connection.isOpen()) {
+                    promotions.examineAll(connection);
+                }
+            });
+        }
     }
 
     private void findPrimary() {

@@ -35,6 +35,9 @@ final class ServerAdvice {
             log.warn("store={} event=unsafe-setting maxmemory-policy={} expected=noeviction"
                     + " why='a server that is short of memory would drop leases and epochs'", where, policy);
         }
+        if ("0".equals(info.get("aof_enabled"))) {
+            log.warn("store={} event=unsafe-setting appendonly=no expected=yes why='a restart can reissue epochs'", where);
+        }
         if (!"0".equals(info.getOrDefault("loading", "0")) || "slave".equals(info.get("role"))) {
             log.warn("store={} event=unsuitable-server role={} loading={} expected='a primary that has read its data'",
                     where, info.get("role"), info.get("loading"));

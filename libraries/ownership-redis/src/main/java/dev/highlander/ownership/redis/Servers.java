@@ -3,6 +3,7 @@ package dev.highlander.ownership.redis;
 import io.lettuce.core.api.StatefulConnection;
 import io.lettuce.core.cluster.api.async.RedisClusterAsyncCommands;
 import io.lettuce.core.pubsub.StatefulRedisPubSubConnection;
+import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /** The Redis at an address: one server at a time, alone or chosen by sentinels, or the nodes of a cluster. */
@@ -15,6 +16,12 @@ sealed interface Servers extends AutoCloseable permits OneServer, ClusterServers
 
     /** By what keys may share a call: one group has one number. */
     int group(String key);
+
+    /** Names the node that has a group's keys, as far as is known. */
+    String node(int group);
+
+    /** A group of each node that has keys. */
+    List<Integer> oneGroupOfEachNode();
 
     /**
      * The commands by which the keys of one group are reached, once the connection to their server is there.

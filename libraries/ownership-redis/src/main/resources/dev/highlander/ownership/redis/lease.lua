@@ -11,9 +11,58 @@ if redis.replicate_commands then
   redis.replicate_commands()
 end
 
-local clock = redis.call('TIME')
+local call, try, KEYS, ARGV = redis.call, redis.pcall, KEYS, ARGV
+local steps, answers, freed = #KEYS / 2, {}, nil
+local clock, now
+
+-- The usual cases come first, because defining the functions below costs as much as carrying one out.
+--
+-- lock    an acquire of a lease that is new, or was released to anybody. Answer: the epoch
+-- unlock  a release to anybody, of a lease whose key is as lock wrote it. Answer: 0
+--
+-- In the place of the successor they have the key's value up to its epoch. A step that finds another case, or an error, has changed
+-- nothing, and is left to the general rules with all that follow it.
+local first = 1
+while first <= steps do
+  local at, key, companion = 6 * first - 4, KEYS[2 * first - 1], KEYS[2 * first]
+  local operation = ARGV[at + 1]
+  if operation == 'lock' then
+    local row = try('HMGET', companion, 'epoch', 'holder', 'released', 'successor')
+    local last = row[1]
+    if row.err or last and (row[3] ~= '1' or row[2] == ARGV[at + 2] or row[4] and row[4] ~= '' or #last > 8) then
+      break
+    end
+    clock = clock or call('TIME')
+    local epoch = (last or 0) + 1
+    local version = string.format('%d', epoch)
+    local millis = math.floor(clock[2] / 1000) + ARGV[at + 4]
+    local till = string.format('%d%03d', clock[1] + math.floor(millis / 1000), millis % 1000)
+    local set = try('SET', key, ARGV[at + 5] .. version .. '}', 'NX', 'PXAT', till)
+    if not set or set.err then
+      break
+    end
+    call('HSET', companion, 'epoch', version, 'holder', ARGV[at + 2], 'released', '0', 'until', till, 'since', '')
+    answers[first] = epoch
+  elseif operation == 'unlock' and try('GET', key) == ARGV[at + 5] .. ARGV[at + 3] .. '}' and try('DEL', key) == 1 then
+    call('HSET', companion, 'released', '1')
+    freed = freed and freed .. ' ' .. ARGV[at + 6] or ARGV[at + 6]
+    answers[first] = 0
+  else
+    break
+  end
+  first = first + 1
+end
+if first > steps then
+  if freed then
+    -- A user may lack the channel. Candidates then poll, and warn that they cannot subscribe.
+    try('PUBLISH', ARGV[1], freed)
+  end
+  return answers
+end
+
+clock = clock or call('TIME')
 -- Milliseconds since 1970, rounded down, as Redis itself counts when it judges expiry.
-local now = tonumber(clock[1]) * 1000 + math.floor(tonumber(clock[2]) / 1000)
+now = tonumber(clock[1]) * 1000 + math.floor(tonumber(clock[2]) / 1000)
 
 -- In two halves, which fit a 32-bit server's integers: formatting a float costs more than a command.
 local function text(number)
@@ -90,7 +139,7 @@ local function look(step)
     released = row[3] == '1',
     successor = row[4] or '',
     till = tonumber(row[5] or '0'),
-    since = row[6],
+    since = row[6] ~= '' and row[6],
   }
   -- Somebody who doesn't know of epochs has the key.
   found.foreign = found.key_owner and (found.released or found.key_owner ~= found.holder)
@@ -158,7 +207,9 @@ function operations.acquire(step)
   end
   -- "Free, or expired by the store's clock: granted with the next epoch."
   local epoch
-  if #found.epoch < 16 then
+  if step.ephemeral and found.epoch == '0' then
+    epoch = clock[1] .. string.format('%06d', clock[2])
+  elseif #found.epoch < 16 then
     epoch = text(found.epoch + 1)
   else
     redis.call('HINCRBY', step.companion, 'epoch', 1)
@@ -220,26 +271,40 @@ function operations.advance(step, freed)
   return describe(step, 'T', look(step))
 end
 
-local answers, freed = {}, {}
-for i = 1, #KEYS / 2 do
-  local at = 2 + (i - 1) * 6
+-- The suffix and the retention of EphemeralLeases.
+local function expire_companion(step)
+  local till = redis.call('HGET', step.companion, 'until')
+  if till then
+    -- A user without this command keeps the companion.
+    try('PEXPIREAT', step.companion, text(math.max(now, tonumber(till)) + 600000))
+  end
+end
+
+local general = { lock = 'acquire', unlock = 'release' }
+freed = { freed }
+for i = first, steps do
+  local at = 6 * i - 4
+  local operation = ARGV[at + 1]
   local step = {
     key = KEYS[2 * i - 1],
     companion = KEYS[2 * i],
     holder = ARGV[at + 2],
     epoch = ARGV[at + 3],
     millis = tonumber(ARGV[at + 4]),
-    successor = ARGV[at + 5],
+    successor = general[operation] and '' or ARGV[at + 5],
     name = ARGV[at + 6],
+    ephemeral = string.sub(ARGV[at + 6], -10) == '.ephemeral',
   }
   -- A key that something else uses must not spoil the steps of others.
-  local done, answer = pcall(operations[ARGV[at + 1]], step, freed)
+  local done, answer = pcall(operations[general[operation] or operation], step, freed)
   if not done then
     answer = { 'E', type(answer) == 'table' and answer.err or tostring(answer) }
+  elseif step.ephemeral and operation ~= 'read' then
+    expire_companion(step)
   end
   answers[i] = answer
 end
 if #freed > 0 then
-  redis.call('PUBLISH', ARGV[1], table.concat(freed, ' '))
+  try('PUBLISH', ARGV[1], table.concat(freed, ' '))
 end
 return answers

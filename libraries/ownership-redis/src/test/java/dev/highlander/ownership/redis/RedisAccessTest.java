@@ -6,10 +6,13 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.highlander.ownership.Epoch;
+import dev.highlander.ownership.Highlander;
 import dev.highlander.ownership.HolderId;
 import dev.highlander.ownership.LeaseAnswer;
 import dev.highlander.ownership.LeaseName;
 import dev.highlander.ownership.LeaseRequest;
+import dev.highlander.ownership.LeaseStoreException;
+import dev.highlander.ownership.RunOutcome;
 import dev.highlander.ownership.time.SystemTime;
 import dev.highlander.testsupport.Ports;
 import dev.highlander.testsupport.server.RedisServer;
@@ -27,6 +30,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
@@ -93,6 +97,28 @@ class RedisAccessTest {
                 CompletionStage<?> elsewhere = store.read(LeaseName.of("foreign"));
                 assertThatThrownBy(() -> Waiting.getOrThrow(elsewhere)).hasMessageContaining("NOPERM");
             }
+        }
+    }
+
+    @Test
+    void aUserWithoutChannelsWhoIsConfinedToItsKeysLocksAndUnlocks() throws InterruptedException {
+        try (RedisServer server = RedisServer.start(folder, "--user", "shop", "on", ">secret", "~shop*", "~{shop*",
+                "resetchannels", "+@all")) {
+            String uri = "redis://shop:secret@127.0.0.1:" + server.port();
+            try (Highlander plain = Highlander.connect(uri); Highlander prefixed = Highlander.connect(uri, "shop:")) {
+                assertThat(plain.tryRun("shop:job", ownership -> {})).isTrue();
+                assertThat(prefixed.runOnce("job", Instant.ofEpochSecond(1), ownership -> {})).isEqualTo(RunOutcome.RAN);
+                assertThat(plain.leases().lastRun("shop:job").orElseThrow().epoch()).isEqualTo(new Epoch(2));
+            }
+        }
+    }
+
+    @Test
+    void connectingToAPortWithoutAServerFailsWithTheCause() {
+        try (RedisServer server = RedisServer.start(folder)) {
+            server.kill();
+            assertThatThrownBy(() -> Highlander.builder().connectTimeout(Duration.ofSeconds(2)).connect(server.uri()))
+                    .isInstanceOf(LeaseStoreException.class).hasMessageStartingWith("cannot use the lease store");
         }
     }
 

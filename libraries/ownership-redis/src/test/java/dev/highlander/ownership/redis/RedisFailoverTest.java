@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -150,6 +151,29 @@ class RedisFailoverTest {
             await().atMost(LONG).ignoreExceptions().untilAsserted(
                     () -> assertThat(Waiting.getOrThrow(store.read(lease)).epoch()).isEqualTo(new Epoch(7)));
             assertThat(old.<String>raw(raw -> raw.info("replication"))).contains("role:master");
+        }
+    }
+
+    @Test
+    void aPromotedReplicaThatLacksAGrantGrantsNothingForOneTtl() throws IOException {
+        RedisServer first = started(RedisServer.start(folder, "--repl-diskless-sync-delay", "0"));
+        RedisServer second = started(
+                RedisServer.start(folder, "--replicaof", "127.0.0.1", Integer.toString(first.port())));
+        awaitReplication(second);
+        try (Forwarder address = new Forwarder(first.port());
+                RedisLeaseStore store = RedisLeaseStore.open(RedisLeaseStoreConfig.of(address.uri()), time)) {
+            second.raw(raw -> raw.replicaofNoOne());
+            awaitGranted(store);
+            address.direct(second.port());
+            first.kill();
+
+            assertThat(await().atMost(LONG).ignoreExceptions()
+                    .until(() -> Waiting.getOrThrow(store.acquire(lease, bob, TTL)), Objects::nonNull))
+                    .isInstanceOf(LeaseAnswer.Held.class);
+        }
+        second.raw(raw -> raw.pexpire(raw.keys("highlander-failover:*").getFirst(), Duration.ofDays(3649)));
+        try (RedisLeaseStore later = RedisLeaseStore.open(RedisLeaseStoreConfig.of(second.uri()), time)) {
+            awaitGranted(later);
         }
     }
 

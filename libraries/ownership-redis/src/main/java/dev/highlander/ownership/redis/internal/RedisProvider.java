@@ -11,8 +11,14 @@ import java.util.Optional;
 public final class RedisProvider implements LeaseStoreProvider {
     @Override
     public Optional<LeaseStore> open(String url, TimeSource time) {
+        return open(url, "", time);
+    }
+
+    /** The prefix is the store's own, as in the Spring Boot starter, so the two can share leases. */
+    @Override
+    public Optional<LeaseStore> open(String url, String keyPrefix, TimeSource time) {
         return url.startsWith("redis")
-                ? Optional.of(RedisLeaseStore.open(RedisLeaseStoreConfig.of(url), time))
+                ? Optional.of(RedisLeaseStore.open(RedisLeaseStoreConfig.builder(url).keyPrefix(keyPrefix).build(), time))
                 : Optional.empty();
     }
 }

@@ -1,0 +1,155 @@
+package dev.highlander.ownership.redis;
+
+import dev.highlander.ownership.LeaseStoreException;
+import dev.highlander.ownership.internal.FailoverWait;
+import dev.highlander.ownership.time.TimeSource;
+import io.lettuce.core.RedisCommandExecutionException;
+import io.lettuce.core.SetArgs;
+import io.lettuce.core.api.StatefulConnection;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Applies the {@link FailoverWait} on a primary that was a replica. Thread-safe.
+ *
+ * <ol>
+ * <li>After any new connection, a server is asked for {@code INFO replication} before the next acquisition. One that was promoted has a
+ * second replication id.
+ * <li>The first process to see that sets a key with the server's new id, whose age tells all others how long ago it was.
+ * <li>If a connection was made during a call, the call may have reached another server, and fails if it has.
+ * </ol>
+ */
+final class Promotions {
+    private static final Logger log = LoggerFactory.getLogger(Promotions.class);
+    /** The key's age is read from its TTL, which needs no permission beyond those of the script. */
+    private static final long MARK_MILLIS = Duration.ofDays(3650).toMillis();
+
+    /** A server's replication id if it was promoted, and a reading of the time source that is not before the promotion. */
+    private record Server(String promotedAs, long since) {}
+
+    private record Examination(long connections, CompletableFuture<Server> server) {}
+
+    private final Servers servers;
+    private final String where;
+    private final String markPrefix;
+    private final TimeSource time;
+    private final Server neverPromoted;
+    private final AtomicLong connections = new AtomicLong();
+    private final AtomicBoolean refusalLogged = new AtomicBoolean();
+    /** By {@link Servers#node}. */
+    private final Map<String, Examination> examinations = new ConcurrentHashMap<>();
+    /** By replication id. */
+    private final Map<String, Server> promoted = new ConcurrentHashMap<>();
+
+    Promotions(Servers servers, RedisLeaseStoreConfig config, TimeSource time) {
+        this.servers = servers;
+        this.where = "redis '" + config.address() + "'";
+        this.markPrefix = config.keyPrefix() + "highlander-failover:";
+        this.time = time;
+        this.neverPromoted = new Server("", time.nanos() - FailoverWait.LONGEST.toNanos());
+    }
+
+    /** To be called for each new socket, before anything is sent on it. */
+    void connecting() {
+        connections.incrementAndGet();
+    }
+
+    /** For a store that is idle, whose next lock should not have to wait for a failover of long ago. */
+    void examineAll(StatefulConnection<String, String> connection) {
+        for (int group : servers.oneGroupOfEachNode()) {
+            var ignored = server(connection, group).whenComplete((server, failure) -> {
+                if (failure != null) {
+                    log.debug("store={} event=not-examined reason='{}'", where, Causes.text(failure));
+                }
+            });
+        }
+    }
+
+    /** Makes a call that acquires leases of one group, with the wait that applies to their server. */
+    <T> CompletionStage<T> call(StatefulConnection<String, String> connection, int group,
+            Function<FailoverWait, CompletionStage<T>> call) {
+        return server(connection, group).thenCompose(before -> call.apply(new FailoverWait(time.since(before.since())))
+                .thenCompose(result -> server(connection, group).thenApply(after -> {
+                    if (!after.equals(before)) {
+                        throw new LeaseStoreException("another server has become the primary meanwhile");
+                    }
+                    return result;
+                })));
+    }
+
+    private CompletableFuture<Server> server(StatefulConnection<String, String> connection, int group) {
+        String node = servers.node(group);
+        long count = connections.get();
+        Examination last = examinations.get(node);
+        if (last == null || last.connections() != count || last.server().isCompletedExceptionally()) {
+            last = new Examination(count, examine(connection, group).toCompletableFuture());
+            examinations.put(node, last);
+        }
+        return last.server();
+    }
+
+    private CompletionStage<Server> examine(StatefulConnection<String, String> connection, int group) {
+        return servers.commands(connection, group, true).thenCompose(commands -> commands.info("replication"))
+                .exceptionally(failure -> {
+                    requireRefusal(failure);
+                    if (!refusalLogged.getAndSet(true)) {
+                        log.warn("store={} event=not-permitted command=INFO reason='{}'"
+                                + " effect='a failover to a lagging replica is not waited out'", where,
+                                Causes.text(failure));
+                    }
+                    return "";
+                }).thenApply(ServerAdvice::read).thenCompose(info -> {
+                    if ("slave".equals(info.get("role"))) {
+                        throw new RedisCommandExecutionException("READONLY the server is a replica");
+                    }
+                    if (info.getOrDefault("master_replid2", "0").matches("0+")) {
+                        return CompletableFuture.completedFuture(neverPromoted);
+                    }
+                    String id = info.getOrDefault("master_replid", "unknown");
+                    Server known = promoted.get(id);
+                    return known != null
+                            ? CompletableFuture.completedFuture(known)
+                            : age(connection, id).thenApply(age -> promoted.computeIfAbsent(id, key -> noticed(id, age)));
+                });
+    }
+
+    /** Without the key, this process counts from now. */
+    private CompletionStage<Duration> age(StatefulConnection<String, String> connection, String id) {
+        String key = markPrefix + id;
+        return servers.commands(connection, servers.group(key), false)
+                .thenCompose(commands -> commands.set(key, "promoted", SetArgs.Builder.nx().px(MARK_MILLIS))
+                        .thenCompose(ignored -> commands.pttl(key)))
+                .thenApply(left -> Duration.ofMillis(left < 0 ? 0 : Math.max(0, MARK_MILLIS - left - 1)))
+                .exceptionally(failure -> {
+                    requireRefusal(failure);
+                    log.warn("store={} key={} event=not-permitted reason='{}'", where, key, Causes.text(failure));
+                    return Duration.ZERO;
+                });
+    }
+
+    private Server noticed(String id, Duration elapsed) {
+        if (elapsed.compareTo(FailoverWait.LONGEST) < 0) {
+            log.warn("store={} event=failover elapsed={} effect='no lease is granted until one TTL has elapsed'", where,
+                    elapsed);
+        }
+        return new Server(id, time.nanos() - elapsed.toNanos());
+    }
+
+    /** Passes on any failure but a server's lasting refusal of a command. */
+    private static void requireRefusal(Throwable failure) {
+        Throwable cause = Causes.of(failure);
+        String error = String.valueOf(cause.getMessage());
+        if (!(cause instanceof RedisCommandExecutionException && (error.startsWith("NOPERM") || error.startsWith("ERR")))) {
+            throw new CompletionException(cause);
+        }
+    }
+}
