@@ -15,12 +15,12 @@ import org.springframework.context.annotation.Configuration;
 @ConditionalOnProperty(name = "management.health.highlander.enabled", matchIfMissing = true)
 final class Boot4HealthConfiguration {
     @Bean
-    HealthIndicator highlanderHealthIndicator(LeaseStore store, LeaseNames names,
+    HealthIndicator highlanderHealthIndicator(LeaseStore store, LeaseNames names, RunWatch runs,
             ObjectProvider<Leadership> leadership) {
-        StoreCheck check = new StoreCheck(store, names, leadership.getIfAvailable());
+        StoreCheck check = new StoreCheck(store, names, runs, leadership.getIfAvailable());
         return () -> {
             StoreCheck.Result result = check.run();
-            return (result.up() ? Health.up() : Health.down()).withDetails(result.details()).build();
+            return Health.status(result.status()).withDetails(result.details()).build();
         };
     }
 }

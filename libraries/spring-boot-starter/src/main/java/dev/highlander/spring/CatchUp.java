@@ -69,20 +69,19 @@ final class CatchUp implements SmartLifecycle {
         return stopping != null;
     }
 
+    /** Only the latch ends it: a job may leave the thread interrupted. */
     private void watch(Jobs.Declared declared, CountDownLatch stop) {
-        try {
-            do {
-                try {
+        for (Duration pause = Duration.ZERO; stop.getCount() > 0; pause = interval) {
+            try {
+                if (!stop.await(pause.toNanos(), TimeUnit.NANOSECONDS)) {
                     runner.catchUp(declared.job(), () -> call(declared));
-                } catch (InterruptedException e) {
-                    throw e;
-                } catch (Exception e) {
-                    log.error("job={} event=catch-up-failed", declared.job().name(),
-                            e instanceof InvocationTargetException ? e.getCause() : e);
                 }
-            } while (!stop.await(interval.toNanos(), TimeUnit.NANOSECONDS));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+            } catch (InterruptedException e) {
+                log.debug("job={} event=catch-up-interrupted", declared.job().name());
+            } catch (Exception | Error e) {
+                log.error("job={} event=catch-up-failed", declared.job().name(),
+                        e instanceof InvocationTargetException ? e.getCause() : e);
+            }
         }
     }
 

@@ -66,10 +66,15 @@ public final class HighlanderAutoConfiguration {
     }
 
     @Bean
-    JobRunner highlanderJobRunner(Ownerships ownerships, LeaseStore store, LeaseNames names,
+    RunWatch highlanderRunWatch(TimeSource time, ObjectProvider<RunListener> listeners) {
+        return new RunWatch(time, listeners.stream().toList());
+    }
+
+    @Bean
+    JobRunner highlanderJobRunner(Ownerships ownerships, LeaseStore store, LeaseNames names, RunWatch watch,
             HighlanderProperties properties, JobProperties jobs, ObjectProvider<RunListener> listeners,
             TimeSource time) {
-        return new JobRunner(new Backlog(ownerships, store, names, jobs.catchUpLimit(), properties.ttl()),
+        return new JobRunner(new Backlog(ownerships, new JobRecords(store, names, properties.ttl()), jobs.catchUpLimit()), watch,
                 jobs.alwaysRunDirectCalls(), listeners.stream().toList(), time, InstantSource.system());
     }
 

@@ -1,11 +1,14 @@
 package dev.highlander.spring;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import java.util.zip.CRC32;
 
 /** A {@link RunOnce} method's name and times. Spring does not tell a method which time it is called for, so this works it out. Thread-safe. */
 final class Job {
@@ -14,14 +17,16 @@ final class Job {
     private final String name;
     private final List<Timetable> timetables;
     private final boolean atLeastOnce;
+    private final RunLimits limits;
     private final Instant created;
     /** No call is expected for this time or an earlier one. Guarded by this. */
     private Instant passed;
 
-    Job(String name, List<Timetable> timetables, boolean atLeastOnce, Instant now) {
+    Job(String name, List<Timetable> timetables, boolean atLeastOnce, RunLimits limits, Instant now) {
         this.name = name;
         this.timetables = List.copyOf(timetables);
         this.atLeastOnce = atLeastOnce;
+        this.limits = limits;
         this.created = now;
         this.passed = now;
     }
@@ -34,6 +39,28 @@ final class Job {
         return atLeastOnce;
     }
 
+    RunLimits limits() {
+        return limits;
+    }
+
+    /** The pause between runs, if the job's only schedule is a {@code fixedDelay}. */
+    Optional<Duration> delay() {
+        return timetables.size() == 1 && timetables.getFirst() instanceof Timetable.Periodic periodic && periodic.isDelay()
+                ? Optional.of(Duration.ofMillis(periodic.millis()))
+                : Optional.empty();
+    }
+
+    /** A hash of the schedules. */
+    long fingerprint() {
+        CRC32 hash = new CRC32();
+        timetables.stream().map(Timetable::definition).sorted().forEach(text -> hash.update(text.getBytes(UTF_8)));
+        return hash.getValue();
+    }
+
+    boolean isScheduled(Instant time) {
+        return latest(timetables, time).equals(Optional.of(time));
+    }
+
     /** When this replica first saw the job. */
     Instant created() {
         return created;
@@ -43,14 +70,16 @@ final class Job {
         return timetables.stream().flatMap(times -> times.next(now).stream()).min(Comparator.naturalOrder());
     }
 
-    /** The last {@code limit} times after {@code after} and up to {@code until}, oldest first. */
+    /** The last {@code limit} times after {@code after} and up to {@code until}, oldest first. A {@code fixedDelay} has none. */
     List<Instant> latestTimes(Instant after, Instant until, int limit) {
-        return Stream.iterate(latest(until), time -> time.isPresent() && time.get().isAfter(after),
-                time -> latest(time.orElseThrow().minusMillis(1))).limit(limit).map(Optional::orElseThrow).toList()
+        List<Timetable> owing = timetables.stream()
+                .filter(times -> !(times instanceof Timetable.Periodic periodic && periodic.isDelay())).toList();
+        return Stream.iterate(latest(owing, until), time -> time.isPresent() && time.get().isAfter(after),
+                time -> latest(owing, time.orElseThrow().minusMillis(1))).limit(limit).map(Optional::orElseThrow).toList()
                 .reversed();
     }
 
-    private Optional<Instant> latest(Instant now) {
+    private static Optional<Instant> latest(List<Timetable> timetables, Instant now) {
         return timetables.stream().flatMap(times -> times.latest(now).stream()).max(Comparator.naturalOrder());
     }
 
@@ -59,7 +88,7 @@ final class Job {
      * had its call and the next is less than a tenth of the gap away, and less than a minute, it is the next.
      */
     synchronized Instant timeOfCall(Instant now) {
-        Optional<Instant> latest = latest(now);
+        Optional<Instant> latest = latest(timetables, now);
         Optional<Instant> next = next(now);
         // Without any time the schedule is disabled, and each direct call counts by itself.
         Instant time = latest.orElse(now);

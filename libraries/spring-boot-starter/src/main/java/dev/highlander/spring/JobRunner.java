@@ -1,5 +1,6 @@
 package dev.highlander.spring;
 
+import dev.highlander.ownership.ExclusiveTask;
 import dev.highlander.ownership.LeaseManager;
 import dev.highlander.ownership.LeaseStoreException;
 import dev.highlander.ownership.Ownership;
@@ -12,6 +13,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,6 +24,8 @@ import org.springframework.scheduling.support.ScheduledMethodRunnable;
 final class JobRunner {
     private static final Logger log = LoggerFactory.getLogger(JobRunner.class);
     private static final Duration DIRECT_CALL_RETRY = Duration.ofMillis(20);
+    /** The record of when the latest run of a job with a {@code fixedDelay} ended, in milliseconds by its replica's clock. */
+    private static final String ENDED_AT = "ended-at";
 
     /** Calls a job's method through its proxy. */
     interface ProxyCall {
@@ -31,6 +35,7 @@ final class JobRunner {
     private final LeaseManager leases;
     private final LeaseNames names;
     private final Backlog backlog;
+    private final RunWatch watch;
     private final boolean alwaysRunDirectCalls;
     private final List<RunListener> listeners;
     private final TimeSource time;
@@ -38,10 +43,11 @@ final class JobRunner {
     /** The job that this thread is catching up. */
     private final ThreadLocal<Job> catchingUp;
 
-    JobRunner(Backlog backlog, boolean alwaysRunDirectCalls, List<RunListener> listeners, TimeSource time,
+    JobRunner(Backlog backlog, RunWatch watch, boolean alwaysRunDirectCalls, List<RunListener> listeners, TimeSource time,
             InstantSource clock) {
         this.leases = backlog.leases();
-        this.names = backlog.names();
+        this.names = backlog.records().names();
+        this.watch = watch;
         this.backlog = backlog;
         this.alwaysRunDirectCalls = alwaysRunDirectCalls;
         this.listeners = listeners;
@@ -110,14 +116,22 @@ final class JobRunner {
         }
 
         void runScheduled(Instant scheduled) throws Exception {
-            RunOutcome outcome;
-            if (job.atLeastOnce()) {
-                outcome = runBacklog(scheduled.minusMillis(1))
-                        ? leases.runAtLeastOnce(lease, scheduled, ownership -> proceed(scheduled, ownership))
-                        : RunOutcome.BUSY;
-            } else {
-                outcome = leases.runOnce(lease, scheduled, ownership -> proceed(scheduled, ownership));
+            if (job.atLeastOnce() && !runBacklog(scheduled.minusMillis(1))) {
+                skipped(scheduled, RunOutcome.BUSY);
+                return;
             }
+            if (skipsForDelay(scheduled)) {
+                return;
+            }
+            ExclusiveTask<Exception> task = ownership -> {
+                // Another replica's run may have ended since the first look.
+                if (!skipsForDelay(scheduled)) {
+                    proceed(scheduled, ownership);
+                }
+            };
+            RunOutcome outcome = job.atLeastOnce()
+                    ? leases.runAtLeastOnce(lease, scheduled, job.limits().maxCrashes(), task)
+                    : leases.runOnce(lease, scheduled, task);
             if (outcome != RunOutcome.RAN) {
                 skipped(scheduled, outcome);
             }
@@ -127,7 +141,7 @@ final class JobRunner {
         boolean runBacklog(Instant until) throws Exception {
             Backlog.Due due = backlog.of(job, until);
             for (Instant scheduled : due.times()) {
-                RunOutcome outcome = leases.runAtLeastOnce(lease, scheduled, ownership -> {
+                RunOutcome outcome = leases.runAtLeastOnce(lease, scheduled, job.limits().maxCrashes(), ownership -> {
                     if (due.truncated() && scheduled.equals(due.times().get(due.times().size() - backlog.limit()))) {
                         log.warn("job={} before={} event=missed-times-dropped reason=\"more than"
                                 + " highlander.jobs.catch-up-limit ({})\"", job.name(), scheduled, backlog.limit());
@@ -136,6 +150,9 @@ final class JobRunner {
                             ownership.epoch());
                     proceed(scheduled, ownership);
                 });
+                if (outcome == RunOutcome.GAVE_UP) {
+                    skipped(scheduled, outcome);
+                }
                 // The next time must not overtake one that has not ended.
                 if (outcome == RunOutcome.BUSY || !backlog.of(job, scheduled).times().isEmpty()) {
                     return false;
@@ -156,11 +173,22 @@ final class JobRunner {
             }
         }
 
+        /** A hundredth of the delay is allowed for the difference between the scheduler's clock and the wall clock. */
+        private boolean skipsForDelay(Instant scheduled) throws InterruptedException {
+            Optional<Duration> delay = job.delay();
+            if (delay.isEmpty() || backlog.records().read(job, ENDED_AT) + delay.get().toMillis() * 99 / 100 <= clock.millis()) {
+                return false;
+            }
+            skipped(scheduled, "delay");
+            return true;
+        }
+
         private void proceed(Instant scheduled, Ownership ownership) throws Exception {
-            ScheduledRun outer = ScheduledRun.replace(new ScheduledRun(job.name(), scheduled, ownership));
-            long began = time.nanos();
+            ScheduledRun run = new ScheduledRun(job.name(), scheduled, ownership);
+            RunWatch.Watched watched = watch.begin(job, run);
+            ScheduledRun outer = ScheduledRun.replace(run);
             inMethod = true;
-            try {
+            try (watched) {
                 invocation.invocableClone().proceed();
                 inMethod = false;
             } catch (Exception | Error e) {
@@ -169,26 +197,34 @@ final class JobRunner {
                 throw new UndeclaredThrowableException(e);
             } finally {
                 ScheduledRun.replace(outer);
+                if (job.delay().isPresent()) {
+                    backlog.records().raiseInBackground(job, ENDED_AT, clock.millis());
+                }
                 String outcome = inMethod ? "failure" : "success";
-                if (ownership.remaining().isZero()) {
+                if (watched.hasTimedOut()) {
+                    outcome = "timeout";
+                } else if (ownership.remaining().isZero()) {
                     outcome = "lost";
                     log.warn("job={} scheduled={} epoch={} event=lease-lost-during-run", job.name(), scheduled,
                             ownership.epoch());
                 }
                 for (RunListener listener : listeners) {
-                    listener.ran(job.name(), outcome, time.since(began));
+                    listener.ran(job.name(), outcome, watched.elapsed());
                 }
             }
         }
 
         private void skipped(Instant scheduled, RunOutcome outcome) {
-            String reason = outcome.name().toLowerCase(Locale.ROOT);
-            if (outcome == RunOutcome.OUTDATED) {
+            skipped(scheduled, outcome.name().toLowerCase(Locale.ROOT));
+        }
+
+        private void skipped(Instant scheduled, String reason) {
+            if (reason.equals("outdated")) {
                 log.warn(
                         "job={} scheduled={} event=skipped reason=\"a later time has been run; if this repeats, compare the"
                                 + " replicas' clocks and time zones\"",
                         job.name(), scheduled);
-            } else if (isDirectCall()) {
+            } else if (catchingUp.get() == null && isDirectCall()) {
                 log.info("job={} scheduled={} event=skipped reason={} hint=\"in tests, set"
                         + " highlander.jobs.always-run-direct-calls=true\"", job.name(), scheduled, reason);
             } else {

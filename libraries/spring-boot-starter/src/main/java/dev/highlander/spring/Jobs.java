@@ -15,6 +15,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.beans.factory.config.BeanPostProcessor;
@@ -127,7 +128,13 @@ final class Jobs implements BeanPostProcessor {
         schedules.forEach(schedule -> timetable(schedule).ifPresent(timetables::add));
         RunOnce annotation = Objects.requireNonNull(AnnotatedElementUtils.findMergedAnnotation(method, RunOnce.class));
         return new Job(LeaseName.of(resolve(annotation.value())).value(), timetables, annotation.atLeastOnce(),
+                new RunLimits(duration(annotation.timeout()), duration(annotation.warnAfter()), annotation.maxCrashes()),
                 clock.instant());
+    }
+
+    private @Nullable Duration duration(String text) {
+        String value = resolve(text);
+        return value.isEmpty() ? null : DurationFormatterUtils.detectAndParse(value);
     }
 
     /** Empty if the schedule is disabled. */
@@ -141,11 +148,11 @@ final class Jobs implements BeanPostProcessor {
             return Optional.of(new Timetable.Cron(CronExpression.parse(cron),
                     zone.isEmpty() ? ZoneId.systemDefault() : StringUtils.parseTimeZoneString(zone).toZoneId()));
         }
-        Duration period = period(schedule, schedule.fixedRate(), schedule.fixedRateString())
-                .or(() -> period(schedule, schedule.fixedDelay(), schedule.fixedDelayString()))
+        Optional<Duration> rate = period(schedule, schedule.fixedRate(), schedule.fixedRateString());
+        Duration period = rate.or(() -> period(schedule, schedule.fixedDelay(), schedule.fixedDelayString()))
                 .orElseThrow(() -> new IllegalArgumentException(
                         "@Scheduled has no cron, fixedRate or fixedDelay, expected one"));
-        return Optional.of(new Timetable.Periodic(Math.max(1, period.toMillis())));
+        return Optional.of(new Timetable.Periodic(Math.max(1, period.toMillis()), rate.isEmpty()));
     }
 
     private Optional<Duration> period(Scheduled schedule, long number, String text) {

@@ -52,7 +52,13 @@ public final class Leadership implements SmartLifecycle {
         elector = leases.campaign(lease, new OwnershipListener() {
             @Override
             public void gained(Ownership ownership) {
-                events.publishEvent(new LeadershipAcquiredEvent(ownership));
+                try {
+                    events.publishEvent(new LeadershipAcquiredEvent(ownership));
+                } catch (RuntimeException | Error e) {
+                    // The leader's work has not started, so another replica is to try.
+                    ownership.resign();
+                    throw e;
+                }
             }
 
             @Override

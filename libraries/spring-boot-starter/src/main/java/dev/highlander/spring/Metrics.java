@@ -7,12 +7,16 @@ import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
 import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.springframework.beans.factory.ObjectProvider;
 
 /** The Micrometer meters. */
 final class Metrics implements MeterBinder, RunListener {
     private final CompositeMeterRegistry registries = new CompositeMeterRegistry();
     private final ObjectProvider<Leadership> leadership;
+    private final Map<String, AtomicInteger> overdue = new ConcurrentHashMap<>();
 
     Metrics(ObjectProvider<Leadership> leadership) {
         this.leadership = leadership;
@@ -39,6 +43,14 @@ final class Metrics implements MeterBinder, RunListener {
     public void skipped(String job, String reason) {
         Counter.builder("highlander.job.skips").description("Scheduled times that this replica did not run")
                 .tags("name", job, "reason", reason).register(registries).increment();
+    }
+
+    @Override
+    public void overdue(String job, int runs) {
+        AtomicInteger count = overdue.computeIfAbsent(job, ignored -> new AtomicInteger());
+        count.set(runs);
+        Gauge.builder("highlander.job.overdue", count, AtomicInteger::get)
+                .description("Runs on this replica that are taking too long").tags("name", job).register(registries);
     }
 
     private long epoch() {

@@ -15,6 +15,9 @@ sealed interface Timetable {
     /** The first time after the given one, if there will be one. */
     Optional<Instant> next(Instant now);
 
+    /** A text that is the same for the same times, on every replica. */
+    String definition();
+
     /** The times of a cron expression. */
     record Cron(CronExpression expression, ZoneId zone) implements Timetable {
         /** The longest gap that a cron expression can have is that between two leap days on the same weekday, 40 years. */
@@ -40,10 +43,24 @@ sealed interface Timetable {
         public Optional<Instant> next(Instant now) {
             return Optional.ofNullable(expression.next(now.atZone(zone))).map(ZonedDateTime::toInstant);
         }
+
+        @Override
+        public String definition() {
+            return expression + " " + zone.normalized().getId();
+        }
     }
 
-    /** The multiples of a period since 1970: replicas start at different moments, so their own timers have no times in common. */
-    record Periodic(long millis) implements Timetable {
+    /**
+     * The multiples of a period since 1970: replicas start at different moments, so their own timers have no times in common.
+     *
+     * @param isDelay whether the period is a pause between runs, so that one without a run has not been missed
+     */
+    record Periodic(long millis, boolean isDelay) implements Timetable {
+        @Override
+        public String definition() {
+            return (isDelay ? "delay " : "rate ") + millis;
+        }
+
         @Override
         public Optional<Instant> latest(Instant now) {
             return Optional.of(Instant.ofEpochMilli(now.toEpochMilli() / millis * millis));

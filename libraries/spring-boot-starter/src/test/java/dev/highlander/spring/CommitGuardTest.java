@@ -22,8 +22,13 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.support.AbstractPlatformTransactionManager;
+import org.springframework.transaction.support.DefaultTransactionStatus;
+import org.springframework.transaction.support.ResourceTransactionManager;
+import org.springframework.transaction.support.SmartTransactionObject;
 
 /** A transactional job on a real PostgreSQL, with a pool of one connection. */
 @Tag("integration")
@@ -52,6 +57,30 @@ class CommitGuardTest {
             store.advance(ownership.lease(), ownership.epoch().next()).toCompletableFuture().join();
             assertThat(ownership.isHeld()).isTrue();
         }));
+    }
+
+    @Test
+    void aRunWhoseConnectionIsLostBeforeItsCommitIsMadeUp() {
+        application("memory", (store, ownership) -> {
+            if (ownership.epoch().value() == 1) {
+                server.execute(database, "select pg_terminate_backend(pid, 10000) from pg_stat_activity"
+                        + " where datname = current_database() and state = 'idle in transaction'");
+            }
+        }).run(context -> {
+            assertThatThrownBy(context.getBean(Report.class)::write).isInstanceOf(RuntimeException.class);
+            context.getBean(Report.class).write();
+        });
+        assertThat(rows()).containsExactly("2");
+    }
+
+    @Test
+    void aLeaseThatIsLostWhileTheCommitFlushesRollsBack() {
+        LateFlush manager = new LateFlush();
+        application("memory", (store, ownership) -> {})
+                .withBean("late", LateFlush.class, () -> manager, bean -> bean.setPrimary(true))
+                .run(context -> assertThatThrownBy(context.getBean(Report.class)::write)
+                        .isInstanceOf(OwnershipLostException.class));
+        assertThat(manager.committed).isFalse();
     }
 
     private void assertRolledBack(ApplicationContextRunner application) {
@@ -86,6 +115,41 @@ class CommitGuardTest {
 
     record Hook(BiConsumer<LeaseStore, Ownership> beforeCommit) {}
 
+    /** Like JPA's, it sends its statements in the commit; these take longer than the lease. */
+    static class LateFlush extends AbstractPlatformTransactionManager implements ResourceTransactionManager {
+        private static final long serialVersionUID = 1;
+
+        boolean committed;
+
+        @Override
+        public Object getResourceFactory() {
+            return this;
+        }
+
+        @Override
+        protected Object doGetTransaction() {
+            return new SmartTransactionObject() {
+                @Override
+                public void flush() {
+                    Ownership ownership = ScheduledRun.current().ownership();
+                    ownership.markFenced(ownership.epoch().next());
+                }
+            };
+        }
+
+        @Override
+        protected void doBegin(Object transaction, TransactionDefinition definition) {}
+
+        @Override
+        protected void doCommit(DefaultTransactionStatus status) {
+            status.flush();
+            committed = true;
+        }
+
+        @Override
+        protected void doRollback(DefaultTransactionStatus status) {}
+    }
+
     @EnableTransactionManagement
     static class Transactions {
         @Bean
@@ -106,7 +170,7 @@ class CommitGuardTest {
         }
 
         @Scheduled(cron = "@yearly")
-        @RunOnce("report")
+        @RunOnce(value = "report", atLeastOnce = true)
         @Transactional
         public void write() {
             jdbc.update("insert into reports values (?)", ScheduledRun.current().epoch().value());

@@ -12,6 +12,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.scheduling.support.CronExpression;
 
 class JobTest {
+    private static final RunLimits LIMITS = new RunLimits(null, null, 3);
     private static final Instant STARTED = Instant.parse("2026-03-01T08:00:00Z");
 
     @ParameterizedTest
@@ -24,7 +25,7 @@ class JobTest {
         "0 0 0 29 2 *, UTC, 2026-03-01T12:00:00Z, 2024-02-29T00:00:00Z",
         "0 0 9 * * *, Europe/Berlin, 2026-03-29T07:00:00.004Z, 2026-03-29T07:00:00Z"})
     void aCallIsForTheLatestTimeUnlessItIsALittleEarly(String cron, String zone, Instant now, Instant expected) {
-        Job job = new Job("job", List.of(new Timetable.Cron(CronExpression.parse(cron), ZoneId.of(zone))), false,
+        Job job = new Job("job", List.of(new Timetable.Cron(CronExpression.parse(cron), ZoneId.of(zone))), false, LIMITS,
                 STARTED);
 
         assertThat(job.timeOfCall(now)).isEqualTo(expected);
@@ -32,7 +33,7 @@ class JobTest {
 
     @Test
     void aFixedRateThatJittersAroundTheStartOfAPeriodIsNotSkipped() {
-        Job job = new Job("job", List.of(new Timetable.Periodic(1000)), false, STARTED);
+        Job job = new Job("job", List.of(new Timetable.Periodic(1000, false)), false, LIMITS, STARTED);
 
         assertThat(LongStream.of(1001, 1999, 3001, 3998, 4999, 6000).mapToObj(STARTED::plusMillis).map(job::timeOfCall))
                 .containsExactlyElementsOf(LongStream.rangeClosed(1, 6).mapToObj(STARTED::plusSeconds).toList());
@@ -40,8 +41,8 @@ class JobTest {
 
     @Test
     void ofSeveralSchedulesTheLatestTimeCounts() {
-        Job job = new Job("job", List.of(new Timetable.Periodic(3_600_000),
-                new Timetable.Cron(CronExpression.parse("0 20 * * * *"), ZoneId.of("UTC"))), false, STARTED);
+        Job job = new Job("job", List.of(new Timetable.Periodic(3_600_000, false),
+                new Timetable.Cron(CronExpression.parse("0 20 * * * *"), ZoneId.of("UTC"))), false, LIMITS, STARTED);
 
         assertThat(job.timeOfCall(STARTED.plusSeconds(1201))).isEqualTo(STARTED.plusSeconds(1200));
         assertThat(job.timeOfCall(STARTED.plusSeconds(3601))).isEqualTo(STARTED.plusSeconds(3600));

@@ -31,6 +31,8 @@ import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
@@ -291,6 +293,54 @@ class StarterTest {
         });
     }
 
+    @Test
+    void aLeaderWhoseListenerThrowsResigns() {
+        replica.withBean(FailingLeader.class).run(context -> await().atMost(BOUND)
+                .until(() -> shared.read(LeaseName.of("shop/leader")).toCompletableFuture().join().epoch().value() > 1));
+    }
+
+    @Test
+    void anOverdueRunShowsInHealthAndMetricsUntilItEnds() {
+        SimpleMeterRegistry meters = new SimpleMeterRegistry();
+        replica.withPropertyValues("job.warn=1ms").withBean(Hanging.class).run(context -> {
+            context.getBean(Metrics.class).bindTo(meters);
+            FutureTask<Boolean> call = new FutureTask<>(context.getBean(Hanging.class)::write, true);
+            Thread thread = Thread.ofPlatform().start(call);
+            await().atMost(BOUND).until(() -> healthOf(context).get().getStatus().getCode().equals("OVERDUE"));
+            assertThat(meters.get("highlander.job.overdue").tag("name", "hanging").gauge().value()).isOne();
+
+            thread.interrupt();
+            call.get();
+
+            assertThat(healthOf(context).get().getStatus()).isEqualTo(Status.UP);
+            assertThat(meters.get("highlander.job.overdue").gauge().value()).isZero();
+        });
+    }
+
+    @Test
+    void aRunThatTimesOutIsInterruptedAndAtLastGivenUp() {
+        SimpleMeterRegistry meters = new SimpleMeterRegistry();
+        replica.withPropertyValues("job.timeout=10ms").withBean(Hanging.class).run(context -> {
+            context.getBean(Metrics.class).bindTo(meters);
+            for (int i = 0; i < 4; i++) {
+                context.getBean(Hanging.class).write();
+            }
+        });
+        assertThat(meters.get("highlander.job.runs").tag("outcome", "timeout").timer().count()).isEqualTo(2);
+        assertThat(meters.get("highlander.job.skips").tag("reason", "gave_up").counter().count()).isOne();
+    }
+
+    @Test
+    void aFixedDelayCountsFromTheEndOfAnyReplicasRun() {
+        SimpleMeterRegistry meters = new SimpleMeterRegistry();
+        replica.withBean(Polling.class).run(context -> context.getBean(Polling.class).poll());
+        replica.withBean(Polling.class).run(context -> {
+            context.getBean(Metrics.class).bindTo(meters);
+            context.getBean(Polling.class).poll();
+        });
+        assertThat(meters.get("highlander.job.skips").tag("reason", "delay").counter().count()).isOne();
+    }
+
     private ApplicationContextRunner yearly() {
         return replica.withUserConfiguration(Scheduling.class).withBean(Yearly.class, () -> new Yearly(runs::add));
     }
@@ -356,6 +406,29 @@ class StarterTest {
         @RunOnce(value = "yearly", atLeastOnce = true)
         void write() {
             runs.accept(ScheduledRun.current());
+        }
+    }
+
+    static class Hanging {
+        @Scheduled(cron = "@yearly")
+        @RunOnce(value = "hanging", atLeastOnce = true, maxCrashes = 2, timeout = "${job.timeout:}", warnAfter = "${job.warn:}")
+        void write() {
+            while (!Thread.currentThread().isInterrupted()) {
+                LockSupport.park();
+            }
+        }
+    }
+
+    static class Polling {
+        @Scheduled(fixedDelayString = "1h")
+        @RunOnce("polling")
+        void poll() {}
+    }
+
+    static class FailingLeader {
+        @EventListener(LeadershipAcquiredEvent.class)
+        void acquired() {
+            throw new IllegalStateException("on purpose");
         }
     }
 
