@@ -292,7 +292,9 @@ public final class Elector implements AutoCloseable {
     private void resign(HolderId claim) {
         step(() -> {
             Ownership held = ownership;
-            return held != null && held.holder().equals(claim) ? new Input.HandOver(null, closeHeld()) : new Input.Tick();
+            return held != null && held.holder().equals(claim)
+                    ? new Input.HandOver(null, closeHeld())
+                    : new Input.Tick();
         });
     }
 

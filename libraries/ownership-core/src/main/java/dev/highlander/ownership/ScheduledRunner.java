@@ -100,7 +100,8 @@ final class ScheduledRunner {
     /** SQL state 08 is a connection failure, and 57P01 to 57P03 are PostgreSQL's shutdown, crash and start. */
     private static boolean isConnectionLoss(Throwable failure) {
         return failure instanceof SQLRecoverableException || failure instanceof SQLTransientConnectionException
-                || (failure instanceof SQLException sql && String.valueOf(sql.getSQLState()).matches("08...|57P0[123]"));
+                || (failure instanceof SQLException sql
+                        && String.valueOf(sql.getSQLState()).matches("08...|57P0[123]"));
     }
 
     /** Whether a failure, one of its causes or something that they suppressed is of a kind. */

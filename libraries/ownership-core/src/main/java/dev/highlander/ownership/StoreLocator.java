@@ -23,10 +23,13 @@ final class StoreLocator {
             return new InProcessLeaseStore(time);
         }
         Matcher scheme = SCHEME.matcher(url);
-        return first(provider -> provider.open(url, keyPrefix, time)).orElseThrow(() -> new IllegalArgumentException("url: "
-                + (scheme.matches() ? "no store on the class path for '" + scheme.group(1) + "'" : "it has no scheme")
-                + ", expected redis:// with highlander-ownership-redis, postgres:// or jdbc:postgresql: with"
-                + " highlander-ownership-postgres, jdbc:mysql: or jdbc:mariadb: with highlander-ownership-mysql, or memory:"));
+        return first(provider -> provider.open(url, keyPrefix, time))
+                .orElseThrow(() -> new IllegalArgumentException("url: "
+                        + (scheme.matches()
+                                ? "no store on the class path for '" + scheme.group(1) + "'"
+                                : "it has no scheme")
+                        + ", expected redis:// with highlander-ownership-redis, postgres:// or jdbc:postgresql: with"
+                        + " highlander-ownership-postgres, jdbc:mysql: or jdbc:mariadb: with highlander-ownership-mysql, or memory:"));
     }
 
     static LeaseStore open(DataSource source, TimeSource time) {

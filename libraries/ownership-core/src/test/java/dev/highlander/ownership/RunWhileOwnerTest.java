@@ -147,7 +147,8 @@ class RunWhileOwnerTest {
 
     @Test
     void neitherTasksNorListenersShareTheCarriersOfVirtualThreads() {
-        ElectorContext.of(store, time).listenerExecutor().execute(() -> did.add("" + Thread.currentThread().isVirtual()));
+        ElectorContext.of(store, time).listenerExecutor()
+                .execute(() -> did.add("" + Thread.currentThread().isVirtual()));
         try (Elector ignored = run("ann", ownership -> did.add("" + Thread.currentThread().isVirtual()))) {
             await().until(() -> did.size() == 2);
         }

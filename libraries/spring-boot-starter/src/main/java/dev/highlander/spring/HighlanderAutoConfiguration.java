@@ -74,7 +74,8 @@ public final class HighlanderAutoConfiguration {
     JobRunner highlanderJobRunner(Ownerships ownerships, LeaseStore store, LeaseNames names, RunWatch watch,
             HighlanderProperties properties, JobProperties jobs, ObjectProvider<RunListener> listeners,
             TimeSource time) {
-        return new JobRunner(new Backlog(ownerships, new JobRecords(store, names, properties.ttl()), jobs.catchUpLimit()), watch,
+        return new JobRunner(
+                new Backlog(ownerships, new JobRecords(store, names, properties.ttl()), jobs.catchUpLimit()), watch,
                 jobs.alwaysRunDirectCalls(), listeners.stream().toList(), time, InstantSource.system());
     }
 

@@ -45,9 +45,10 @@ final class Job {
 
     /** The pause between runs, if the job's only schedule is a {@code fixedDelay}. */
     Optional<Duration> delay() {
-        return timetables.size() == 1 && timetables.getFirst() instanceof Timetable.Periodic periodic && periodic.isDelay()
-                ? Optional.of(Duration.ofMillis(periodic.millis()))
-                : Optional.empty();
+        return timetables.size() == 1 && timetables.getFirst() instanceof Timetable.Periodic periodic
+                && periodic.isDelay()
+                        ? Optional.of(Duration.ofMillis(periodic.millis()))
+                        : Optional.empty();
     }
 
     /** A hash of the schedules. */
@@ -75,7 +76,8 @@ final class Job {
         List<Timetable> owing = timetables.stream()
                 .filter(times -> !(times instanceof Timetable.Periodic periodic && periodic.isDelay())).toList();
         return Stream.iterate(latest(owing, until), time -> time.isPresent() && time.get().isAfter(after),
-                time -> latest(owing, time.orElseThrow().minusMillis(1))).limit(limit).map(Optional::orElseThrow).toList()
+                time -> latest(owing, time.orElseThrow().minusMillis(1))).limit(limit).map(Optional::orElseThrow)
+                .toList()
                 .reversed();
     }
 

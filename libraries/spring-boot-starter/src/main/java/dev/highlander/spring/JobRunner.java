@@ -43,7 +43,8 @@ final class JobRunner {
     /** The job that this thread is catching up. */
     private final ThreadLocal<Job> catchingUp;
 
-    JobRunner(Backlog backlog, RunWatch watch, boolean alwaysRunDirectCalls, List<RunListener> listeners, TimeSource time,
+    JobRunner(Backlog backlog, RunWatch watch, boolean alwaysRunDirectCalls, List<RunListener> listeners,
+            TimeSource time,
             InstantSource clock) {
         this.leases = backlog.leases();
         this.names = backlog.records().names();
@@ -176,7 +177,8 @@ final class JobRunner {
         /** A hundredth of the delay is allowed for the difference between the scheduler's clock and the wall clock. */
         private boolean skipsForDelay(Instant scheduled) throws InterruptedException {
             Optional<Duration> delay = job.delay();
-            if (delay.isEmpty() || backlog.records().read(job, ENDED_AT) + delay.get().toMillis() * 99 / 100 <= clock.millis()) {
+            if (delay.isEmpty()
+                    || backlog.records().read(job, ENDED_AT) + delay.get().toMillis() * 99 / 100 <= clock.millis()) {
                 return false;
             }
             skipped(scheduled, "delay");

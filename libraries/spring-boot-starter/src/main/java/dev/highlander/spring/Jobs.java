@@ -128,7 +128,8 @@ final class Jobs implements BeanPostProcessor {
         schedules.forEach(schedule -> timetable(schedule).ifPresent(timetables::add));
         RunOnce annotation = Objects.requireNonNull(AnnotatedElementUtils.findMergedAnnotation(method, RunOnce.class));
         return new Job(LeaseName.of(resolve(annotation.value())).value(), timetables, annotation.atLeastOnce(),
-                new RunLimits(duration(annotation.timeout()), duration(annotation.warnAfter()), annotation.maxCrashes()),
+                new RunLimits(duration(annotation.timeout()), duration(annotation.warnAfter()),
+                        annotation.maxCrashes()),
                 clock.instant());
     }
 

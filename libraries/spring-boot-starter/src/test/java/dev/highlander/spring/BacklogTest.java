@@ -44,7 +44,8 @@ class BacklogTest {
     }
 
     private List<Instant> due(Timetable times, int deployed, int now) throws InterruptedException {
-        return backlog.of(new Job("job", List.of(times), true, new RunLimits(null, null, 3), hour(deployed)), hour(now)).times();
+        return backlog.of(new Job("job", List.of(times), true, new RunLimits(null, null, 3), hour(deployed)), hour(now))
+                .times();
     }
 
     private static Timetable cron(String expression) {

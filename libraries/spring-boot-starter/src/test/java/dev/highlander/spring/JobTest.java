@@ -25,7 +25,8 @@ class JobTest {
         "0 0 0 29 2 *, UTC, 2026-03-01T12:00:00Z, 2024-02-29T00:00:00Z",
         "0 0 9 * * *, Europe/Berlin, 2026-03-29T07:00:00.004Z, 2026-03-29T07:00:00Z"})
     void aCallIsForTheLatestTimeUnlessItIsALittleEarly(String cron, String zone, Instant now, Instant expected) {
-        Job job = new Job("job", List.of(new Timetable.Cron(CronExpression.parse(cron), ZoneId.of(zone))), false, LIMITS,
+        Job job = new Job("job", List.of(new Timetable.Cron(CronExpression.parse(cron), ZoneId.of(zone))), false,
+                LIMITS,
                 STARTED);
 
         assertThat(job.timeOfCall(now)).isEqualTo(expected);

@@ -296,7 +296,8 @@ class StarterTest {
     @Test
     void aLeaderWhoseListenerThrowsResigns() {
         replica.withBean(FailingLeader.class).run(context -> await().atMost(BOUND)
-                .until(() -> shared.read(LeaseName.of("shop/leader")).toCompletableFuture().join().epoch().value() > 1));
+                .until(() -> shared.read(LeaseName.of("shop/leader")).toCompletableFuture().join().epoch()
+                        .value() > 1));
     }
 
     @Test

@@ -294,7 +294,8 @@ final class DatabaseServer<R> implements LeaseServer {
                 life = goesOn
                         ? stage.witness().split(lease, life, has)
                         : stage.witness().rolledBack(lease, life, has);
-                if (!goesOn && stage.scenario().topics().stream().anyMatch(topic -> topic.lease().equals(lease) && topic.ttlsAlike())) {
+                if (!goesOn && stage.scenario().topics().stream()
+                        .anyMatch(topic -> topic.lease().equals(lease) && topic.ttlsAlike())) {
                     stage.witness().failedOver(lease);
                 }
             } else if (ahead > 0) {

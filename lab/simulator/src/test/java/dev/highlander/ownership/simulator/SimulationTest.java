@@ -69,7 +69,8 @@ class SimulationTest {
 
     /** Found among a million of each store; what they found is told in the elector's and the stores' tests. */
     @ParameterizedTest
-    @CsvSource({"MEMORY, 655925", "MEMORY, 827274", "POSTGRES, 928283", "POSTGRES, 15864", "REDIS, 267", "SESSIONS, 78362",
+    @CsvSource({"MEMORY, 655925", "MEMORY, 827274", "POSTGRES, 928283", "POSTGRES, 15864", "REDIS, 267",
+        "SESSIONS, 78362",
         "SESSIONS, 1017243"})
     void seedsThatOnceFoundAFaultPass(StoreKind store, long seed) {
         SimulationResult result = Simulation.run(seed, SimulationOptions.standard().withStore(store).withHistory());

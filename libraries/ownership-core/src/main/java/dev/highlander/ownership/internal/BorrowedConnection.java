@@ -8,7 +8,8 @@ import java.time.Duration;
  * A connection set up for the store: auto-commit, an isolation level and a timeout. Closing restores its settings, because not every pool
  * does.
  */
-public record BorrowedConnection(Connection connection, boolean autoCommit, int isolation, boolean isolationChanged, int networkTimeout)
+public record BorrowedConnection(Connection connection, boolean autoCommit, int isolation, boolean isolationChanged,
+        int networkTimeout)
         implements
             AutoCloseable {
     /** Takes over a connection at read committed, where each statement sees what was committed while it waited for a lock. */

@@ -26,7 +26,8 @@ class FailoverWaitTest {
     void aFreeLeaseIsReservedForTheRestOfOneTtl() {
         assertThat(early.restrict(List.of(ACQUIRE))).containsExactly(READ);
         assertThat(early.answer(ACQUIRE, new LeaseAnswer.State(Lease.untouched(LEASE))))
-                .isEqualTo(new LeaseAnswer.Held(new Lease(LEASE, Epoch.NONE, null, "failover", Duration.ofSeconds(10))));
+                .isEqualTo(
+                        new LeaseAnswer.Held(new Lease(LEASE, Epoch.NONE, null, "failover", Duration.ofSeconds(10))));
         assertThat(new FailoverWait(TTL).restrict(List.of(ACQUIRE))).containsExactly(ACQUIRE);
     }
 

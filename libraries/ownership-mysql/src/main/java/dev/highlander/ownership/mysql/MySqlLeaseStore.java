@@ -230,18 +230,19 @@ public final class MySqlLeaseStore implements JdbcLeaseStore {
         List<LeaseRequest> reads = watches.stream().flatMap(watch -> watch.leases.stream()).distinct()
                 .<LeaseRequest>map(LeaseRequest.Read::new).toList();
         boolean heartbeat = reads.isEmpty() && database != null && time.since(calledAt).compareTo(HEARTBEAT) >= 0;
-        submit(heartbeat ? List.of(new LeaseRequest.Read(PrimaryRecord.NAME)) : reads).whenComplete((responses, failure) -> {
-            if (failure != null) {
-                // The electors report the outage; they also ask again by themselves.
-                log.debug("store=mysql event=poll-failed", failure);
-            } else {
-                responses.stream().map(response -> ((LeaseAnswer.State) response).lease())
-                        .filter(lease -> lease.holder() == null).forEach(lease -> listeners.wake(lease.name()));
-            }
-            if (!closed) {
-                time.after(POLL_INTERVAL, this::poll);
-            }
-        });
+        submit(heartbeat ? List.of(new LeaseRequest.Read(PrimaryRecord.NAME)) : reads)
+                .whenComplete((responses, failure) -> {
+                    if (failure != null) {
+                        // The electors report the outage; they also ask again by themselves.
+                        log.debug("store=mysql event=poll-failed", failure);
+                    } else {
+                        responses.stream().map(response -> ((LeaseAnswer.State) response).lease())
+                                .filter(lease -> lease.holder() == null).forEach(lease -> listeners.wake(lease.name()));
+                    }
+                    if (!closed) {
+                        time.after(POLL_INTERVAL, this::poll);
+                    }
+                });
     }
 
     private static final class Watch {

@@ -217,7 +217,8 @@ class MySqlLeaseStoreTest extends JdbcLeaseStoreContract {
     }
 
     private static Epoch lock(String name) throws InterruptedException {
-        try (Highlander highlander = Highlander.connect(server.url()); LeaseLock lock = highlander.tryLock(name).orElseThrow()) {
+        try (Highlander highlander = Highlander.connect(server.url());
+                LeaseLock lock = highlander.tryLock(name).orElseThrow()) {
             return lock.ownership().epoch();
         }
     }

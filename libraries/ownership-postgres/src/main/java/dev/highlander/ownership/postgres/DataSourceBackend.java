@@ -38,7 +38,8 @@ final class DataSourceBackend implements Backend, Backend.Channel {
     private final CountDownLatch closed = new CountDownLatch(1);
     private volatile @Nullable UncontendedCall calls;
 
-    DataSourceBackend(DataSource source, Database database, Schema schema, Timeline timeline, Subscriptions subscriptions, Status status,
+    DataSourceBackend(DataSource source, Database database, Schema schema, Timeline timeline,
+            Subscriptions subscriptions, Status status,
             TimeSource time) {
         this.database = database;
         this.connections = new StoreConnections(source, database.config().connections(),

@@ -30,7 +30,8 @@ final class LeaseCall {
     LeaseCall(Database database, String check) {
         this.database = database;
         // The statements leave in one packet and are one transaction, in which the time-out and nothing else lives on.
-        start = "select set_config('statement_timeout', ?, true), " + SynchronousStandby.SHOW_WARNINGS + ", " + check + ";";
+        start = "select set_config('statement_timeout', ?, true), " + SynchronousStandby.SHOW_WARNINGS + ", " + check
+                + ";";
         call = "select o_outcome, o_epoch, o_holder, o_token, o_successor, o_remaining, o_session from "
                 + database.qualified("highlander_lease_steps_1") + "(?, ?, ?, ?, ?, ?, ?, ?, ?) order by o_step";
     }

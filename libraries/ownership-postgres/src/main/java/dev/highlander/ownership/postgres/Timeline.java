@@ -97,7 +97,8 @@ final class Timeline {
         Duration elapsed = timeline == 1 ? FailoverWait.LONGEST : age(connection, timeline);
         if (elapsed.compareTo(FailoverWait.LONGEST) < 0) {
             log.warn("store=postgres database={} event=failover timeline={} elapsed={}"
-                    + " effect=\"no lease is granted until one TTL has elapsed\"", database.config().location(), timeline,
+                    + " effect=\"no lease is granted until one TTL has elapsed\"", database.config().location(),
+                    timeline,
                     elapsed);
         }
         // An unknown setting is the only error with a text of its own that plain SQL can raise.

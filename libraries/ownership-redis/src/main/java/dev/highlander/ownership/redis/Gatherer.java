@@ -52,7 +52,8 @@ final class Gatherer implements AutoCloseable {
 
     private volatile boolean answering = true;
 
-    Gatherer(Link<StatefulConnection<String, String>> link, Servers servers, Promotions promotions, IoThreads ioThreads, LeaseScript script,
+    Gatherer(Link<StatefulConnection<String, String>> link, Servers servers, Promotions promotions, IoThreads ioThreads,
+            LeaseScript script,
             RedisLeaseStoreConfig config, TimeSource time, Runnable demoted) {
         this.demoted = demoted;
         this.link = link;
@@ -213,7 +214,8 @@ final class Gatherer implements AutoCloseable {
         for (int i = 0; i < steps.size(); i++) {
             Step step = steps.get(i);
             try {
-                step.submission.answered(step.index, reply.failoverWait().answer(step.request(), script.answer(step.request(), reply.raw().get(i))));
+                step.submission.answered(step.index,
+                        reply.failoverWait().answer(step.request(), script.answer(step.request(), reply.raw().get(i))));
             } catch (LeaseStoreException e) {
                 step.submission.failed(new LeaseStoreException(where + ": " + e.getMessage(), e));
             }

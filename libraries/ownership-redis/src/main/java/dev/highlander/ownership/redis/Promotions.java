@@ -118,7 +118,8 @@ final class Promotions {
                     Server known = promoted.get(id);
                     return known != null
                             ? CompletableFuture.completedFuture(known)
-                            : age(connection, id).thenApply(age -> promoted.computeIfAbsent(id, key -> noticed(id, age)));
+                            : age(connection, id)
+                                    .thenApply(age -> promoted.computeIfAbsent(id, key -> noticed(id, age)));
                 });
     }
 
@@ -148,7 +149,8 @@ final class Promotions {
     private static void requireRefusal(Throwable failure) {
         Throwable cause = Causes.of(failure);
         String error = String.valueOf(cause.getMessage());
-        if (!(cause instanceof RedisCommandExecutionException && (error.startsWith("NOPERM") || error.startsWith("ERR")))) {
+        if (!(cause instanceof RedisCommandExecutionException
+                && (error.startsWith("NOPERM") || error.startsWith("ERR")))) {
             throw new CompletionException(cause);
         }
     }

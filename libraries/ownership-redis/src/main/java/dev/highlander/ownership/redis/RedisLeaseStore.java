@@ -62,7 +62,8 @@ public final class RedisLeaseStore implements LeaseStore {
         ServerAdvice advice = new ServerAdvice(where);
         link = new Link<>(where, servers::connect, connection -> advice.look(servers.info(connection)), time,
                 backoff);
-        gatherer = new Gatherer(link, servers, promotions, ioThreads, new LeaseScript(config), config, time, this::findPrimary);
+        gatherer = new Gatherer(link, servers, promotions, ioThreads, new LeaseScript(config), config, time,
+                this::findPrimary);
         wakeUps = new WakeUps(servers, config.channel(), where, time);
         sentinels = new SentinelWatch(servers, config, time, this::findPrimary);
     }

@@ -36,7 +36,8 @@ final class ServerAdvice {
                     + " why='a server that is short of memory would drop leases and epochs'", where, policy);
         }
         if ("0".equals(info.get("aof_enabled"))) {
-            log.warn("store={} event=unsafe-setting appendonly=no expected=yes why='a restart can reissue epochs'", where);
+            log.warn("store={} event=unsafe-setting appendonly=no expected=yes why='a restart can reissue epochs'",
+                    where);
         }
         if (!"0".equals(info.getOrDefault("loading", "0")) || "slave".equals(info.get("role"))) {
             log.warn("store={} event=unsuitable-server role={} loading={} expected='a primary that has read its data'",

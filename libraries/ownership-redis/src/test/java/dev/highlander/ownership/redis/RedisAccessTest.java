@@ -107,7 +107,8 @@ class RedisAccessTest {
             String uri = "redis://shop:secret@127.0.0.1:" + server.port();
             try (Highlander plain = Highlander.connect(uri); Highlander prefixed = Highlander.connect(uri, "shop:")) {
                 assertThat(plain.tryRun("shop:job", ownership -> {})).isTrue();
-                assertThat(prefixed.runOnce("job", Instant.ofEpochSecond(1), ownership -> {})).isEqualTo(RunOutcome.RAN);
+                assertThat(prefixed.runOnce("job", Instant.ofEpochSecond(1), ownership -> {}))
+                        .isEqualTo(RunOutcome.RAN);
                 assertThat(plain.leases().lastRun("shop:job").orElseThrow().epoch()).isEqualTo(new Epoch(2));
             }
         }

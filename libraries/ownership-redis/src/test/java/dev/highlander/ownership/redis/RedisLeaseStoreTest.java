@@ -246,7 +246,8 @@ class RedisLeaseStoreTest extends LeaseStoreContract {
         try (InputStream script = Objects.requireNonNull(getClass().getResourceAsStream("lease-0.3.0.lua"))) {
             byte[] text = script.readAllBytes();
             List<List<Object>> answers = server.raw(raw -> raw.eval(text, ScriptOutputType.MULTI,
-                    new String[]{lease.value(), "{" + lease + "}:epoch"}, "channel", "default", operation, holder, epoch,
+                    new String[]{lease.value(), "{" + lease + "}:epoch"}, "channel", "default", operation, holder,
+                    epoch,
                     operation.equals("release") ? "0" : "60000", "", lease.value()));
             return answers.getFirst();
         }

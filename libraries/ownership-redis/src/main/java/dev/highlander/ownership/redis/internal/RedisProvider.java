@@ -18,7 +18,8 @@ public final class RedisProvider implements LeaseStoreProvider {
     @Override
     public Optional<LeaseStore> open(String url, String keyPrefix, TimeSource time) {
         return url.startsWith("redis")
-                ? Optional.of(RedisLeaseStore.open(RedisLeaseStoreConfig.builder(url).keyPrefix(keyPrefix).build(), time))
+                ? Optional
+                        .of(RedisLeaseStore.open(RedisLeaseStoreConfig.builder(url).keyPrefix(keyPrefix).build(), time))
                 : Optional.empty();
     }
 }
