@@ -18,6 +18,7 @@
   <properties>
     <java.release>${java.library.release}</java.release>
     <maven.compiler.testRelease>25</maven.compiler.testRelease>
+    <operator-sdk.newest.version>5.5.0</operator-sdk.newest.version>
   </properties>
 
   <dependencies>
@@ -70,6 +71,42 @@
 
   <build>
     <plugins>
+      <!-- The tests of ShardedOperator run a second time, with the newest SDK in place of the one that it is compiled against. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>newest-sdk</id>
+            <goals>
+              <goal>test</goal>
+            </goals>
+            <configuration>
+              <includes>
+                <include>**/sdk/*Test.java</include>
+              </includes>
+              <reportNameSuffix>newest-sdk</reportNameSuffix>
+              <classpathDependencyExcludes>io.javaoperatorsdk:operator-framework-core</classpathDependencyExcludes>
+              <additionalClasspathDependencies>
+                <dependency>
+                  <groupId>io.javaoperatorsdk</groupId>
+                  <artifactId>operator-framework-core</artifactId>
+                  <version>${operator-sdk.newest.version}</version>
+                  <exclusions>
+                    <exclusion>
+                      <groupId>*</groupId>
+                      <artifactId>*</artifactId>
+                    </exclusion>
+                  </exclusions>
+                </dependency>
+              </additionalClasspathDependencies>
+              <systemPropertyVariables>
+                <sdk.version>${operator-sdk.newest.version}</sdk.version>
+              </systemPropertyVariables>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>

@@ -1,31 +1,34 @@
 package dev.highlander.operator.sdk;
 
 import dev.highlander.operator.ShardAssignment;
+import dev.highlander.operator.sdk.SdkApi.Hook;
 import dev.highlander.sharding.worker.Permit;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.javaoperatorsdk.operator.api.monitoring.Metrics;
+import io.javaoperatorsdk.operator.api.monitoring.Metrics.ControllerExecution;
 import io.javaoperatorsdk.operator.api.reconciler.DeleteControl;
-import io.javaoperatorsdk.operator.api.reconciler.RetryInfo;
 import io.javaoperatorsdk.operator.api.reconciler.UpdateControl;
-import io.javaoperatorsdk.operator.processing.Controller;
-import io.javaoperatorsdk.operator.processing.event.Event;
-import io.javaoperatorsdk.operator.processing.event.ResourceID;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Lets a controller reconcile what this replica owns, and nothing else.
  *
  * <p>The SDK tells its metrics when the work on a resource begins and when it has ended, with all that follows from it written: status, finalizers, the
  * resource itself. That is exactly as long as the resource must not change hands, and longer than a reconciler's own method. The metrics also run the
- * reconciliation, workflows included, and so can leave it out.
+ * reconciliation, workflows included, and so can leave it out. They are a proxy, because their methods differ between versions ({@link SdkApi}).
  */
-final class OwnedWork implements Metrics {
+final class OwnedWork implements InvocationHandler {
     private static final String RECONCILE = "reconcile";
     private static final Duration UNTIL_PROVEN = Duration.ofSeconds(1);
     private static final ThreadLocal<Work> CURRENT = new ThreadLocal<>();
 
+    private final SdkApi sdk;
     private final ShardAssignment assignment;
     private final Metrics others;
 
@@ -41,28 +44,66 @@ final class OwnedWork implements Metrics {
         }
     }
 
-    /** In front of the operator's own metrics. */
-    OwnedWork(ShardAssignment assignment, Metrics others) {
+    private OwnedWork(SdkApi sdk, ShardAssignment assignment, Metrics others) {
+        this.sdk = sdk;
         this.assignment = assignment;
         this.others = others;
     }
 
-    @Override
-    public void reconciliationExecutionStarted(HasMetadata resource, Map<String, Object> metadata) {
-        CURRENT.set(new Work(resource, assignment.tryAcquire(resource)));
-        others.reconciliationExecutionStarted(resource, metadata);
+    /** Metrics in front of the operator's own, which still get every call. */
+    static Metrics around(Metrics others, SdkApi sdk, ShardAssignment assignment) {
+        return (Metrics) Proxy.newProxyInstance(Metrics.class.getClassLoader(), new Class<?>[] {Metrics.class},
+                new OwnedWork(sdk, assignment, others));
     }
 
     @Override
-    public <T> T timeControllerExecution(ControllerExecution<T> execution) throws Exception {
-        Work work = CURRENT.get();
-        if (work == null || work.permit.isPresent()) {
-            return others.timeControllerExecution(execution);
+    public @Nullable Object invoke(Object proxy, Method method, Object[] arguments) throws Throwable {
+        Optional<Hook> hook = sdk.hook(method);
+        if (hook.isEmpty()) {
+            return forward(method, arguments);
         }
-        // The SDK asks for an UpdateControl or a DeleteControl, as the execution's name says.
-        @SuppressWarnings("unchecked")
-        T nothing = (T) leftOut(execution.name(), assignment.isMine(work.resource));
-        return nothing;
+        Work work = CURRENT.get();
+        return switch (hook.get()) {
+            case STARTED -> {
+                HasMetadata resource = (HasMetadata) arguments[0];
+                CURRENT.set(new Work(resource, assignment.tryAcquire(resource)));
+                yield forward(method, arguments);
+            }
+            case EXECUTE -> {
+                ControllerExecution<?> execution = (ControllerExecution<?>) arguments[0];
+                if (work == null) {
+                    throw new IllegalStateException("not reconciled: " + execution.resourceID()
+                            + " has no permit, because the Java Operator SDK did not announce its start on this thread");
+                }
+                yield work.permit.isPresent()
+                        ? forward(method, arguments)
+                        : leftOut(execution.name(), assignment.isMine(work.resource));
+            }
+            case FAILED -> {
+                if (work != null) {
+                    work.failed = true;
+                }
+                yield forward(method, arguments);
+            }
+            case FINISHED -> {
+                CURRENT.remove();
+                try {
+                    yield forward(method, arguments);
+                } finally {
+                    if (work != null) {
+                        work.permit.ifPresent(permit -> assignment.release(permit, !work.failed));
+                    }
+                }
+            }
+        };
+    }
+
+    private @Nullable Object forward(Method method, Object[] arguments) throws Throwable {
+        try {
+            return method.invoke(others, arguments);
+        } catch (InvocationTargetException e) {
+            throw e.getCause() == null ? e : e.getCause();
+        }
     }
 
     /**
@@ -77,59 +118,5 @@ final class OwnedWork implements Metrics {
         }
         DeleteControl nothing = DeleteControl.noFinalizerRemoval();
         return unproven ? nothing.rescheduleAfter(UNTIL_PROVEN) : nothing;
-    }
-
-    @Override
-    public void reconciliationExecutionFinished(HasMetadata resource, Map<String, Object> metadata) {
-        try {
-            others.reconciliationExecutionFinished(resource, metadata);
-        } finally {
-            Work work = CURRENT.get();
-            CURRENT.remove();
-            if (work != null) {
-                work.permit.ifPresent(permit -> assignment.release(permit, !work.failed));
-            }
-        }
-    }
-
-    @Override
-    public void failedReconciliation(HasMetadata resource, Exception exception, Map<String, Object> metadata) {
-        Work work = CURRENT.get();
-        if (work != null) {
-            work.failed = true;
-        }
-        others.failedReconciliation(resource, exception, metadata);
-    }
-
-    // The rest is for the operator's own metrics alone.
-
-    @Override
-    public void controllerRegistered(Controller<? extends HasMetadata> controller) {
-        others.controllerRegistered(controller);
-    }
-
-    @Override
-    public void receivedEvent(Event event, Map<String, Object> metadata) {
-        others.receivedEvent(event, metadata);
-    }
-
-    @Override
-    public void reconcileCustomResource(HasMetadata resource, RetryInfo retry, Map<String, Object> metadata) {
-        others.reconcileCustomResource(resource, retry, metadata);
-    }
-
-    @Override
-    public void cleanupDoneFor(ResourceID resource, Map<String, Object> metadata) {
-        others.cleanupDoneFor(resource, metadata);
-    }
-
-    @Override
-    public void finishedReconciliation(HasMetadata resource, Map<String, Object> metadata) {
-        others.finishedReconciliation(resource, metadata);
-    }
-
-    @Override
-    public <T extends Map<?, ?>> T monitorSizeOf(T map, String name) {
-        return others.monitorSizeOf(map, name);
     }
 }

@@ -30,6 +30,7 @@ import java.util.function.Consumer;
  * and lets others take over before it stops, so stop it: {@link #installShutdownHook}.
  */
 public final class ShardedOperator extends Operator {
+    private final SdkApi sdk;
     private final Shards shards;
 
     /**
@@ -45,17 +46,19 @@ public final class ShardedOperator extends Operator {
      * A replica with further settings.
      *
      * @param settings as for {@link Operator#Operator(Consumer)}, but for the client: that comes from the replica's connection
+     * @throws IllegalStateException if the SDK's version is not compatible
      */
     public ShardedOperator(Replica replica, Consumer<ConfigurationServiceOverrider> settings) {
-        this(new Shards(replica), settings);
+        this(SdkApi.find(), new Shards(replica), settings);
     }
 
-    private ShardedOperator(Shards shards, Consumer<ConfigurationServiceOverrider> settings) {
-        super(configuration(shards, settings));
+    private ShardedOperator(SdkApi sdk, Shards shards, Consumer<ConfigurationServiceOverrider> settings) {
+        super(configuration(sdk, shards, settings));
+        this.sdk = sdk;
         this.shards = shards;
     }
 
-    private static ConfigurationService configuration(Shards shards, Consumer<ConfigurationServiceOverrider> settings) {
+    private static ConfigurationService configuration(SdkApi sdk, Shards shards, Consumer<ConfigurationServiceOverrider> settings) {
         try {
             Consumer<ConfigurationServiceOverrider> connected = ours -> ours.withKubernetesClient(shards.client())
                     .withCloseClientOnStop(false);
@@ -68,7 +71,7 @@ public final class ShardedOperator extends Operator {
             // What a second layer does not name it takes from the first, but for the client and the cloner.
             return ConfigurationService.newOverriddenConfigurationService(theirs,
                     connected.andThen(ours -> ours.withResourceCloner(theirs.getResourceCloner())
-                            .withMetrics(new OwnedWork(shards.assignment(), theirs.getMetrics()))));
+                            .withMetrics(OwnedWork.around(theirs.getMetrics(), sdk, shards.assignment()))));
         } catch (RuntimeException e) {
             shards.close();
             throw e;
@@ -89,9 +92,7 @@ public final class ShardedOperator extends Operator {
                         && (update == null || update.accept(object, before)))
                 .build();
         RegisteredController<P> registered = super.register(reconciler, ours);
-        if (registered instanceof Controller<P> controller) {
-            assignment.follow(new PrimaryKeys<>(controller));
-        }
+        assignment.follow(new PrimaryKeys<>((Controller<P>) registered, informer, sdk));
         return registered;
     }
 

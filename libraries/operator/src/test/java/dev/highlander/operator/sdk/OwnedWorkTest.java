@@ -2,21 +2,27 @@ package dev.highlander.operator.sdk;
 
 import static dev.highlander.operator.Holding.object;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.highlander.operator.Holding;
+import dev.highlander.operator.sdk.SdkApi.Hook;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.javaoperatorsdk.operator.api.monitoring.Metrics;
 import io.javaoperatorsdk.operator.api.reconciler.DeleteControl;
 import io.javaoperatorsdk.operator.api.reconciler.UpdateControl;
 import io.javaoperatorsdk.operator.processing.event.ResourceID;
+import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class OwnedWorkTest {
     private final Holding holding = new Holding();
-    private final OwnedWork work = new OwnedWork(holding.share, Metrics.NOOP);
+    private final SdkApi sdk = SdkApi.find();
+    private final Metrics work = OwnedWork.around(Metrics.NOOP, sdk, holding.share);
     private final List<String> done = new ArrayList<>();
 
     /** What the SDK hands to its metrics: the reconciler's work, and what it answers. */
@@ -55,6 +61,15 @@ class OwnedWorkTest {
         };
     }
 
+    /** Calls a hook by the name that it has in this version of the SDK. */
+    private void call(Hook hook, ConfigMap object) throws Exception {
+        Method method = Stream.of(Metrics.class.getMethods()).filter(one -> sdk.hook(one).equals(Optional.of(hook)))
+                .findFirst().orElseThrow();
+        Object[] arguments = new Object[method.getParameterCount()];
+        arguments[0] = object;
+        method.invoke(work, arguments);
+    }
+
     private UpdateControl<?> reconcile(ConfigMap object) throws Exception {
         return work.timeControllerExecution(execution("reconcile", object, UpdateControl.patchStatus(object)));
     }
@@ -63,11 +78,11 @@ class OwnedWorkTest {
     void anObjectStaysUntilItsStatusIsWritten() throws Exception {
         holding.renew().owns(List.of("a"));
         ConfigMap object = object("a");
-        work.reconciliationExecutionStarted(object, Map.of());
+        call(Hook.STARTED, object);
         assertThat(reconcile(object).isPatchStatus()).isTrue();
         holding.owns(List.of(), "a");
         assertThat(holding.hasLetGo()).as("the SDK writes the status now").isFalse();
-        work.reconciliationExecutionFinished(object, Map.of());
+        call(Hook.FINISHED, object);
         assertThat(holding.hasLetGo()).isTrue();
         assertThat(done).containsExactly("a");
     }
@@ -76,13 +91,13 @@ class OwnedWorkTest {
     void whatIsAnothersIsLeftOut() throws Exception {
         holding.renew().owns(List.of("a"));
         ConfigMap object = object("b");
-        work.reconciliationExecutionStarted(object, Map.of());
+        call(Hook.STARTED, object);
         UpdateControl<?> nothing = reconcile(object);
         assertThat(nothing.isNoUpdate()).isTrue();
         assertThat(nothing.getScheduleDelay()).isEmpty();
         DeleteControl kept = work.timeControllerExecution(execution("cleanup", object, DeleteControl.defaultDelete()));
         assertThat(kept.isRemoveFinalizer()).isFalse();
-        work.reconciliationExecutionFinished(object, Map.of());
+        call(Hook.FINISHED, object);
         assertThat(done).isEmpty();
     }
 
@@ -91,9 +106,16 @@ class OwnedWorkTest {
         holding.renew().owns(List.of("a"));
         holding.time.standStill(Holding.LEASE);
         ConfigMap object = object("a");
-        work.reconciliationExecutionStarted(object, Map.of());
+        call(Hook.STARTED, object);
         assertThat(reconcile(object).getScheduleDelay()).hasValue(1000L);
-        work.reconciliationExecutionFinished(object, Map.of());
+        call(Hook.FINISHED, object);
+        assertThat(done).isEmpty();
+    }
+
+    @Test
+    void anExecutionThatWasNotAnnouncedIsRefused() {
+        holding.renew().owns(List.of("a"));
+        assertThatThrownBy(() -> reconcile(object("a"))).hasMessageContaining("has no permit");
         assertThat(done).isEmpty();
     }
 }
