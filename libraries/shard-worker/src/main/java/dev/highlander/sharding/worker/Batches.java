@@ -96,7 +96,7 @@ final class Batches {
                 close(this);
                 done.completeExceptionally(new java.io.IOException("its batch was interrupted: it took longer than "
                         + processing.timeout().toMillis() + " ms, or something of it is not this worker's any more"));
-            } catch (Exception e) {
+            } catch (Exception | Error e) {
                 done.completeExceptionally(e);
             }
         }

@@ -5,9 +5,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 
 /**
  * Runs a command for each object, which it reads as JSON from its standard input. It has succeeded if it ends with exit code 0. In its environment
@@ -15,6 +15,8 @@ import java.util.concurrent.CompletableFuture;
  */
 final class ExecProcessor implements Processor {
     private static final int SHOWN = 500;
+    /** A process that the command has left behind may keep its output open. */
+    private static final Duration LAST_WORDS = Duration.ofSeconds(1);
 
     private final ObjectMapper json = new ObjectMapper();
     private final List<String> command;
@@ -41,32 +43,32 @@ final class ExecProcessor implements Processor {
         builder.environment().putAll(variables);
         Process process = builder.start();
         try {
-            // Read while it writes, or a talkative command would stand still for ever.
-            CompletableFuture<String> said = new CompletableFuture<>();
-            Thread.ofVirtual().name("exec-output").start(() -> said.complete(end(process.getInputStream())));
-            try (OutputStream input = process.getOutputStream()) {
-                input.write(object);
-            } catch (IOException ignored) {
-                // It need not read what it does not want to know.
-            }
+            // An interrupt does not end a wait on a pipe, so each has a thread, and this one waits only for the exit.
+            StringBuffer said = new StringBuffer();
+            Thread reader = Thread.ofPlatform().daemon().name("exec-output").start(() -> read(process.getInputStream(), said));
+            Thread.ofPlatform().daemon().name("exec-input").start(() -> write(process.getOutputStream(), object));
             int code = process.waitFor();
             if (code != 0) {
-                throw new IOException(
-                        command.getFirst() + " ended with exit code " + code + ": " + said.join().strip());
+                reader.join(LAST_WORDS.toMillis());
+                throw new IOException(command.getFirst() + " ended with exit code " + code + ": " + said.toString().strip());
             }
         } finally {
             if (process.isAlive()) {
-                process.descendants().forEach(ProcessHandle::destroyForcibly);
-                process.destroyForcibly();
-                // Until it is gone for certain, the object is not anybody else's.
-                process.onExit().join();
+                kill(process);
             }
         }
     }
 
-    /** The last it said. */
-    private static String end(InputStream output) {
-        StringBuilder text = new StringBuilder();
+    private static void write(OutputStream input, byte[] object) {
+        try (input) {
+            input.write(object);
+        } catch (IOException ignored) {
+            // It need not read what it does not want to know.
+        }
+    }
+
+    /** Keeps the last it said. */
+    private static void read(InputStream output, StringBuffer text) {
         byte[] buffer = new byte[8192];
         try (output) {
             for (int read = output.read(buffer); read >= 0; read = output.read(buffer)) {
@@ -76,6 +78,24 @@ final class ExecProcessor implements Processor {
         } catch (IOException ignored) {
             // It was killed.
         }
-        return text.toString();
+    }
+
+    /** Returns when it is gone: until then the object is not anybody else's. */
+    private static void kill(Process process) {
+        List<ProcessHandle> descendants = process.descendants().toList();
+        // The parent first, or a shell would go on to its next command. By its handle, as Process would wait to close a full pipe.
+        process.toHandle().destroyForcibly();
+        descendants.forEach(ProcessHandle::destroyForcibly);
+        boolean interrupted = false;
+        while (process.isAlive()) {
+            try {
+                process.waitFor();
+            } catch (InterruptedException e) {
+                interrupted = true;
+            }
+        }
+        if (interrupted) {
+            Thread.currentThread().interrupt();
+        }
     }
 }

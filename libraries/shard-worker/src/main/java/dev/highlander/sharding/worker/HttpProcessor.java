@@ -18,11 +18,14 @@ final class HttpProcessor implements Processor {
     private static final int SHOWN = 500;
 
     private final ObjectMapper json = new ObjectMapper();
-    private final HttpClient client = HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(5)).build();
+    private final HttpClient client;
     private final URI address;
 
     HttpProcessor(URI address) {
         this.address = address;
+        // Without TLS, Java asks for HTTP/2 with an Upgrade header, and servers such as uvicorn then drop the request's body.
+        this.client = HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(5))
+                .version("https".equalsIgnoreCase(address.getScheme()) ? HttpClient.Version.HTTP_2 : HttpClient.Version.HTTP_1_1).build();
     }
 
     @Override

@@ -135,7 +135,7 @@ final class KeyWork implements AutoCloseable {
             marks.done(object.getMetadata(), slot);
             processed.increment();
             return Outcome.done();
-        } catch (Exception e) {
+        } catch (Exception | Error e) {
             failed.increment();
             return failed(key, new Failure(version, attempt, Optional.empty()), object, e);
         }
@@ -175,8 +175,8 @@ final class KeyWork implements AutoCloseable {
         }
     }
 
-    private Outcome failed(Key key, Failure failure, GenericKubernetesResource object, Exception reason) {
-        String why = reason.getMessage() == null ? reason.toString() : reason.getMessage();
+    private Outcome failed(Key key, Failure failure, GenericKubernetesResource object, Throwable reason) {
+        String why = reason.getMessage() == null || reason instanceof Error ? reason.toString() : reason.getMessage();
         log.debug("key={} attempt={} failed: {}", key.name(), failure.attempts(), why);
         if (failure.attempts() < processing.attempts()) {
             failures.put(key, failure);

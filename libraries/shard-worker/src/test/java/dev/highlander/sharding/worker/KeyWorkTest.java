@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(60)
 class KeyWorkTest {
@@ -122,5 +124,21 @@ class KeyWorkTest {
         work.offer(objects.put("good", 2));
         await().until(() -> work.counts().processed() == 3);
         assertThat(tries).containsExactly("Thing/n/good@1 1", "Thing/n/other@1 1", "Thing/n/good@2 1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 5})
+    void anErrorCountsAsAnAttempt(int batch) {
+        own();
+        Processing settings = new Processing(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), 1, batch, Duration.ofSeconds(20), 2);
+        try (KeyWork broken = new KeyWork(tenure, _ -> {
+            throw new NoClassDefFoundError("org/example/Missing");
+        }, settings, "shard", "uid", time, InstantSource.system())) {
+            broken.start(objects);
+            broken.offer(objects.put("a", 1));
+            broken.offer(objects.put("b", 1));
+            await().until(() -> broken.deadLetters().size() == 2);
+            assertThat(broken.deadLetters()).allMatch(letter -> letter.attempts() == 2 && letter.reason().contains("NoClassDefFoundError"));
+        }
     }
 }

@@ -2,6 +2,7 @@ package dev.highlander.sharding.worker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
@@ -12,6 +13,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -44,6 +47,12 @@ class ProcessorsTest {
         AtomicReference<String> got = new AtomicReference<>("");
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/", exchange -> {
+            if (exchange.getRequestHeaders().containsKey("Upgrade")) {
+                // As uvicorn, which does not read the body then.
+                exchange.sendResponseHeaders(422, -1);
+                exchange.close();
+                return;
+            }
             String body = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
             got.set(exchange.getRequestHeaders().getFirst("Highlander-Epoch") + " "
                     + exchange.getRequestHeaders().getFirst("Highlander-Lease") + " "
@@ -60,5 +69,22 @@ class ProcessorsTest {
         } finally {
             server.stop(0);
         }
+    }
+
+    @Test
+    void aCommandThatDoesNotReadALargeInputIsStillStopped(@TempDir Path folder) throws Exception {
+        Path pid = folder.resolve("pid");
+        ExecProcessor processor = new ExecProcessor(List.of("sh", "-c", "echo $$ > " + pid + "; exec sleep 120"));
+        Task task = Tasks.of("a", 1);
+        task.object().setAdditionalProperty("data", "x".repeat(500_000));
+        FutureTask<Void> run = new FutureTask<>(() -> {
+            processor.process(task);
+            return null;
+        });
+        Thread thread = Thread.ofVirtual().start(run);
+        await().until(() -> Files.exists(pid) && Files.readString(pid).endsWith("\n"));
+        thread.interrupt();
+        assertThatThrownBy(() -> run.get(10, TimeUnit.SECONDS)).hasCauseInstanceOf(InterruptedException.class);
+        assertThat(ProcessHandle.of(Long.parseLong(Files.readString(pid).strip()))).isEmpty();
     }
 }
