@@ -17,6 +17,16 @@ rules:
     resources: ["shardinstances/status"]
     verbs: ["update"]
 ---
+# Beside it, with a RoleBinding, if keyBy is a label or a path: each object in work is claimed by a ConfigMap.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: highlander-operator-claims
+rules:
+  - apiGroups: [""]
+    resources: ["configmaps"]
+    verbs: ["list", "create", "update", "delete"]
+---
 # A replica of an operator in another language: keeps a Lease. That it may change the objects that it looks after, labels included, is its own affair.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole

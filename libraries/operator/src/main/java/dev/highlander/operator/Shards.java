@@ -4,6 +4,7 @@ import dev.highlander.ownership.ElectorConfig;
 import dev.highlander.ownership.time.SystemTime;
 import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.reconcile.connection.ReconnectingClientFactory;
+import dev.highlander.sharding.internal.ConfigMapClaims;
 import dev.highlander.sharding.ring.KeyRule;
 import dev.highlander.sharding.worker.Identity;
 import dev.highlander.sharding.worker.ShardWorker;
@@ -96,7 +97,8 @@ public final class Shards implements AutoCloseable {
     public void join(int concurrency) {
         join(Optional.empty(), (reached, place, clock) -> ShardWorker.startDuty(reached, place, given -> {
             tenure = given;
-            return share.begin(given, KeyRule.parse(place.wanted().keyBy()), concurrency);
+            KeyRule rule = KeyRule.parse(place.wanted().keyBy());
+            return share.begin(given, rule, ConfigMapClaims.of(reached, place.config(), rule, given::token, given::owns), concurrency);
         }, clock, InstantSource.system()));
     }
 

@@ -1,6 +1,7 @@
 package dev.highlander.operator;
 
 import dev.highlander.resources.shard.ShardInstanceStatus;
+import dev.highlander.sharding.internal.Claims;
 import dev.highlander.sharding.ring.KeyRule;
 import dev.highlander.sharding.ring.SlotSet;
 import dev.highlander.sharding.worker.Duty;
@@ -9,28 +10,39 @@ import dev.highlander.sharding.worker.Membership;
 import dev.highlander.sharding.worker.Permit;
 import dev.highlander.sharding.worker.Tenure;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * What one replica of an operator owns: asked before each reconciliation, and telling the operator what has come to it. Owns nothing until it has
  * {@linkplain #begin begun}. Thread-safe.
  */
 public final class Share implements Duty, ShardAssignment {
+    private static final Logger log = LoggerFactory.getLogger(Share.class);
+
     private final List<Keys> keys = new CopyOnWriteArrayList<>();
     private final LongSupplier clock;
     private final LongAdder processed = new LongAdder();
     private final LongAdder failed = new LongAdder();
+    private final Map<Permit, HasMetadata> inWork = new ConcurrentHashMap<>();
+    /** The uids of own objects that could not be claimed. The operator is told of them again. */
+    private final Set<String> unclaimed = ConcurrentHashMap.newKeySet();
     private volatile Optional<Holding> holding = Optional.empty();
     /** What the operator has been told of; of the thread that drives the membership alone. */
     private SlotSet told = SlotSet.NONE;
 
-    private record Holding(Tenure tenure, KeyRule rule, int capacity, LoadMeter load) {
+    private record Holding(Tenure tenure, KeyRule rule, Claims claims, int capacity, LoadMeter load) {
         int slotOf(HasMetadata object) {
             return SlotSet.slotOf(rule.position(object));
         }
@@ -51,7 +63,12 @@ public final class Share implements Duty, ShardAssignment {
      * @param capacity reconciliations that the operator can have in flight at once, at least 1
      */
     public Share begin(Tenure tenure, KeyRule rule, int capacity) {
-        holding = Optional.of(new Holding(tenure, rule, capacity, new LoadMeter(capacity, clock)));
+        return begin(tenure, rule, Claims.NONE, capacity);
+    }
+
+    /** The same for keys that can change. */
+    Share begin(Tenure tenure, KeyRule rule, Claims claims, int capacity) {
+        holding = Optional.of(new Holding(tenure, rule, claims, capacity, new LoadMeter(capacity, clock)));
         return this;
     }
 
@@ -63,19 +80,42 @@ public final class Share implements Duty, ShardAssignment {
     @Override
     public boolean isMine(HasMetadata object) {
         Optional<Holding> now = holding;
-        return now.isPresent() && now.get().tenure().owned().contains(now.get().slotOf(object));
+        return now.isPresent() && !Claims.isClaim(object) && now.get().tenure().owned().contains(now.get().slotOf(object));
     }
 
     @Override
     public Optional<Permit> tryAcquire(HasMetadata object) {
-        Optional<Permit> permit = holding.flatMap(now -> now.tenure().enter(now.slotOf(object)));
-        permit.ifPresent(ignored -> begun().load().add(1));
+        Optional<Permit> permit = holding.filter(ignored -> !Claims.isClaim(object)).flatMap(now -> now.tenure().enter(now.slotOf(object)));
+        if (permit.isEmpty()) {
+            return permit;
+        }
+        boolean claimed = false;
+        try {
+            claimed = begun().claims().tryClaim(object);
+        } catch (KubernetesClientException e) {
+            log.warn("object={} cannot be claimed, and is tried again: {}", name(object), e.getMessage());
+        } finally {
+            if (!claimed) {
+                permit.get().close();
+                unclaimed.add(object.getMetadata().getUid());
+            }
+        }
+        if (!claimed) {
+            return Optional.empty();
+        }
+        unclaimed.remove(Objects.requireNonNullElse(object.getMetadata().getUid(), ""));
+        inWork.put(permit.get(), object);
+        begun().load().add(1);
         return permit;
     }
 
     @Override
     public void release(Permit permit, boolean success) {
         permit.close();
+        HasMetadata object = inWork.remove(permit);
+        if (object != null) {
+            begun().claims().release(object);
+        }
         begun().load().add(-1);
         (success ? processed : failed).increment();
     }
@@ -105,9 +145,17 @@ public final class Share implements Duty, ShardAssignment {
     @Override
     public void owns(SlotSet owned, SlotSet arriving) {
         SlotSet gained = owned.minus(told);
-        if (!gained.isEmpty()) {
+        Set<String> again = Set.copyOf(unclaimed);
+        unclaimed.removeAll(again);
+        if (!gained.isEmpty() || !again.isEmpty()) {
             Holding now = begun();
-            keys.forEach(some -> some.gained(object -> gained.contains(now.slotOf(object))));
+            try {
+                keys.forEach(some -> some.gained(object -> isMine(object) && (gained.contains(now.slotOf(object))
+                        || again.contains(Objects.requireNonNullElse(object.getMetadata().getUid(), "")))));
+            } catch (RuntimeException e) {
+                unclaimed.addAll(again);
+                throw e;
+            }
         }
         told = owned;
     }
@@ -116,6 +164,9 @@ public final class Share implements Duty, ShardAssignment {
     public Membership.Figures figures() {
         List<String> sample = mine().limit(ShardInstanceStatus.SAMPLE).map(Share::name).toList();
         Holding now = begun();
+        if (!now.tenure().owned().isEmpty()) {
+            now.claims().sweep();
+        }
         return new Membership.Figures(now.load().read(), now.capacity(), 0, (int) mine().count(), sample,
                 processed.sum(),
                 failed.sum(), List.of());

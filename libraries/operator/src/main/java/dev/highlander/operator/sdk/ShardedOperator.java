@@ -15,7 +15,10 @@ import io.javaoperatorsdk.operator.api.reconciler.Reconciler;
 import io.javaoperatorsdk.operator.processing.Controller;
 import io.javaoperatorsdk.operator.processing.event.source.filter.OnAddFilter;
 import io.javaoperatorsdk.operator.processing.event.source.filter.OnUpdateFilter;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An {@link Operator} of which all replicas act, each primary resource with exactly one of them. Instead of {@code new Operator()}:
@@ -85,14 +88,23 @@ public final class ShardedOperator extends Operator {
         InformerConfiguration<P> informer = configuration.getInformerConfig();
         OnAddFilter<? super P> add = informer.getOnAddFilter();
         OnUpdateFilter<? super P> update = informer.getOnUpdateFilter();
+        AtomicReference<@Nullable PrimaryKeys<P>> keys = new AtomicReference<>();
         // Not deletions: they clear what is remembered of an object that was this replica's once.
         ControllerConfiguration<P> ours = ControllerConfigurationOverrider.override(configuration)
                 .withOnAddFilter(object -> assignment.isMine(object) && (add == null || add.accept(object)))
-                .withOnUpdateFilter((object, before) -> assignment.isMine(object)
-                        && (update == null || update.accept(object, before)))
+                .withOnUpdateFilter((object, before) -> {
+                    boolean mine = assignment.isMine(object);
+                    if (mine && !assignment.isMine(before)) {
+                        // Its key has changed. A label raises no generation, so the SDK's own filter would drop the update.
+                        Objects.requireNonNull(keys.get()).offer(object);
+                    }
+                    return mine && (update == null || update.accept(object, before));
+                })
                 .build();
         RegisteredController<P> registered = super.register(reconciler, ours);
-        assignment.follow(new PrimaryKeys<>((Controller<P>) registered, informer, sdk));
+        PrimaryKeys<P> primaries = new PrimaryKeys<>((Controller<P>) registered, informer, sdk);
+        keys.set(primaries);
+        assignment.follow(primaries);
         return registered;
     }
 

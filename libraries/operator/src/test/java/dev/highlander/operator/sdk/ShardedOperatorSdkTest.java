@@ -32,6 +32,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CountDownLatch;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -50,6 +51,7 @@ class ShardedOperatorSdkTest {
     private final SystemTime time = new SystemTime("test-time");
     private final List<Operator> replicas = new ArrayList<>();
     private final Queue<Run> runs = new ConcurrentLinkedQueue<>();
+    private volatile CountDownLatch gate = new CountDownLatch(0);
     private ShardManager manager;
 
     private record Run(String object, String replica) {}
@@ -64,8 +66,9 @@ class ShardedOperatorSdkTest {
         }
 
         @Override
-        public UpdateControl<ConfigMap> reconcile(ConfigMap map, Context<ConfigMap> context) {
+        public UpdateControl<ConfigMap> reconcile(ConfigMap map, Context<ConfigMap> context) throws InterruptedException {
             runs.add(new Run(map.getMetadata().getName(), replica));
+            gate.await();
             return UpdateControl.<ConfigMap>noUpdate().rescheduleAfter(Duration.ofMillis(50));
         }
     }
@@ -82,6 +85,7 @@ class ShardedOperatorSdkTest {
 
     @AfterEach
     void end() {
+        gate.countDown();
         replicas.forEach(Operator::stop);
         manager.close();
         time.close();
@@ -107,6 +111,7 @@ class ShardedOperatorSdkTest {
                 Replica.of("maps", Config.fromKubeconfig(cluster.kubeconfig().toFile())).named(name), _ -> {});
         operator.register(new Maps(name), settings -> settings.withLabelSelector("app=test")
                 .withGenericFilter(map -> !map.getMetadata().getName().equals("foreign"))
+                .withOnUpdateFilter((_, _) -> false)
                 .withOnAddFilter(map -> !map.getMetadata().getName().equals("not-at-creation")));
         replicas.add(operator);
         operator.start();
@@ -142,5 +147,25 @@ class ShardedOperatorSdkTest {
         List<Run> shared = watch();
         assertThat(shared).extracting(Run::object).hasSize(OBJECTS).doesNotHaveDuplicates();
         assertThat(shared).extracting(Run::replica).contains("a", "b");
+    }
+
+    @Test
+    void anObjectWhoseKeyChangesMovesWhenItsReconciliationHasEnded() throws Exception {
+        config("label:team");
+        start("a");
+        start("b");
+        gate = new CountDownLatch(1);
+        for (int i = 0; i < OBJECTS; i++) {
+            create("map-" + i);
+        }
+        until(() -> runs.size() == OBJECTS);
+        for (int i = 0; i < OBJECTS; i++) {
+            person.configMaps().withName("map-" + i).edit(map -> new ConfigMapBuilder(map).editMetadata().addToLabels("team", map.getMetadata().getName()).endMetadata().build());
+        }
+        await().during(Duration.ofSeconds(1)).until(() -> runs.size() == OBJECTS);
+        gate.countDown();
+        List<Run> moved = watch();
+        assertThat(moved).extracting(Run::object).hasSize(OBJECTS).doesNotHaveDuplicates();
+        assertThat(moved).extracting(Run::replica).contains("a", "b");
     }
 }

@@ -10,6 +10,7 @@ import dev.highlander.resources.schema.RecordWriter;
 import dev.highlander.resources.shard.ShardConfigSpec;
 import dev.highlander.resources.shard.ShardConfigSpec.Selection;
 import dev.highlander.sharding.ApiKinds;
+import dev.highlander.sharding.internal.Claims;
 import dev.highlander.sharding.ring.KeyRule;
 import dev.highlander.sharding.ring.SlotSet;
 import io.fabric8.kubernetes.api.model.APIResource;
@@ -54,7 +55,7 @@ final class InformedKeys implements KeySource {
             Optional<Informer<Namespace>> namespaces,
             LabelQuery namespaceLabels) {
         boolean has(GenericKubernetesResource object) {
-            return labels.matches(labels(object.getMetadata().getLabels())) && namespaces.map(known -> {
+            return !Claims.isClaim(object) && labels.matches(labels(object.getMetadata().getLabels())) && namespaces.map(known -> {
                 Namespace namespace = known.get(Objects.requireNonNullElse(object.getMetadata().getNamespace(), ""));
                 return namespace != null && namespaceLabels.matches(labels(namespace.getMetadata().getLabels()));
             }).orElse(true);

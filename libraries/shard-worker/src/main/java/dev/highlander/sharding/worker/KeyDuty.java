@@ -4,6 +4,9 @@ import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.resources.shard.ShardConfigSpec.Migration;
 import dev.highlander.resources.shard.ShardConfigSpec.Processing;
 import dev.highlander.resources.shard.ShardInstanceStatus;
+import dev.highlander.sharding.internal.Claims;
+import dev.highlander.sharding.internal.ConfigMapClaims;
+import dev.highlander.sharding.ring.KeyRule;
 import dev.highlander.sharding.ring.SlotSet;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.time.Duration;
@@ -14,6 +17,7 @@ import java.util.List;
 /** Shows each object that a config selects, and whose slot is the worker's, to a {@link Processor}. */
 final class KeyDuty implements Duty {
     private final Tenure tenure;
+    private final Claims claims;
     private final KeyWork work;
     private final KeySource keys;
     private final int capacity;
@@ -38,7 +42,8 @@ final class KeyDuty implements Duty {
         this.time = time;
         this.patience = place.wanted().migration().orElse(Migration.DEFAULT).timeout().dividedBy(2);
         this.capacity = processing.concurrency();
-        this.work = new KeyWork(tenure, processor, processing, place.identity().shard(),
+        this.claims = ConfigMapClaims.of(client, place.config(), KeyRule.parse(place.wanted().keyBy()), tenure::token, tenure::owns);
+        this.work = new KeyWork(tenure, claims, processor, processing, place.identity().shard(),
                 place.config().getMetadata().getUid(), time, clock);
         this.keys = new InformedKeys(client, place.wanted(), place.identity().namespace(), work::offer, time);
         this.anew = processor.beginsAnew();
@@ -94,6 +99,9 @@ final class KeyDuty implements Duty {
     public Membership.Figures figures() {
         int count = keys.count();
         work.keep(tenure.owned(), count);
+        if (!tenure.owned().isEmpty()) {
+            claims.sweep();
+        }
         KeyWork.Counts counts = work.counts();
         return new Membership.Figures(work.load(), capacity, counts.queued(), count,
                 keys.sample(ShardInstanceStatus.SAMPLE), counts.processed(), counts.failed(), work.deadLetters());

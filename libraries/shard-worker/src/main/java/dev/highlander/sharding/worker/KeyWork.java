@@ -8,6 +8,7 @@ import dev.highlander.reconcile.Outcome;
 import dev.highlander.resources.shard.ShardConfigSpec.Processing;
 import dev.highlander.resources.shard.ShardInstanceStatus;
 import dev.highlander.resources.shard.ShardInstanceStatus.DeadLetter;
+import dev.highlander.sharding.internal.Claims;
 import dev.highlander.sharding.ring.SlotSet;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import java.time.Duration;
@@ -35,6 +36,7 @@ final class KeyWork implements AutoCloseable {
     private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(100), 2, Duration.ofMinutes(1), 0.2);
 
     private final Tenure tenure;
+    private final Claims claims;
     private final Processor processor;
     private final Processing processing;
     private final String shard;
@@ -69,10 +71,11 @@ final class KeyWork implements AutoCloseable {
      * @param shard whose work it is
      * @param configUid the config's uid, of which the names of leases are made
      */
-    KeyWork(Tenure tenure, Processor processor, Processing processing, String shard, String configUid, TimeSource time,
+    KeyWork(Tenure tenure, Claims claims, Processor processor, Processing processing, String shard, String configUid, TimeSource time,
             InstantSource clock) {
         this.shard = shard;
         this.tenure = tenure;
+        this.claims = claims;
         this.processor = processor;
         this.processing = processing;
         this.leasePrefix = "shard.io/" + configUid + "/";
@@ -126,18 +129,37 @@ final class KeyWork implements AutoCloseable {
             // Another's by now; when it is gained again it is brought again. Or still this worker's, which can't reach the API server to prove it.
             return tenure.owned().contains(slot) ? Outcome.again(UNTIL_PROVEN) : Outcome.done();
         }
-        int attempt = before == null ? 1 : before.attempts() + 1;
+        boolean claimed = false;
         try (Permit permit = asked.get()) {
-            Task task = new Task(object, LeaseName.of(leasePrefix + slot), permit.epoch(), shard, attempt,
+            claimed = claims.tryClaim(object);
+            return claimed
+                    ? attempt(key, object, permit, new Failure(version, before == null ? 1 : before.attempts() + 1, Optional.empty()))
+                    : Outcome.again(UNTIL_PROVEN);
+        } finally {
+            // After the permit, which clears an interrupt that would fail this request.
+            if (claimed) {
+                claims.release(object);
+            }
+        }
+    }
+
+    /**
+     * Has the processor work on an object once.
+     *
+     * @param failure what is noted if that fails
+     */
+    private Outcome attempt(Key key, GenericKubernetesResource object, Permit permit, Failure failure) {
+        try {
+            Task task = new Task(object, LeaseName.of(leasePrefix + permit.slot()), permit.epoch(), shard, failure.attempts(),
                     processing.timeout());
             process(task, permit);
             failures.remove(key);
-            marks.done(object.getMetadata(), slot);
+            marks.done(object.getMetadata(), permit.slot());
             processed.increment();
             return Outcome.done();
         } catch (Exception | Error e) {
             failed.increment();
-            return failed(key, new Failure(version, attempt, Optional.empty()), object, e);
+            return failed(key, failure, object, e);
         }
     }
 

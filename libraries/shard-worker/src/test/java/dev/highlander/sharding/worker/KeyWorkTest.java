@@ -7,6 +7,7 @@ import dev.highlander.ownership.time.SystemTime;
 import dev.highlander.reconcile.NamespacedName;
 import dev.highlander.resources.shard.ShardConfigSpec.Processing;
 import dev.highlander.resources.shard.ShardInstanceSpec;
+import dev.highlander.sharding.internal.Claims;
 import dev.highlander.sharding.ring.SlotSet;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
@@ -33,7 +34,7 @@ class KeyWorkTest {
     private final List<String> tries = new CopyOnWriteArrayList<>();
     private final Processing processing = new Processing(Optional.empty(), Optional.empty(), Optional.empty(),
             Optional.empty(), 4, 1, Duration.ofSeconds(20), 2);
-    private final KeyWork work = new KeyWork(tenure, this::process, processing, "shard", "uid", time,
+    private final KeyWork work = new KeyWork(tenure, Claims.NONE, this::process, processing, "shard", "uid", time,
             InstantSource.system());
 
     /** Objects in memory, all of slot 7. */
@@ -131,7 +132,7 @@ class KeyWorkTest {
     void anErrorCountsAsAnAttempt(int batch) {
         own();
         Processing settings = new Processing(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), 1, batch, Duration.ofSeconds(20), 2);
-        try (KeyWork broken = new KeyWork(tenure, _ -> {
+        try (KeyWork broken = new KeyWork(tenure, Claims.NONE, _ -> {
             throw new NoClassDefFoundError("org/example/Missing");
         }, settings, "shard", "uid", time, InstantSource.system())) {
             broken.start(objects);
