@@ -29,11 +29,11 @@ public class RaftOperator {
     /** Runs on one copy at a time, interrupted when another is to act; if it fails, another copy goes on, or this one after a pause. */
     private static void reconcile(Ownership ownership, ReplicatedMap shared) throws Exception {
         while (true) {
-            Thread.sleep(Duration.ofMillis(500));
             int round = shared.get("round").toCompletableFuture().get().map(entry -> Integer.parseInt(entry.value())).orElse(0) + 1;
             ownership.runWithin(Duration.ofMillis(100), () -> System.out.println(
                     ownership.holder().name() + " acts with epoch " + ownership.epoch() + ", round " + round));
             shared.put("round", Integer.toString(round)).toCompletableFuture().get();
+            Thread.sleep(Duration.ofMillis(500));
         }
     }
 }

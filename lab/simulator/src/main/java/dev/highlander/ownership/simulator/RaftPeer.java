@@ -12,8 +12,10 @@ import dev.highlander.ownership.raft.state.Reply;
 import dev.highlander.ownership.raft.state.SnapshotCodec;
 import dev.highlander.ownership.raft.state.Stamp;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -27,6 +29,8 @@ final class RaftPeer {
     private final RaftRules rules;
     private final Machine machine;
     private final RaftLog log;
+    /** When the entries arrived that are not applied yet. */
+    private final Map<RaftEntry, Long> received = new HashMap<>();
     private final String id;
     private final int incarnation;
     private final LeaseListeners listeners = new LeaseListeners();
@@ -412,6 +416,7 @@ final class RaftPeer {
             }
             if (mine == null) {
                 log.append(entry);
+                received.put(entry, machine.nanos());
             }
         }
         long match = append.before + append.entries.size();
@@ -508,12 +513,13 @@ final class RaftPeer {
 
     private void apply(RaftEntry entry) {
         applied = entry.index();
+        Long arrival = received.remove(entry);
         CommandCodec.Logged logged = entry.command();
         Reply reply = null;
         if (logged != null) {
             Stamp stamp = logged.stamp(entry.term(), entry.index());
             GroupState.Outcome outcome = state.apply(logged.command(), stamp);
-            rules.carriedOut(clock, stamp, entry.isBy(this), machine);
+            rules.carriedOut(clock, stamp, entry.isBy(this), arrival == null ? machine.nanos() : arrival);
             reply = outcome.reply();
             group.agreement().applied(id, entry, reply, state);
             outcome.freed().forEach(lease -> machine.later(0, () -> listeners.wake(lease)));

@@ -46,9 +46,10 @@ class RaftRules {
      * A command is carried out.
      *
      * @param own whether this process has stamped it
+     * @param received when this process first had the entry
      */
-    void carriedOut(GroupClock clock, Stamp stamp, boolean own, Machine machine) {
-        clock.carriedOut(stamp, own, machine.nanos());
+    void carriedOut(GroupClock clock, Stamp stamp, boolean own, long received) {
+        clock.carriedOut(stamp, own, received);
     }
 
     /** What a node without a log does next. */

@@ -326,7 +326,7 @@ enum StoreMutant implements Candidates {
     /** A leader's clock goes on from when it was started, whatever others have stamped. */
     CLOCK_NOT_SET(raft(() -> new RaftRules() {
         @Override
-        void carriedOut(GroupClock clock, Stamp stamp, boolean own, Machine machine) {
+        void carriedOut(GroupClock clock, Stamp stamp, boolean own, long received) {
             // Nothing is learnt from it.
         }
     }), Rule.ONE_OWNER, Rule.NO_FALSE_ALARM, Rule.SOMEBODY_OWNS),
@@ -342,8 +342,8 @@ enum StoreMutant implements Candidates {
         }
 
         @Override
-        void carriedOut(GroupClock clock, Stamp stamp, boolean own, Machine machine) {
-            super.carriedOut(clock, stamp, terms.getOrDefault(clock, 0L) == stamp.term(), machine);
+        void carriedOut(GroupClock clock, Stamp stamp, boolean own, long received) {
+            super.carriedOut(clock, stamp, terms.getOrDefault(clock, 0L) == stamp.term(), received);
         }
     }), Rule.ONE_OWNER, Rule.NO_FALSE_ALARM);
 

@@ -1,5 +1,6 @@
 package dev.highlander.ownership.raft;
 
+import dev.highlander.ownership.ElectorConfig;
 import dev.highlander.ownership.raft.membership.DnsMembers;
 import dev.highlander.ownership.raft.membership.DnsNames;
 import dev.highlander.ownership.raft.tls.TlsFiles;
@@ -25,13 +26,15 @@ final class EnvironmentSettings {
     private static final String BIND = "HIGHLANDER_RAFT_BIND";
     private static final String EXPECTED = "HIGHLANDER_RAFT_EXPECTED";
     private static final String REMOVAL_GRACE = "HIGHLANDER_RAFT_REMOVAL_GRACE";
+    private static final String LEASE_TTL = "HIGHLANDER_LEADER_LOCK_TTL";
+    private static final String ELECTION_TIMEOUT = "HIGHLANDER_RAFT_ELECTION_TIMEOUT";
 
     private static final String EXPECTED_MEMBERS = "expected id=host:port,… of all nodes, or dns:SERVICE:PORT";
     private static final Pattern SPAN = Pattern.compile("(?<amount>[0-9]{1,9})(?<unit>ms|s|m|h|)");
     private static final Pattern COUNT = Pattern.compile("[1-9][0-9]?");
     private static final int USUALLY_EXPECTED = 3;
     private static final Duration SHORTEST_GRACE = Duration.ofSeconds(1);
-    private static final Duration LONGEST_GRACE = Duration.ofHours(1);
+    private static final Duration LONGEST_SPAN = Duration.ofHours(1);
 
     private final Map<String, String> environment;
 
@@ -44,7 +47,11 @@ final class EnvironmentSettings {
         security(builder);
         folder(DATA_DIR, builder::dataDir);
         value(BIND).ifPresent(builder::bind);
-        value(REMOVAL_GRACE).ifPresent(text -> builder.removalGrace(grace(text)));
+        span(REMOVAL_GRACE, SHORTEST_GRACE).ifPresent(builder::removalGrace);
+        Optional<Duration> ttl = span(LEASE_TTL, ElectorConfig.SHORTEST_TTL);
+        ttl.ifPresent(builder::leaseTtl);
+        span(ELECTION_TIMEOUT, RaftConfig.SHORTEST_ELECTION).or(() -> ttl.map(EnvironmentSettings::electionTimeout))
+                .ifPresent(shortest -> builder.electionTimeout(shortest, shortest.multipliedBy(2)));
         return builder;
     }
 
@@ -111,21 +118,31 @@ final class EnvironmentSettings {
         return Integer.parseInt(text);
     }
 
-    private static Duration grace(String text) {
+    /** As the controller derives it: a longer lease is for slow machines, where the Raft leader must last too. */
+    private static Duration electionTimeout(Duration ttl) {
+        return Duration.ofMillis(Math.clamp(ttl.toMillis() * 15 / 100, 150, 1500));
+    }
+
+    private Optional<Duration> span(String variable, Duration least) {
+        return value(variable).map(text -> span(variable, text, least));
+    }
+
+    private static Duration span(String variable, String text, Duration least) {
         Matcher span = SPAN.matcher(text);
         if (span.matches()) {
             long amount = Long.parseLong(span.group("amount"));
-            Duration grace = switch (span.group("unit")) {
+            Duration length = switch (span.group("unit")) {
                 case "ms" -> Duration.ofMillis(amount);
                 case "m" -> Duration.ofMinutes(amount);
                 case "h" -> Duration.ofHours(amount);
                 default -> Duration.ofSeconds(amount);
             };
-            if (grace.compareTo(SHORTEST_GRACE) >= 0 && grace.compareTo(LONGEST_GRACE) <= 0) {
-                return grace;
+            if (length.compareTo(least) >= 0 && length.compareTo(LONGEST_SPAN) <= 0) {
+                return length;
             }
         }
-        throw wrong(REMOVAL_GRACE, text, "a number of seconds, or one with ms, s, m or h, from 1s to 1h");
+        String from = least.toMillisPart() == 0 ? least.toSeconds() + "s" : least.toMillis() + "ms";
+        throw wrong(variable, text, "a number of seconds, or one with ms, s, m or h, from " + from + " to 1h");
     }
 
     private Optional<String> value(String variable) {

@@ -19,13 +19,13 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.apache.ratis.conf.Parameters;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.GroupManagementRequest;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
-import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.rpc.CallId;
 import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
@@ -163,7 +163,8 @@ final class GroupKeeper implements AutoCloseable {
 
     private void admit() throws IOException, InterruptedException {
         // A vote of a former life may be on its way for one election's time: what is asked before may not tell of it yet.
-        if (System.nanoTime() - started < config.electionMax().toNanos()) {
+        Duration age = Duration.ofNanos(System.nanoTime() - started);
+        if (age.compareTo(config.electionMax()) < 0) {
             return;
         }
         List<RaftMember> named = config.discovery().members();
@@ -171,7 +172,7 @@ final class GroupKeeper implements AutoCloseable {
             Map<String, GroupReport> reports = reports(admin);
             switch (decide(named, reports)) {
                 case Admission.Step.Begin(List<RaftMember> members) -> {
-                    if (isTimeToBegin(reports)) {
+                    if (!mayBeCounted(reports, age) && isTimeToBegin(reports)) {
                         found(new Origin(group, members), "begins members=" + members);
                     }
                 }
@@ -191,6 +192,12 @@ final class GroupKeeper implements AutoCloseable {
                 case Admission.Step.Wait(String reason) -> waitFor(reason);
             }
         }
+    }
+
+    /** Whether a node that began before this one's start may still count a vote of a former life: its timeout may have backed off. */
+    private boolean mayBeCounted(Map<String, GroupReport> reports, Duration age) {
+        return age.compareTo(ElectionBackoff.limit(config.electionMax())) < 0 && reports.entrySet().stream()
+                .anyMatch(report -> report.getValue() instanceof GroupReport.Part && !without.contains(report.getKey()));
     }
 
     private boolean isTimeToBegin(Map<String, GroupReport> reports) {

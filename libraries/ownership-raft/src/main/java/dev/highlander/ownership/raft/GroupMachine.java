@@ -33,6 +33,7 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -44,6 +45,7 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.FileInfo;
 import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.statemachine.SnapshotRetentionPolicy;
 import org.apache.ratis.statemachine.StateMachineStorage;
 import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
@@ -72,6 +74,7 @@ final class GroupMachine extends BaseStateMachine {
     private final List<Consumer<String>> leaderListeners = new CopyOnWriteArrayList<>();
     private final List<LongConsumer> commitListeners = new CopyOnWriteArrayList<>();
     private final LeadershipSigns signs;
+    private final LogGrowth growth = new LogGrowth();
     private final String self;
     private final int reads;
     private final AtomicLong leaderChanges = new AtomicLong();
@@ -216,6 +219,15 @@ final class GroupMachine extends BaseStateMachine {
         return builder.setLogData(ByteString.copyFrom(logged)).setStateMachineContext(time.nanos()).build();
     }
 
+    /** An entry of another leader has arrived, or is read from the log. */
+    @Override
+    public TransactionContext startTransaction(LogEntryProto entry, RaftPeerRole role) {
+        return super.startTransaction(entry, role).setStateMachineContext(new Received(time.nanos()));
+    }
+
+    /** When this node first had an entry, by its monotonic clock. */
+    private record Received(long nanos) {}
+
     private void requireAdopted(int version) {
         String why = look((state, ignored) -> version <= state.version()
                 ? ""
@@ -252,7 +264,8 @@ final class GroupMachine extends BaseStateMachine {
                 outcomes.add(state.apply(command, stamp));
             }
             // Only who was asked for it, and put it into the log, knows the request.
-            clock.carriedOut(stamp, transaction.getClientRequest() != null, time.nanos());
+            clock.carriedOut(stamp, transaction.getClientRequest() != null,
+                    transaction.getStateMachineContext() instanceof Received(long nanos) ? nanos : time.nanos());
             updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
         } finally {
             lock.writeLock().unlock();
@@ -268,6 +281,9 @@ final class GroupMachine extends BaseStateMachine {
                 && replies.getFirst() instanceof Reply.Wrote(boolean done, var ignored) && done) {
             LOG.info("group={} event=raft-version version={} members={}", group, version, members);
         }
+        if (growth.add(entry.getSerializedSize())) {
+            trimLog();
+        }
         return CompletableFuture
                 .completedFuture(Message.valueOf(ByteString.copyFrom(ReplyCodec.encodeAll(replies))));
     }
@@ -279,6 +295,28 @@ final class GroupMachine extends BaseStateMachine {
     }
 
     // ---- Snapshots
+
+    /** Takes a snapshot, and drops the log up to the one before: a follower that is a little behind then needs none. */
+    private void trimLog() {
+        SingleFileSnapshotInfo previous = storage.getLatestSnapshot();
+        try {
+            takeSnapshot();
+            storage.cleanupOldSnapshots(new SnapshotRetentionPolicy() {
+                @Override
+                public int getNumSnapshotsRetained() {
+                    return RatisSettings.SNAPSHOTS;
+                }
+            });
+        } catch (IOException e) {
+            LOG.error("group={} event=raft-snapshot-failed next=\"the log grows until one succeeds\"", group, e);
+            return;
+        }
+        RaftServer.Division division = division();
+        if (previous != null && division != null) {
+            // Ratis logs a failure, and the next purge covers these entries too.
+            var ignored = division.getRaftLog().purge(previous.getIndex());
+        }
+    }
 
     @Override
     public long takeSnapshot() throws IOException {
@@ -295,6 +333,7 @@ final class GroupMachine extends BaseStateMachine {
             return RaftLog.INVALID_LOG_INDEX;
         }
         Path file = storage.getSnapshotFile(last.getTerm(), last.getIndex()).toPath();
+        growth.restart(bytes.length);
         write(file, bytes);
         storage.updateLatestSnapshot(new SingleFileSnapshotInfo(
                 new FileInfo(file, MD5FileUtil.computeAndSaveMd5ForFile(file.toFile())), last));

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param dataDir the log's directory; null for memory, which survives the process but not the machine or pod
  * @param tls the mTLS files; null for plain text, which requires {@link Builder#insecure}
  * @param electionMin the shortest election timeout
- * @param electionMax the longest election timeout
+ * @param electionMax the longest election timeout; it backs off to 5 s while elections fail
  * @param patience see {@link #requestTimeout}
  * @param leaseTtl the TTL of the leader's lease; longer than an election, so that a re-elected leader stays the owner
  * @param removalGrace how long a member must be unreachable and missing from a watched discovery before it is removed
@@ -29,7 +29,7 @@ public record RaftConfig(RaftMember self, @Nullable String bind, Discovery disco
         @Nullable Path dataDir, @Nullable TlsFiles tls, Duration electionMin, Duration electionMax, Duration patience,
         Duration leaseTtl, Duration removalGrace) {
     /** Below that, a pause of the garbage collector is an election. */
-    private static final Duration SHORTEST_ELECTION = Duration.ofMillis(50);
+    static final Duration SHORTEST_ELECTION = Duration.ofMillis(50);
     /** A pod whose processor is taken from it for a moment stays owner. */
     private static final Duration USUAL_TTL = Duration.ofSeconds(1);
     /** Below that, a pod that is moved is a pod that has gone. */
@@ -120,6 +120,9 @@ public record RaftConfig(RaftMember self, @Nullable String bind, Discovery disco
      * <li>{@code HIGHLANDER_RAFT_EXPECTED}: how many pods DNS must name before a group is begun, 1 to 99; 3
      * <li>{@code HIGHLANDER_RAFT_REMOVAL_GRACE}: how long a pod that DNS names no more stays a member, from 1 s to 1 h: {@code 90},
      * {@code 90s}, {@code 1500ms}, {@code 2m}; 1 minute
+     * <li>{@code HIGHLANDER_LEADER_LOCK_TTL}: the leader's lease, which a successor waits out, from 500 ms; 1 s
+     * <li>{@code HIGHLANDER_RAFT_ELECTION_TIMEOUT}: the shortest election timeout, from 50 ms, and half the longest; 15 % of the lease, from 150
+     * to 1500 ms
      * </ul>
      *
      * @throws IllegalArgumentException as {@link #fromEnvironment}

@@ -69,19 +69,22 @@ public final class RaftNode implements AutoCloseable {
     private final Map<String, RaftReplica> replicas;
     private final List<GroupKeeper> keepers;
     private final PromptElections elections;
+    private final ElectionTimeouts timeouts;
     private final PromptChannels channels;
     private final LeaderRoute route;
     private final Map<String, Elector> electors = new ConcurrentHashMap<>();
     private volatile boolean closed;
 
     private RaftNode(RaftConfig config, TimeSource time, RaftServer server, Map<String, RaftReplica> replicas,
-            List<GroupKeeper> keepers, PromptElections elections, PromptChannels channels, LeaderRoute route) {
+            List<GroupKeeper> keepers, PromptElections elections, ElectionTimeouts timeouts, PromptChannels channels,
+            LeaderRoute route) {
         this.config = config;
         this.time = time;
         this.server = server;
         this.replicas = replicas;
         this.keepers = List.copyOf(keepers);
         this.elections = elections;
+        this.timeouts = timeouts;
         this.channels = channels;
         this.route = route;
     }
@@ -132,7 +135,8 @@ public final class RaftNode implements AutoCloseable {
             replicas.put(name, replica);
             keepers.add(new GroupKeeper(replica, config, server, folder, parameters));
         }
-        RaftNode node = new RaftNode(config, time, server, replicas, keepers, elections, channels, route);
+        RaftNode node = new RaftNode(config, time, server, replicas, keepers, elections,
+                new ElectionTimeouts(server.getProperties(), replicas.values(), config.electionMax()), channels, route);
         try {
             for (GroupKeeper keeper : keepers) {
                 keeper.resume();
@@ -288,6 +292,7 @@ public final class RaftNode implements AutoCloseable {
         if (closed) {
             return;
         }
+        timeouts.adjust(time.nanos());
         boolean open = connect();
         time.after(open ? WHILE_CONNECTED : config.electionMin().dividedBy(2),
                 () -> Thread.ofVirtual().name("raft-prompt").start(this::keepPrompt));

@@ -378,6 +378,11 @@ public final class RaftReplica {
         });
     }
 
+    /** How often the others have asked this node for a vote or a pre-vote. */
+    long voteRequests() {
+        return machine.signs().voteRequests();
+    }
+
     LeaseListeners listeners() {
         return machine.listeners();
     }
@@ -456,7 +461,7 @@ public final class RaftReplica {
 
     // ---- Looking
 
-    private RaftServer.@Nullable Division division() {
+    RaftServer.@Nullable Division division() {
         try {
             return server.getDivision(id);
         } catch (IOException e) {

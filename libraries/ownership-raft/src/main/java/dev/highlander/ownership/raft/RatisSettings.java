@@ -32,11 +32,9 @@ final class RatisSettings {
 
     /** As entries are in the log; in the heap they take three times as much. */
     private static final SizeInBytes CACHED = SizeInBytes.valueOf("512KB");
-    /** Entries between two snapshots: a minute's at a hundred renewals a second, an hour's at two. */
-    private static final long SNAPSHOT_EVERY = 8_192;
-    /** Left for followers that were away for a moment, so that they need no snapshot. */
-    private static final long KEPT_BEHIND = 2_048;
-    private static final int SNAPSHOTS = 2;
+    /** Left by a snapshot on request, for followers that are a moment behind. Ratis counts entries, so few: each may be a whole message. */
+    private static final long KEPT_BEHIND = 16;
+    static final int SNAPSHOTS = 2;
     /** How long answers are remembered for commands that are sent again, in times of the patience, and at least. */
     private static final int ANSWERS_KEPT = 5;
     private static final Duration ANSWERS_KEPT_AT_LEAST = Duration.ofSeconds(10);
@@ -87,10 +85,12 @@ final class RatisSettings {
         RaftServerConfigKeys.Log.setSegmentCacheSizeMax(properties, CACHED);
         RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(properties, true);
         RaftServerConfigKeys.Log.setPurgePreservationLogNum(properties, KEPT_BEHIND);
+        RaftServerConfigKeys.Log.setPurgeGap(properties, 1);
         RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, MESSAGE);
         RaftServerConfigKeys.Log.Appender.setRetryPolicy(properties, TURNS_TO_FOLLOWER);
+        // Ratis takes a snapshot when it stops. While it runs, LogGrowth says when: Ratis cannot count bytes.
         RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(properties, true);
-        RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(properties, SNAPSHOT_EVERY);
+        RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(properties, Long.MAX_VALUE);
         RaftServerConfigKeys.Snapshot.setRetentionFileNum(properties, SNAPSHOTS);
         return properties;
     }

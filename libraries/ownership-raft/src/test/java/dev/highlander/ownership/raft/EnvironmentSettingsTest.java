@@ -92,10 +92,23 @@ class EnvironmentSettingsTest {
         "HIGHLANDER_RAFT_INSECURE|true|HIGHLANDER_RAFT_TLS_DIR='/etc/tls' and HIGHLANDER_RAFT_INSECURE='true': expected one",
         "HIGHLANDER_RAFT_EXPECTED|0|HIGHLANDER_RAFT_EXPECTED='0': expected a number of nodes from 1 to 99",
         "HIGHLANDER_RAFT_REMOVAL_GRACE|500ms|HIGHLANDER_RAFT_REMOVAL_GRACE='500ms': expected a number of seconds",
+        "HIGHLANDER_LEADER_LOCK_TTL|499ms|from 500ms to 1h",
+        "HIGHLANDER_RAFT_ELECTION_TIMEOUT|fast|HIGHLANDER_RAFT_ELECTION_TIMEOUT='fast': expected a number",
         "HIGHLANDER_RAFT_REMOVAL_GRACE|999999h|from 1s to 1h"})
     void whatDoesNotFitIsTold(String variable, @Nullable String value, String message) {
         environment.put(variable, value == null ? " " : value);
         assertThatThrownBy(() -> RaftConfig.fromEnvironment(environment)).isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining(message);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"500ms,'',500,150", "500ms,100ms,500,100", "5,'',5000,750", "'',2s,8000,2000"})
+    void leaseAndElectionTimeoutFollowEachOtherUnlessBothAreGiven(String ttl, String election, long ttlMillis, long electionMillis) {
+        environment.put("HIGHLANDER_LEADER_LOCK_TTL", ttl);
+        environment.put("HIGHLANDER_RAFT_ELECTION_TIMEOUT", election);
+        RaftConfig config = RaftConfig.fromEnvironment(environment);
+        assertThat(config.leaseTtl()).hasMillis(ttlMillis);
+        assertThat(config.electionMin()).hasMillis(electionMillis);
+        assertThat(config.electionMax()).hasMillis(2 * electionMillis);
     }
 }

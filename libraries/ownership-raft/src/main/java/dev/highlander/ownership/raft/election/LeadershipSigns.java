@@ -21,6 +21,7 @@ public final class LeadershipSigns {
     private final Set<String> votes = new HashSet<>();
     private @Nullable String leader;
     private long term;
+    private long voteRequests;
     private boolean asked;
     private boolean steppedDown;
     private boolean overruled;
@@ -61,8 +62,14 @@ public final class LeadershipSigns {
 
     /** Somebody asked for this node's vote. */
     public synchronized void voteAsked(String candidate, long itsTerm, boolean preVote) {
+        voteRequests++;
         (preVote ? preVotes : votes).add(candidate);
         overruled |= !preVote && leads() && itsTerm > term;
+    }
+
+    /** How often this node was asked for a vote or a pre-vote. */
+    public synchronized long voteRequests() {
+        return voteRequests;
     }
 
     /** The leader asked this node to take over. */

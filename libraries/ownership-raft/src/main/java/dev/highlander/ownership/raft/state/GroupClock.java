@@ -1,11 +1,12 @@
 package dev.highlander.ownership.raft.state;
 
 /**
- * The clock by which a group's leases expire. It stands still while nobody leads, and never goes faster than true time.
+ * The clock by which a group's leases expire. It never goes faster than true time.
  *
  * <p>A leader stamps each command with the group's time; replicas learn it from the log. Who becomes leader goes on from the newest stamp
- * it has carried out, and counts, by its own monotonic clock, from when it carried it out: that is later than the stamp was made, so the
- * group's time falls behind by what the news took, and by the time without a leader. So a lease whose renewal was stamped with <i>g</i> is
+ * it has carried out, and counts, by its own monotonic clock, from when it received it: that is later than it and all stamps before it were
+ * made, so the group's time falls behind by what the news took. A dead leader's last entries are carried out only after the election, so counting
+ * from then would add the election to every failover. So a lease whose renewal was stamped with <i>g</i> is
  * never over before its whole time to live has passed since that stamp, and the holder, who counts from before it sent the renewal, has
  * stopped before ({@code ElectorCore}, rule 3), if the clocks' rates differ by no more than the drift bound. No two machines' readings are
  * ever compared.
@@ -31,6 +32,7 @@ public final class GroupClock {
      * A command with this stamp is carried out.
      *
      * @param own whether this process has made the stamp, by {@link #now}; false if that is not known
+     * @param local when this process received the entry, or any later instant
      */
     public synchronized void carriedOut(Stamp stamp, boolean own, long local) {
         if (!own) {
