@@ -223,7 +223,7 @@ subjects:
     name: shard-manager
     namespace: shard-manager
 ---
-# Nobody has a reason to connect to a manager.
+# Nobody has a reason to connect to a manager, but the kubelet, whose probes no policy blocks.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -262,7 +262,24 @@ spec:
       containers:
         - name: manager
           image: "k8-highlander:0.4.0-SNAPSHOT"
-          args: ["shards", "manager", "--worker-image", "k8-highlander:0.4.0-SNAPSHOT"]
+          args: ["shards", "manager", "--worker-image", "k8-highlander:0.4.0-SNAPSHOT", "--health-port", "9781"]
+          ports:
+            - name: health
+              containerPort: 9781
+          startupProbe:
+            httpGet: {path: /healthz, port: health}
+            periodSeconds: 2
+            timeoutSeconds: 5
+            failureThreshold: 150
+          livenessProbe:
+            httpGet: {path: /healthz, port: health}
+            periodSeconds: 10
+            timeoutSeconds: 5
+            failureThreshold: 6
+          readinessProbe:
+            httpGet: {path: /readyz, port: health}
+            periodSeconds: 5
+            timeoutSeconds: 5
           env:
             - name: HIGHLANDER_LOG_LEVEL
               value: "info"

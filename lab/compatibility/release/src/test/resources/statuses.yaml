@@ -154,6 +154,7 @@ shardReasons:
     Deleting: ["`Reconciling`: it is deleted, and waits until no worker acts"]
     Invalid: ["`Stalled`: a field of the spec is invalid. What runs is left as it is", "correct the field that the message names"]
     NameClash: ["`Stalled`: an unrelated ServiceAccount, Role, RoleBinding or StatefulSet has the config's name", "rename the config, or remove that object"]
+    NoConfig: ["`Stalled`, on a ShardInstance: it names no ShardConfig that exists, and owns no keys", "delete it; workers create their own"]
     PolicyOutdated: ["`Stalled`: the config has a template, and the [admission policy](../security.md#shards) is that of 0.2.0", "apply `deploy/shards/manager.yaml`"]
     ReconcileError: ["`Reconciling`: a request of the manager failed, and is retried", "if that lasts, read the message and the manager's log"]
     RequestRejected: ["`Stalled`: the API server rejects one of the manager's requests", "fix what the message quotes"]
@@ -195,6 +196,7 @@ scaling:
   text: "The event `Scaled` names what decided the number of workers."
   rows:
     Bounds: ["the number was outside `minShards` and `maxShards`"]
+    Cost: ["fewer workers are enough for `costPolicy.targetLoad`"]
     Load: ["the workers' mean load was outside the two thresholds"]
     Metric: ["your own metric needs that many"]
     QueueDepth: ["the workers' queues need that many"]

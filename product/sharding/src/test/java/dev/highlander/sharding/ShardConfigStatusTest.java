@@ -84,6 +84,60 @@ class ShardConfigStatusTest {
     }
 
     @Test
+    void workersHaveProbesWhereTheyAreKnownToServeThemOrTheTemplateAsks() {
+        Container usual = worker(config("probed", Map.of(), "minShards: 1"));
+        assertThat(usual.getLivenessProbe().getHttpGet().getPath()).isEqualTo("/healthz");
+        assertThat(usual.getReadinessProbe().getHttpGet().getPath()).isEqualTo("/readyz");
+        assertThat(usual.getEnv()).contains(new EnvVar("HIGHLANDER_HEALTH_PORT", "9781", null));
+        assertThat(worker(config("unprobed", Map.of(), "workers: {image: mine}")).getLivenessProbe()).isNull();
+
+        Container asking = worker(config("asking", Map.of(), """
+                workers: {template: {spec: {containers: [{name: w, image: mine, ports: [{name: shard-health, containerPort: 1234}],
+                  readinessProbe: {exec: {command: [mine]}}}]}}}"""));
+        assertThat(asking.getEnv()).contains(new EnvVar("HIGHLANDER_HEALTH_PORT", "1234", null));
+        assertThat(asking.getLivenessProbe()).isNotNull();
+        assertThat(asking.getReadinessProbe().getExec()).isNotNull();
+    }
+
+    @Test
+    void aWorkerIsReadyOnceItIsAdmitted() {
+        ShardConfig config = config("ready", Map.of(), "maxShards: 1");
+        try (ShardWorker worker = startWorker(config)) {
+            await().until(worker::isReady);
+            assertThat(worker.isLive()).isTrue();
+            assertThat(manager.isLive()).isTrue();
+        }
+    }
+
+    @Test
+    void anInstanceThatSomebodyWroteSaysWhyItIsNotAdopted() {
+        namespace("stray", Map.of());
+        var stray = client.resource("""
+                apiVersion: shard.io/v1
+                kind: ShardInstance
+                metadata:
+                  name: shard-001
+                spec:
+                  shardId: "shard-001"
+                  hashRange:
+                    start: 0
+                    end: 1073741823
+                status:
+                  phase: "Running"
+                  load: 0.65
+                  lastHeartbeat: "2024-01-15T10:30:00Z"
+                  assignedResources: ["resource-001", "resource-002"]
+                """).inNamespace("stray");
+        stray.create();
+        var shard = client.resources(ShardInstance.class).inNamespace("stray").withName("shard-001");
+        assertThat(await().until(() -> shard.require().statusOrSilent().conditions(), found -> !found.isEmpty()))
+                .filteredOn(one -> one.status() == Condition.Status.True).singleElement().satisfies(one -> {
+                    assertThat(one.type()).isEqualTo("Stalled");
+                    assertThat(one.message()).startsWith("spec.config names no ShardConfig");
+                });
+    }
+
+    @Test
     void theShortFieldsAreMergedOverTheTemplate() {
         ShardConfig config = config("template", RESTRICTED,
                 """

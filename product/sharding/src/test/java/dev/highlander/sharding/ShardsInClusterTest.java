@@ -161,6 +161,9 @@ class ShardsInClusterTest {
     void theApiServerRefusesAConfigThatMakesNoSenseAndSaysWhy() {
         assertRefused("{\"minShards\":5,\"maxShards\":2}", "minShards must not be greater than maxShards");
         assertRefused("{\"scaleUpThreshold\":0.5,\"scaleDownThreshold\":0.45}", "at least 0.1 below");
+        assertRefused("{\"costPolicy\":{\"targetLoad\":0.8}}", "at least 0.05 below");
+        assertRefused("{\"costPolicy\":{\"targetLoad\":0}}", "above scaleDownThreshold");
+        assertThat(create("thrifty", "{\"costPolicy\":{\"targetLoad\":0.75}}").read(new Problems())).isPresent();
         assertRefused("{\"healthCheckInterval\":\"10ms\"}", "at least 1s");
         assertRefused("{\"loadBalanceStrategy\":\"random\"}", "loadBalanceStrategy");
         assertRefused("{\"processor\":{\"exec\":{\"command\":[\"a\"]},\"http\":{\"url\":\"http://b/\"}}}",

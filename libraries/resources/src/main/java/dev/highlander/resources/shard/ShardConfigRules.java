@@ -16,6 +16,8 @@ public final class ShardConfigRules {
     static final Duration SHORTEST_HEALTH_CHECK = Duration.ofSeconds(1);
     /** A little less than what is asked for: the difference of two decimal fractions is rarely exact. */
     private static final double CLOSEST_THRESHOLDS = 0.0999;
+    /** Without it, consolidated workers would be at the threshold that adds one again. */
+    private static final double HEADROOM = 0.0499;
     /** A workload keeps its place when its custom resource is gone and its pods are not, or when it is made anew. */
     private static final String WORKLOAD_KEY = "namespace/name";
 
@@ -40,7 +42,9 @@ public final class ShardConfigRules {
                             + "' && (!has(self.sharded) || size(self.sharded) == 0))",
                     "the processor workloads needs keyBy namespace/name and no sharded: it selects its objects itself"),
             new Rule("duration(self.healthCheckInterval) >= duration('1s')",
-                    "healthCheckInterval must be at least 1s"));
+                    "healthCheckInterval must be at least 1s"),
+            new Rule("!has(self.costPolicy) || (self.costPolicy.targetLoad > self.scaleDownThreshold && self.scaleUpThreshold - self.costPolicy.targetLoad >= " + HEADROOM + ")",
+                    "costPolicy.targetLoad must be above scaleDownThreshold, and at least 0.05 below scaleUpThreshold"));
 
     /** A rule for an API server over {@code self} and {@code oldSelf}: two workers with two ideas of a key's place could both own it. */
     public static final Rule KEY_BY_STAYS = new Rule("self == oldSelf",
@@ -64,6 +68,9 @@ public final class ShardConfigRules {
                         "expected " + WORKLOAD_KEY + " for the processor workloads"),
                 fault(hasWorkloads(spec) && !spec.sharded().isEmpty(), at, "sharded", spec.sharded().size(),
                         "expected none: the processor workloads selects its objects itself"),
+                spec.costPolicy().map(ShardConfigSpec.CostPolicy::targetLoad)
+                        .flatMap(target -> fault(target <= spec.scaleDownThreshold() || spec.scaleUpThreshold() - target < HEADROOM, at,
+                                "costPolicy.targetLoad", target, "expected above scaleDownThreshold, and at least 0.05 below scaleUpThreshold")),
                 pod(spec).map(PodSpec::getServiceAccountName)
                         .or(() -> pod(spec).map(PodSpec::getServiceAccount))
                         .flatMap(account -> fault(true, at, "workers.template.spec.serviceAccountName", account,

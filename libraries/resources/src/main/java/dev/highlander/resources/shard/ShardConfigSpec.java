@@ -29,10 +29,25 @@ public record ShardConfigSpec(
         @Field(doc = "How keys move between shards.") Optional<Migration> migration,
         @Field(doc = "Queued keys for each worker above which workers are added; 0 turns this off.", min = 0, byDefault = "0") int queueDepthThreshold,
         @Field(doc = "A custom Prometheus metric to scale on.") Optional<Metric> metric,
-        @Field(doc = "Zones over which the workers are spread.", format = Format.LABEL_VALUE, max = 50) List<String> zones) {
+        @Field(doc = "Zones over which the workers are spread.", format = Format.LABEL_VALUE, max = 50) List<String> zones,
+        @Field(doc = "Consolidates workers even while the load is between the two thresholds.") Optional<CostPolicy> costPolicy) {
 
     /** The greatest number of shards. */
     public static final int MOST_SHARDS = 1000;
+
+    /** A spec without a cost policy. */
+    public ShardConfigSpec(int minShards, int maxShards, double scaleUpThreshold, double scaleDownThreshold,
+            LoadBalanceStrategy loadBalanceStrategy, Duration healthCheckInterval, Optional<Size> resources, List<Selection> sharded, String keyBy,
+            Optional<Processing> processor, Optional<Workers> workers, int virtualNodes, double maxLoadFactor, Duration scaleUpStabilization,
+            Duration scaleDownStabilization, Optional<Migration> migration, int queueDepthThreshold, Optional<Metric> metric, List<String> zones) {
+        this(minShards, maxShards, scaleUpThreshold, scaleDownThreshold, loadBalanceStrategy, healthCheckInterval, resources, sharded, keyBy,
+                processor, workers, virtualNodes, maxLoadFactor, scaleUpStabilization, scaleDownStabilization, migration, queueDepthThreshold,
+                metric, zones, Optional.empty());
+    }
+
+    /** How full workers are to be. */
+    public record CostPolicy(
+            @Field(doc = "The manager keeps the fewest workers whose mean load is at most this; above scaleDownThreshold, and at least 0.05 below scaleUpThreshold.", presence = Field.Presence.REQUIRED, min = 0, max = 1) double targetLoad) {}
 
     /** A worker's size. */
     public record Size(

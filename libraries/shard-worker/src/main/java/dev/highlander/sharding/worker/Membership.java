@@ -140,6 +140,10 @@ public final class Membership {
         stopping = true;
     }
 
+    boolean isStopping() {
+        return stopping;
+    }
+
     /** Whether it was to end, and owns nothing any more. */
     public boolean isFinished() {
         return finished;

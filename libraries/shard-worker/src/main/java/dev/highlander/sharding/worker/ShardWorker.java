@@ -35,6 +35,8 @@ public final class ShardWorker implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ShardWorker.class);
     private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(50), 2, Duration.ofSeconds(1), 0.2);
     private static final Duration LOOK_FOR_SUCCESSORS = Duration.ofMillis(500);
+    /** Longer than all requests of a turn take to time out: an API server that is away is no reason for a restart. */
+    private static final Duration LONGEST_TURN = Duration.ofMinutes(5);
 
     /**
      * Whose worker it is.
@@ -54,6 +56,8 @@ public final class ShardWorker implements AutoCloseable {
     private final Informers informers = new Informers();
     private final Thread reporter;
     private final CountDownLatch finished = new CountDownLatch(1);
+    private final TimeSource time;
+    private volatile long lastTurn;
     /** Guarded by this. */
     private boolean woken;
 
@@ -61,6 +65,8 @@ public final class ShardWorker implements AutoCloseable {
             InstantSource clock) {
         Identity identity = place.identity();
         this.place = place;
+        this.time = time;
+        this.lastTurn = time.nanos();
         this.store = new KubernetesShardStore(client, identity.namespace(), identity.config());
         this.tenure = new Tenure("", time::nanos, this::wake);
         this.duty = maker.apply(tenure);
@@ -117,6 +123,18 @@ public final class ShardWorker implements AutoCloseable {
         return tenure;
     }
 
+    /** Whether it goes on reporting, or trying to, or has finished; if not, only a restart helps. */
+    public boolean isLive() {
+        return reporter.isAlive()
+                ? time.since(lastTurn).compareTo(LONGEST_TURN.plus(place.wanted().healthCheckInterval())) < 0
+                : membership.isStopping();
+    }
+
+    /** Whether the manager has admitted it, and its lease stands. */
+    public boolean isReady() {
+        return tenure.remaining().isPositive();
+    }
+
     private synchronized void wake() {
         woken = true;
         notifyAll();
@@ -136,6 +154,7 @@ public final class ShardWorker implements AutoCloseable {
         int failures = 0;
         try {
             while (!membership.isFinished()) {
+                lastTurn = time.nanos();
                 try {
                     Duration next = membership.turn();
                     if (failures > 0) {

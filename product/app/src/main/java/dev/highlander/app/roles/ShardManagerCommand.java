@@ -1,5 +1,7 @@
 package dev.highlander.app.roles;
 
+import dev.highlander.app.internal.health.HealthPort;
+import dev.highlander.app.internal.health.ShardApiCheck;
 import dev.highlander.app.lifecycle.Closing;
 import dev.highlander.app.lifecycle.Output;
 import dev.highlander.sharding.manager.ManagerListener;
@@ -12,7 +14,9 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -45,6 +49,10 @@ public final class ShardManagerCommand implements Callable<Integer> {
     @Nullable
     Integer metricsPort;
 
+    @Option(names = "--health-port", paramLabel = "PORT", description = "Serve /healthz and /readyz on this port of all addresses; 0 picks a free one. Default: none.")
+    @Nullable
+    Integer healthPort;
+
     @Spec
     CommandSpec spec;
 
@@ -59,13 +67,24 @@ public final class ShardManagerCommand implements Callable<Integer> {
                 int port = closing.add("metrics", new MetricsPort(metricsPort, registry)).port();
                 output.line("metrics at http://127.0.0.1:" + port + "/metrics");
             }
+            AtomicReference<Optional<ShardManager>> latest = new AtomicReference<>(Optional.empty());
+            if (healthPort != null) {
+                ShardApiCheck ready = closing.add("readiness",
+                        ShardApiCheck.start(closing.add("client", ConnectionOptions.connect(options.connection.config()))));
+                HealthPort health = closing.add("health", new HealthPort(HealthPort.everywhere(healthPort),
+                        () -> latest.get().filter(manager -> !manager.isLive()).map(_ -> "the work on a ShardConfig hangs"), ready));
+                output.line("health on port " + health.port());
+            }
             Consumer<String> lines = auditLog == null
                     ? output::line
                     : closing.add("audit log", new PrintStream(new FileOutputStream(auditLog.toFile(), true), true,
                             StandardCharsets.UTF_8))::println;
-            return options.run("shard-manager", output,
-                    (client, time, clock) -> ShardManager.start(client, settings,
-                            ManagerListener.all(metrics, new AuditLog(options.name(), clock, lines)), time, clock));
+            return options.run("shard-manager", output, (client, time, clock) -> {
+                ShardManager manager = ShardManager.start(client, settings,
+                        ManagerListener.all(metrics, new AuditLog(options.name(), clock, lines)), time, clock);
+                latest.set(Optional.of(manager));
+                return manager;
+            });
         }
     }
 }

@@ -3,6 +3,7 @@ package dev.highlander.app.shards;
 import dev.highlander.app.Configuration;
 import dev.highlander.app.UserError;
 import dev.highlander.app.controller.Clusters;
+import dev.highlander.app.internal.health.HealthPort;
 import dev.highlander.app.lifecycle.Closing;
 import dev.highlander.app.lifecycle.Foreground;
 import dev.highlander.app.lifecycle.Output;
@@ -15,6 +16,7 @@ import dev.highlander.resources.shard.ShardConfigSpec.Processing;
 import dev.highlander.sharding.worker.Identity;
 import dev.highlander.sharding.worker.ShardWorker;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -22,6 +24,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -57,18 +61,26 @@ public final class ShardWorkerCommand implements Callable<Integer> {
     @Nullable
     Path kubeconfig;
 
+    @Option(names = "--health-port", paramLabel = "PORT", defaultValue = "${env:HIGHLANDER_HEALTH_PORT}", description = "Serve /healthz and /readyz on this port of all addresses; 0 picks a free one. Default: HIGHLANDER_HEALTH_PORT, or none.")
+    @Nullable
+    Integer healthPort;
+
     @Spec
     CommandSpec spec;
 
     @Override
-    public Integer call() throws InterruptedException, java.io.IOException {
+    public Integer call() throws InterruptedException, IOException {
         Output output = new Output(spec.commandLine().getOut());
         return Foreground.run(stop -> {
             try (Closing closing = new Closing()) {
+                AtomicReference<Optional<ShardWorker>> worker = new AtomicReference<>(Optional.empty());
+                if (healthPort != null) {
+                    output.line("health on port " + closing.add("health", health(healthPort, worker::get)).port());
+                }
                 SystemTime time = closing.add("time", new SystemTime("shard-timer"));
                 KubernetesClient client = closing.add("client", Clusters.connect(Optional.ofNullable(kubeconfig)));
                 ShardWorker.Place place = place(client, identity(System.getenv()));
-                closing.add("worker", start(client, place, time));
+                worker.set(Optional.of(closing.add("worker", start(client, place, time))));
                 output.line("shard " + place.identity().shard() + " of " + place.identity().namespace() + "/" + config
                         + " has joined");
                 stop.await();
@@ -76,6 +88,14 @@ public final class ShardWorkerCommand implements Callable<Integer> {
             }
             output.line("stopped");
         });
+    }
+
+    private static HealthPort health(int port, Supplier<Optional<ShardWorker>> worker) throws IOException {
+        return new HealthPort(HealthPort.everywhere(port),
+                () -> worker.get().filter(started -> !started.isLive()).map(_ -> "the worker has stopped reporting"),
+                () -> worker.get().filter(ShardWorker::isReady).isPresent()
+                        ? Optional.empty()
+                        : Optional.of("the worker holds no lease: no manager has admitted it, or it cannot reach the API server"));
     }
 
     private static ShardWorker start(KubernetesClient client, ShardWorker.Place place, SystemTime time) {

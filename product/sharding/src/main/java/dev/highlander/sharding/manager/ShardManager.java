@@ -42,6 +42,8 @@ public final class ShardManager implements AutoCloseable {
     private static final String CONFIG = "config";
     private static final int AT_ONCE = 4;
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
+    /** Longer than all requests of a turn take to time out. */
+    private static final Duration LONGEST_TURN = Duration.ofMinutes(10);
     private static final Set<Integer> REJECTED = Set.of(400, 403, 422);
 
     private final Events events;
@@ -52,6 +54,8 @@ public final class ShardManager implements AutoCloseable {
     private final Informer<StatefulSet> workers;
     private final Controller<NamespacedName> controller;
     private final Map<NamespacedName, ConfigWork> works = new ConcurrentHashMap<>();
+    /** When each turn in flight began. */
+    private final Map<NamespacedName, Long> turns = new ConcurrentHashMap<>();
     private final Thread starter;
     private volatile boolean closed;
 
@@ -59,7 +63,7 @@ public final class ShardManager implements AutoCloseable {
             InstantSource clock) {
         this.events = new Events(client, "shard-manager", null, clock, time);
         this.tools = new ConfigWork.Tools(client, settings, listener, events, new AuthorPolicy(client), time, clock);
-        this.controller = Controller.named("shards").<NamespacedName>reconciler(this::reconcile).workers(AT_ONCE)
+        this.controller = Controller.named("shards").<NamespacedName>reconciler(this::turn).workers(AT_ONCE)
                 .time(time).build();
         this.configs = informers.watch(client, ShardConfig.class).feed(NamespacedName::of, controller::enqueue).start();
         this.instances = informers.watch(client, ShardInstance.class)
@@ -116,10 +120,28 @@ public final class ShardManager implements AutoCloseable {
         }
     }
 
+    /** Whether no turn hangs; if one does, only a restart helps. */
+    public boolean isLive() {
+        return turns.values().stream().allMatch(began -> tools.time().since(began).compareTo(LONGEST_TURN) < 0);
+    }
+
+    private Outcome turn(NamespacedName key) throws InterruptedException {
+        turns.put(key, tools.time().nanos());
+        try {
+            return reconcile(key);
+        } finally {
+            turns.remove(key);
+        }
+    }
+
     private Outcome reconcile(NamespacedName key) throws InterruptedException {
         ShardConfig config = configs.get(key.toString());
         if (config == null) {
             works.remove(key);
+            for (ShardInstance stray : instances.byIndex(CONFIG, key.toString())) {
+                StrayInstances.explained(stray, tools.clock().instant().toString())
+                        .ifPresent(explained -> tools.client().resource(explained).updateStatus());
+            }
             return Outcome.done();
         }
         Problems problems = new Problems();

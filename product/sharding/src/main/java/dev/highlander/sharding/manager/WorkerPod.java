@@ -51,6 +51,7 @@ final class WorkerPod {
             pod.getContainers().add(new ContainerBuilder().withName(WORKER).build());
         }
         configure(worker(pod), name, spec, settings);
+        WorkerProbes.add(pod, worker(pod), spec, settings);
         pod.setServiceAccountName(spec.workers().flatMap(Workers::serviceAccountName).orElse(name));
         pod.setTerminationGracePeriodSeconds(
                 Objects.requireNonNullElse(pod.getTerminationGracePeriodSeconds(), GRACE_SECONDS));

@@ -13,7 +13,7 @@ public sealed interface ScalingDecision {
      * It changes.
      *
      * @param shards to how many
-     * @param reason why, in one word for programs: {@code Load}, {@code QueueDepth}, {@code Metric} or {@code Bounds}
+     * @param reason why, in one word for programs: {@code Load}, {@code Cost}, {@code QueueDepth}, {@code Metric} or {@code Bounds}
      */
     record ScaleTo(int shards, String reason) implements ScalingDecision {}
 }

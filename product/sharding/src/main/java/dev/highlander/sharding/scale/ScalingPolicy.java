@@ -11,7 +11,8 @@ import java.util.Optional;
  *
  * <p>Each moment gives a wish. Workers are added when all wishes of the last {@code scaleUpStabilization} are for more, by the smallest of them; some are
  * removed when all of the last {@code scaleDownStabilization} are for fewer, down to the greatest. That is how Kubernetes' HorizontalPodAutoscaler
- * stabilizes. A wish aims at the middle between the thresholds, so that a load that stays the same never asks for the way back.
+ * stabilizes. A wish aims at the middle between the thresholds, so that a load that stays the same never asks for the way back. A cost
+ * policy aims at its own target, and also removes workers while the load is between the thresholds.
  *
  * <p>Not for several threads. Bounded: wishes that say the same as the one before are not kept.
  */
@@ -46,9 +47,13 @@ public final class ScalingPolicy {
     }
 
     private static Wish wish(ShardConfigSpec config, Demand demand, long now) {
-        double aim = (config.scaleUpThreshold() + config.scaleDownThreshold()) / 2;
+        double aim = config.costPolicy().map(ShardConfigSpec.CostPolicy::targetLoad).orElse((config.scaleUpThreshold() + config.scaleDownThreshold()) / 2);
         boolean fits = demand.load() <= config.scaleUpThreshold() && demand.load() >= config.scaleDownThreshold();
-        Wish wish = new Wish(now, fits ? demand.shards() : enough(demand.shards() * demand.load(), aim), "Load");
+        int byLoad = enough(demand.shards() * demand.load(), aim);
+        Wish wish = new Wish(now, fits ? demand.shards() : byLoad, "Load");
+        if (config.costPolicy().isPresent() && byLoad < wish.shards()) {
+            wish = new Wish(now, byLoad, "Cost");
+        }
         if (config.queueDepthThreshold() > 0
                 && demand.queued() > (long) config.queueDepthThreshold() * demand.shards()) {
             // What waits need not be worked off at once: at most twice as many.

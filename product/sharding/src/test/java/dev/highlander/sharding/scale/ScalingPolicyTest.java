@@ -127,6 +127,22 @@ class ScalingPolicyTest {
     }
 
     @Test
+    void aCostPolicyConsolidatesWorkersThatTheThresholdsWouldKeep() {
+        shards = 8;
+        run(config("{}"), 600, 3.2);
+        assertThat(shards).isEqualTo(8);
+        ShardConfigSpec thrifty = config("{\"costPolicy\":{\"targetLoad\":0.75}}");
+        run(thrifty, 299, 3.2);
+        assertThat(shards).isEqualTo(8);
+        run(thrifty, 3600, 3.2);
+        assertThat(shards).isEqualTo(5);
+        assertThat(changes).isOne();
+        run(thrifty, 3600, 4.4);
+        assertThat(shards).isEqualTo(6);
+        assertThat(changes).isEqualTo(2);
+    }
+
+    @Test
     void boundsHoldAtOnce() {
         ShardConfigSpec config = config("{\"minShards\":5}");
         apply(policy.decide(config, new Demand(2, 0.5, 0, OptionalDouble.empty()), true, now));

@@ -1,0 +1,4 @@
+@NullMarked
+package dev.highlander.app.internal.health;
+
+import org.jspecify.annotations.NullMarked;
