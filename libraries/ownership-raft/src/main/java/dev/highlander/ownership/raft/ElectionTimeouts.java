@@ -41,7 +41,8 @@ final class ElectionTimeouts {
             if (division == null) {
                 continue;
             }
-            Duration timeout = group.getValue().observe(replica.leader() != null, replica.term(), replica.voteRequests(), now);
+            Duration timeout = group.getValue().observe(replica.leader() != null, replica.term(),
+                    replica.voteRequests(), now);
             if (!unsupported && division.properties().maxRpcTimeoutMs() != timeout.toMillis()) {
                 set(replica.group(), division.properties(), timeout);
             }
@@ -55,10 +56,12 @@ final class ElectionTimeouts {
             Field field = division.getClass().getDeclaredField("rpcTimeoutMax");
             field.setAccessible(true);
             field.set(division, RatisSettings.duration(timeout));
-            LOG.info("group={} event=raft-election-timeout longest={}ms configured={}ms", group, timeout.toMillis(), configured.toMillis());
+            LOG.info("group={} event=raft-election-timeout longest={}ms configured={}ms", group, timeout.toMillis(),
+                    configured.toMillis());
         } catch (ReflectiveOperationException | InaccessibleObjectException | IllegalArgumentException e) {
             unsupported = true;
-            LOG.warn("group={} event=raft-election-timeout-fixed reason=\"this Ratis or JVM does not let it back off\"", group, e);
+            LOG.warn("group={} event=raft-election-timeout-fixed reason=\"this Ratis or JVM does not let it back off\"",
+                    group, e);
         }
     }
 }

@@ -197,7 +197,8 @@ final class GroupKeeper implements AutoCloseable {
     /** Whether a node that began before this one's start may still count a vote of a former life: its timeout may have backed off. */
     private boolean mayBeCounted(Map<String, GroupReport> reports, Duration age) {
         return age.compareTo(ElectionBackoff.limit(config.electionMax())) < 0 && reports.entrySet().stream()
-                .anyMatch(report -> report.getValue() instanceof GroupReport.Part && !without.contains(report.getKey()));
+                .anyMatch(
+                        report -> report.getValue() instanceof GroupReport.Part && !without.contains(report.getKey()));
     }
 
     private boolean isTimeToBegin(Map<String, GroupReport> reports) {

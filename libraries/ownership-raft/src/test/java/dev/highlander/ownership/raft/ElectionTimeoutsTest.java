@@ -19,7 +19,9 @@ class ElectionTimeoutsTest {
     void ratisGetsALongerTimeoutWhenLeadersDoNotLast(@TempDir Path folder) throws Exception {
         try (SystemTime time = new SystemTime("test-time");
                 TestGroup group = new TestGroup(folder, time, 1, List.of("default"));
-                RaftNode node = RaftNode.start(group.config("n0").electionTimeout(Duration.ofMillis(50), Duration.ofMillis(100)).build(), time, InstantSource.system())) {
+                RaftNode node = RaftNode.start(
+                        group.config("n0").electionTimeout(Duration.ofMillis(50), Duration.ofMillis(100)).build(), time,
+                        InstantSource.system())) {
             RaftReplica replica = node.replica("default");
             int longest = TestGroup.await("a longer timeout", () -> {
                 if (!replica.leads()) {

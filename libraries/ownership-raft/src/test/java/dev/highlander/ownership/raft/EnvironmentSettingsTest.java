@@ -103,7 +103,8 @@ class EnvironmentSettingsTest {
 
     @ParameterizedTest
     @CsvSource({"500ms,'',500,150", "500ms,100ms,500,100", "5,'',5000,750", "'',2s,8000,2000"})
-    void leaseAndElectionTimeoutFollowEachOtherUnlessBothAreGiven(String ttl, String election, long ttlMillis, long electionMillis) {
+    void leaseAndElectionTimeoutFollowEachOtherUnlessBothAreGiven(String ttl, String election, long ttlMillis,
+            long electionMillis) {
         environment.put("HIGHLANDER_LEADER_LOCK_TTL", ttl);
         environment.put("HIGHLANDER_RAFT_ELECTION_TIMEOUT", election);
         RaftConfig config = RaftConfig.fromEnvironment(environment);

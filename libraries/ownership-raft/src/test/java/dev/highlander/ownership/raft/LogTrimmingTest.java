@@ -50,7 +50,8 @@ class LogTrimmingTest {
             group.stop(follower);
             group.start(follower);
             group.stop(group.leader().status().node());
-            assertThat(group.leader().map().get("state").toCompletableFuture().get().orElseThrow().value()).endsWith("x399");
+            assertThat(group.leader().map().get("state").toCompletableFuture().get().orElseThrow().value())
+                    .endsWith("x399");
         }
     }
 

@@ -43,7 +43,9 @@ public final class ShardConfigRules {
                     "the processor workloads needs keyBy namespace/name and no sharded: it selects its objects itself"),
             new Rule("duration(self.healthCheckInterval) >= duration('1s')",
                     "healthCheckInterval must be at least 1s"),
-            new Rule("!has(self.costPolicy) || (self.costPolicy.targetLoad > self.scaleDownThreshold && self.scaleUpThreshold - self.costPolicy.targetLoad >= " + HEADROOM + ")",
+            new Rule(
+                    "!has(self.costPolicy) || (self.costPolicy.targetLoad > self.scaleDownThreshold && self.scaleUpThreshold - self.costPolicy.targetLoad >= "
+                            + HEADROOM + ")",
                     "costPolicy.targetLoad must be above scaleDownThreshold, and at least 0.05 below scaleUpThreshold"));
 
     /** A rule for an API server over {@code self} and {@code oldSelf}: two workers with two ideas of a key's place could both own it. */
@@ -69,8 +71,10 @@ public final class ShardConfigRules {
                 fault(hasWorkloads(spec) && !spec.sharded().isEmpty(), at, "sharded", spec.sharded().size(),
                         "expected none: the processor workloads selects its objects itself"),
                 spec.costPolicy().map(ShardConfigSpec.CostPolicy::targetLoad)
-                        .flatMap(target -> fault(target <= spec.scaleDownThreshold() || spec.scaleUpThreshold() - target < HEADROOM, at,
-                                "costPolicy.targetLoad", target, "expected above scaleDownThreshold, and at least 0.05 below scaleUpThreshold")),
+                        .flatMap(target -> fault(
+                                target <= spec.scaleDownThreshold() || spec.scaleUpThreshold() - target < HEADROOM, at,
+                                "costPolicy.targetLoad", target,
+                                "expected above scaleDownThreshold, and at least 0.05 below scaleUpThreshold")),
                 pod(spec).map(PodSpec::getServiceAccountName)
                         .or(() -> pod(spec).map(PodSpec::getServiceAccount))
                         .flatMap(account -> fault(true, at, "workers.template.spec.serviceAccountName", account,

@@ -37,11 +37,16 @@ public record ShardConfigSpec(
 
     /** A spec without a cost policy. */
     public ShardConfigSpec(int minShards, int maxShards, double scaleUpThreshold, double scaleDownThreshold,
-            LoadBalanceStrategy loadBalanceStrategy, Duration healthCheckInterval, Optional<Size> resources, List<Selection> sharded, String keyBy,
-            Optional<Processing> processor, Optional<Workers> workers, int virtualNodes, double maxLoadFactor, Duration scaleUpStabilization,
-            Duration scaleDownStabilization, Optional<Migration> migration, int queueDepthThreshold, Optional<Metric> metric, List<String> zones) {
-        this(minShards, maxShards, scaleUpThreshold, scaleDownThreshold, loadBalanceStrategy, healthCheckInterval, resources, sharded, keyBy,
-                processor, workers, virtualNodes, maxLoadFactor, scaleUpStabilization, scaleDownStabilization, migration, queueDepthThreshold,
+            LoadBalanceStrategy loadBalanceStrategy, Duration healthCheckInterval, Optional<Size> resources,
+            List<Selection> sharded, String keyBy,
+            Optional<Processing> processor, Optional<Workers> workers, int virtualNodes, double maxLoadFactor,
+            Duration scaleUpStabilization,
+            Duration scaleDownStabilization, Optional<Migration> migration, int queueDepthThreshold,
+            Optional<Metric> metric, List<String> zones) {
+        this(minShards, maxShards, scaleUpThreshold, scaleDownThreshold, loadBalanceStrategy, healthCheckInterval,
+                resources, sharded, keyBy,
+                processor, workers, virtualNodes, maxLoadFactor, scaleUpStabilization, scaleDownStabilization,
+                migration, queueDepthThreshold,
                 metric, zones, Optional.empty());
     }
 

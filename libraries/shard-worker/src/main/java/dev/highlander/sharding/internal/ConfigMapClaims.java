@@ -55,13 +55,15 @@ public final class ConfigMapClaims implements Claims {
     private final Map<String, ConfigMap> held = new ConcurrentHashMap<>();
     private final AtomicBoolean sweeping = new AtomicBoolean();
 
-    private ConfigMapClaims(KubernetesClient client, ShardConfig config, KeyRule rule, Supplier<String> token, IntPredicate owns) {
+    private ConfigMapClaims(KubernetesClient client, ShardConfig config, KeyRule rule, Supplier<String> token,
+            IntPredicate owns) {
         this.client = client;
         this.config = config;
         this.rule = rule;
         this.token = token;
         this.owns = owns;
-        this.shards = new KubernetesShardStore(client, config.getMetadata().getNamespace(), config.getMetadata().getName());
+        this.shards = new KubernetesShardStore(client, config.getMetadata().getNamespace(),
+                config.getMetadata().getName());
     }
 
     /**
@@ -71,7 +73,8 @@ public final class ConfigMapClaims implements Claims {
      * @param owns whether this process may work on a slot at this moment
      * @throws IllegalStateException if claims are needed, and this account may not write them
      */
-    public static Claims of(KubernetesClient client, ShardConfig config, KeyRule rule, Supplier<String> token, IntPredicate owns) {
+    public static Claims of(KubernetesClient client, ShardConfig config, KeyRule rule, Supplier<String> token,
+            IntPredicate owns) {
         if (!(rule instanceof KeyRule.Label || rule instanceof KeyRule.Path)) {
             return NONE;
         }
@@ -87,9 +90,11 @@ public final class ConfigMapClaims implements Claims {
             if (e.getCode() != HttpURLConnection.HTTP_FORBIDDEN) {
                 throw e;
             }
-            throw new IllegalStateException("ShardConfig " + config.getMetadata().getNamespace() + "/" + config.getMetadata().getName()
+            throw new IllegalStateException("ShardConfig " + config.getMetadata().getNamespace() + "/"
+                    + config.getMetadata().getName()
                     + " has a keyBy that can change, so each object in work is claimed by a ConfigMap; this account needs list, create, update "
-                    + "and delete on that namespace's ConfigMaps (highlander-operator-claims in deploy/operators/rbac.yaml): " + e.getMessage(), e);
+                    + "and delete on that namespace's ConfigMaps (highlander-operator-claims in deploy/operators/rbac.yaml): "
+                    + e.getMessage(), e);
         }
     }
 
@@ -146,12 +151,14 @@ public final class ConfigMapClaims implements Claims {
         String holder = claim.getData().getOrDefault(HOLDER, "");
         int slot = slotOf(claim.getData());
         return holder.equals(token.get()) || shards.list().stream().map(ShardInstance::getSpec)
-                .anyMatch(spec -> !spec.holder().isEmpty() && !spec.holder().equals(holder) && SlotSet.of(spec.hashRanges()).contains(slot));
+                .anyMatch(spec -> !spec.holder().isEmpty() && !spec.holder().equals(holder)
+                        && SlotSet.of(spec.hashRanges()).contains(slot));
     }
 
     private boolean isStillIn(int slot, HasMetadata object) {
         HasMetadata present = client.resource(object).get();
-        return present == null || !present.getMetadata().getUid().equals(object.getMetadata().getUid()) || slotOf(present) == slot;
+        return present == null || !present.getMetadata().getUid().equals(object.getMetadata().getUid())
+                || slotOf(present) == slot;
     }
 
     @Override
@@ -163,7 +170,8 @@ public final class ConfigMapClaims implements Claims {
                 delete(claim);
             }
         } catch (KubernetesClientException e) {
-            log.warn("claim={} is not deleted yet, and its object may wait for the next sweep: {}", name, e.getMessage());
+            log.warn("claim={} is not deleted yet, and its object may wait for the next sweep: {}", name,
+                    e.getMessage());
         } finally {
             inUse.remove(name);
         }
@@ -185,7 +193,8 @@ public final class ConfigMapClaims implements Claims {
                 }
             }
         } catch (KubernetesClientException e) {
-            log.warn("config={} cannot remove claims that were left behind, and tries again: {}", config.getMetadata().getName(), e.getMessage());
+            log.warn("config={} cannot remove claims that were left behind, and tries again: {}",
+                    config.getMetadata().getName(), e.getMessage());
         } finally {
             sweeping.set(false);
         }
@@ -203,12 +212,16 @@ public final class ConfigMapClaims implements Claims {
     }
 
     private ConfigMap claim(String name, int slot) {
-        return new ConfigMapBuilder().withNewMetadata().withName(name).withNamespace(config.getMetadata().getNamespace())
+        return new ConfigMapBuilder().withNewMetadata().withName(name)
+                .withNamespace(config.getMetadata().getNamespace())
                 .withLabels(Map.of(LABEL, config.getMetadata().getName()))
-                .withOwnerReferences(new OwnerReferenceBuilder().withApiVersion(config.getApiVersion()).withKind(config.getKind())
+                .withOwnerReferences(new OwnerReferenceBuilder().withApiVersion(config.getApiVersion())
+                        .withKind(config.getKind())
                         .withName(config.getMetadata().getName()).withUid(config.getMetadata().getUid()).build())
                 .endMetadata()
-                .withData(Map.of(SLOT, Integer.toString(slot), HOLDER, token.get(), NONCE, UUID.randomUUID().toString())).build();
+                .withData(
+                        Map.of(SLOT, Integer.toString(slot), HOLDER, token.get(), NONCE, UUID.randomUUID().toString()))
+                .build();
     }
 
     private String name(String uid) {

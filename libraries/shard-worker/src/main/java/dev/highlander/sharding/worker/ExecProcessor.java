@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * Runs a command for each object, which it reads as JSON from its standard input. It has succeeded if it ends with exit code 0. In its environment
@@ -44,13 +45,15 @@ final class ExecProcessor implements Processor {
         Process process = builder.start();
         try {
             // An interrupt does not end a wait on a pipe, so each has a thread, and this one waits only for the exit.
-            StringBuffer said = new StringBuffer();
-            Thread reader = Thread.ofPlatform().daemon().name("exec-output").start(() -> read(process.getInputStream(), said));
+            AtomicReference<String> said = new AtomicReference<>("");
+            Thread reader = Thread.ofPlatform().daemon().name("exec-output")
+                    .start(() -> read(process.getInputStream(), said));
             Thread.ofPlatform().daemon().name("exec-input").start(() -> write(process.getOutputStream(), object));
             int code = process.waitFor();
             if (code != 0) {
                 reader.join(LAST_WORDS.toMillis());
-                throw new IOException(command.getFirst() + " ended with exit code " + code + ": " + said.toString().strip());
+                throw new IOException(
+                        command.getFirst() + " ended with exit code " + code + ": " + String.valueOf(said.get()).strip());
             }
         } finally {
             if (process.isAlive()) {
@@ -68,12 +71,14 @@ final class ExecProcessor implements Processor {
     }
 
     /** Keeps the last it said. */
-    private static void read(InputStream output, StringBuffer text) {
+    private static void read(InputStream output, AtomicReference<String> said) {
+        StringBuilder text = new StringBuilder();
         byte[] buffer = new byte[8192];
         try (output) {
             for (int read = output.read(buffer); read >= 0; read = output.read(buffer)) {
                 text.append(new String(buffer, 0, read, StandardCharsets.UTF_8));
                 text.delete(0, Math.max(0, text.length() - SHOWN));
+                said.set(text.toString());
             }
         } catch (IOException ignored) {
             // It was killed.

@@ -25,7 +25,10 @@ final class HttpProcessor implements Processor {
         this.address = address;
         // Without TLS, Java asks for HTTP/2 with an Upgrade header, and servers such as uvicorn then drop the request's body.
         this.client = HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(5))
-                .version("https".equalsIgnoreCase(address.getScheme()) ? HttpClient.Version.HTTP_2 : HttpClient.Version.HTTP_1_1).build();
+                .version("https".equalsIgnoreCase(address.getScheme())
+                        ? HttpClient.Version.HTTP_2
+                        : HttpClient.Version.HTTP_1_1)
+                .build();
     }
 
     @Override

@@ -55,10 +55,13 @@ final class InformedKeys implements KeySource {
             Optional<Informer<Namespace>> namespaces,
             LabelQuery namespaceLabels) {
         boolean has(GenericKubernetesResource object) {
-            return !Claims.isClaim(object) && labels.matches(labels(object.getMetadata().getLabels())) && namespaces.map(known -> {
-                Namespace namespace = known.get(Objects.requireNonNullElse(object.getMetadata().getNamespace(), ""));
-                return namespace != null && namespaceLabels.matches(labels(namespace.getMetadata().getLabels()));
-            }).orElse(true);
+            return !Claims.isClaim(object) && labels.matches(labels(object.getMetadata().getLabels()))
+                    && namespaces.map(known -> {
+                        Namespace namespace = known
+                                .get(Objects.requireNonNullElse(object.getMetadata().getNamespace(), ""));
+                        return namespace != null
+                                && namespaceLabels.matches(labels(namespace.getMetadata().getLabels()));
+                    }).orElse(true);
         }
 
         /** The whole object: in a list the items do not say themselves what they are. */

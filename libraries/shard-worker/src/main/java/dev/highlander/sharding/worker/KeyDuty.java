@@ -42,7 +42,8 @@ final class KeyDuty implements Duty {
         this.time = time;
         this.patience = place.wanted().migration().orElse(Migration.DEFAULT).timeout().dividedBy(2);
         this.capacity = processing.concurrency();
-        this.claims = ConfigMapClaims.of(client, place.config(), KeyRule.parse(place.wanted().keyBy()), tenure::token, tenure::owns);
+        this.claims = ConfigMapClaims.of(client, place.config(), KeyRule.parse(place.wanted().keyBy()), tenure::token,
+                tenure::owns);
         this.work = new KeyWork(tenure, claims, processor, processing, place.identity().shard(),
                 place.config().getMetadata().getUid(), time, clock);
         this.keys = new InformedKeys(client, place.wanted(), place.identity().namespace(), work::offer, time);

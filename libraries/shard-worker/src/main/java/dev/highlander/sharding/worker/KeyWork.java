@@ -71,7 +71,8 @@ final class KeyWork implements AutoCloseable {
      * @param shard whose work it is
      * @param configUid the config's uid, of which the names of leases are made
      */
-    KeyWork(Tenure tenure, Claims claims, Processor processor, Processing processing, String shard, String configUid, TimeSource time,
+    KeyWork(Tenure tenure, Claims claims, Processor processor, Processing processing, String shard, String configUid,
+            TimeSource time,
             InstantSource clock) {
         this.shard = shard;
         this.tenure = tenure;
@@ -133,7 +134,8 @@ final class KeyWork implements AutoCloseable {
         try (Permit permit = asked.get()) {
             claimed = claims.tryClaim(object);
             return claimed
-                    ? attempt(key, object, permit, new Failure(version, before == null ? 1 : before.attempts() + 1, Optional.empty()))
+                    ? attempt(key, object, permit,
+                            new Failure(version, before == null ? 1 : before.attempts() + 1, Optional.empty()))
                     : Outcome.again(UNTIL_PROVEN);
         } finally {
             // After the permit, which clears an interrupt that would fail this request.
@@ -150,7 +152,8 @@ final class KeyWork implements AutoCloseable {
      */
     private Outcome attempt(Key key, GenericKubernetesResource object, Permit permit, Failure failure) {
         try {
-            Task task = new Task(object, LeaseName.of(leasePrefix + permit.slot()), permit.epoch(), shard, failure.attempts(),
+            Task task = new Task(object, LeaseName.of(leasePrefix + permit.slot()), permit.epoch(), shard,
+                    failure.attempts(),
                     processing.timeout());
             process(task, permit);
             failures.remove(key);

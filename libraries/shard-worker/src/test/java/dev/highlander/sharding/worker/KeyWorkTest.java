@@ -131,7 +131,8 @@ class KeyWorkTest {
     @ValueSource(ints = {1, 5})
     void anErrorCountsAsAnAttempt(int batch) {
         own();
-        Processing settings = new Processing(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), 1, batch, Duration.ofSeconds(20), 2);
+        Processing settings = new Processing(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), 1,
+                batch, Duration.ofSeconds(20), 2);
         try (KeyWork broken = new KeyWork(tenure, Claims.NONE, _ -> {
             throw new NoClassDefFoundError("org/example/Missing");
         }, settings, "shard", "uid", time, InstantSource.system())) {
@@ -139,7 +140,8 @@ class KeyWorkTest {
             broken.offer(objects.put("a", 1));
             broken.offer(objects.put("b", 1));
             await().until(() -> broken.deadLetters().size() == 2);
-            assertThat(broken.deadLetters()).allMatch(letter -> letter.attempts() == 2 && letter.reason().contains("NoClassDefFoundError"));
+            assertThat(broken.deadLetters())
+                    .allMatch(letter -> letter.attempts() == 2 && letter.reason().contains("NoClassDefFoundError"));
         }
     }
 }
