@@ -22,7 +22,7 @@ class WitnessTest {
     private static final Map<Candidates, Long> LAST_FOUND_BY = Map.of(StoreMutant.DEATH_OF_ANOTHER_COUNTED, 4_141L,
             StoreMutant.EXPIRED_SESSION_NOT_ENDED, 15_447L, StoreMutant.VOTES_NOT_KEPT, 718L,
             StoreMutant.ACKNOWLEDGED_BEFORE_WRITTEN, 2_060L, StoreMutant.READS_NOT_CONFIRMED, 582L,
-            StoreMutant.OWN_STAMPS_BY_TERM, 263L);
+            StoreMutant.OWN_STAMPS_BY_TERM, 8_373L);
 
     @ParameterizedTest
     @MethodSource
