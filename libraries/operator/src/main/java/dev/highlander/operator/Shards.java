@@ -98,7 +98,8 @@ public final class Shards implements AutoCloseable {
         join(Optional.empty(), (reached, place, clock) -> ShardWorker.startDuty(reached, place, given -> {
             tenure = given;
             KeyRule rule = KeyRule.parse(place.wanted().keyBy());
-            return share.begin(given, rule, ConfigMapClaims.of(reached, place.config(), rule, given::token, given::owns), concurrency);
+            return share.begin(given, rule,
+                    ConfigMapClaims.of(reached, place.config(), rule, given::token, given::owns), concurrency);
         }, clock, InstantSource.system()));
     }
 

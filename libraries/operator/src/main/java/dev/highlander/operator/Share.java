@@ -80,12 +80,14 @@ public final class Share implements Duty, ShardAssignment {
     @Override
     public boolean isMine(HasMetadata object) {
         Optional<Holding> now = holding;
-        return now.isPresent() && !Claims.isClaim(object) && now.get().tenure().owned().contains(now.get().slotOf(object));
+        return now.isPresent() && !Claims.isClaim(object)
+                && now.get().tenure().owned().contains(now.get().slotOf(object));
     }
 
     @Override
     public Optional<Permit> tryAcquire(HasMetadata object) {
-        Optional<Permit> permit = holding.filter(ignored -> !Claims.isClaim(object)).flatMap(now -> now.tenure().enter(now.slotOf(object)));
+        Optional<Permit> permit = holding.filter(ignored -> !Claims.isClaim(object))
+                .flatMap(now -> now.tenure().enter(now.slotOf(object)));
         if (permit.isEmpty()) {
             return permit;
         }

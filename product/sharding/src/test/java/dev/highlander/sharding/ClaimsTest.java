@@ -41,7 +41,8 @@ class ClaimsTest {
                 .filter(definition -> definition.getMetadata().getName().endsWith(ShardNames.GROUP))
                 .forEach(definition -> client.resource(definition).create());
         return client.resource(client.getKubernetesSerialization().unmarshal(
-                "---\n{apiVersion: shard.io/v1, kind: ShardConfig, metadata: {name: sites}, spec: {keyBy: 'label:team'}}", ShardConfig.class)).create();
+                "---\n{apiVersion: shard.io/v1, kind: ShardConfig, metadata: {name: sites}, spec: {keyBy: 'label:team'}}",
+                ShardConfig.class)).create();
     }
 
     @AfterEach
@@ -54,12 +55,15 @@ class ClaimsTest {
     }
 
     private ConfigMap relabel() {
-        return client.resource(new ConfigMapBuilder(old).editMetadata().addToLabels("team", "new").endMetadata().build()).update();
+        return client
+                .resource(new ConfigMapBuilder(old).editMetadata().addToLabels("team", "new").endMetadata().build())
+                .update();
     }
 
     private void oldSlotBelongsTo(String token) {
         ShardInstance shard = new ShardInstance();
-        shard.setMetadata(new ObjectMetaBuilder().withName("shard").withLabels(Map.of(ShardNames.CONFIG, "sites")).build());
+        shard.setMetadata(
+                new ObjectMetaBuilder().withName("shard").withLabels(Map.of(ShardNames.CONFIG, "sites")).build());
         shard.setSpec(new ShardInstanceSpec("shard", "sites", 1, token, null,
                 SlotSet.of(IntStream.of(SlotSet.slotOf(RULE.position(old)))).ranges(), List.of(), List.of()));
         client.resource(shard).delete();

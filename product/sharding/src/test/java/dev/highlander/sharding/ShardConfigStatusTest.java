@@ -91,9 +91,10 @@ class ShardConfigStatusTest {
         assertThat(usual.getEnv()).contains(new EnvVar("HIGHLANDER_HEALTH_PORT", "9781", null));
         assertThat(worker(config("unprobed", Map.of(), "workers: {image: mine}")).getLivenessProbe()).isNull();
 
-        Container asking = worker(config("asking", Map.of(), """
-                workers: {template: {spec: {containers: [{name: w, image: mine, ports: [{name: shard-health, containerPort: 1234}],
-                  readinessProbe: {exec: {command: [mine]}}}]}}}"""));
+        Container asking = worker(config("asking", Map.of(),
+                """
+                        workers: {template: {spec: {containers: [{name: w, image: mine, ports: [{name: shard-health, containerPort: 1234}],
+                          readinessProbe: {exec: {command: [mine]}}}]}}}"""));
         assertThat(asking.getEnv()).contains(new EnvVar("HIGHLANDER_HEALTH_PORT", "1234", null));
         assertThat(asking.getLivenessProbe()).isNotNull();
         assertThat(asking.getReadinessProbe().getExec()).isNotNull();

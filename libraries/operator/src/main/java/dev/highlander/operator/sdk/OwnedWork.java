@@ -52,7 +52,7 @@ final class OwnedWork implements InvocationHandler {
 
     /** Metrics in front of the operator's own, which still get every call. */
     static Metrics around(Metrics others, SdkApi sdk, ShardAssignment assignment) {
-        return (Metrics) Proxy.newProxyInstance(Metrics.class.getClassLoader(), new Class<?>[] {Metrics.class},
+        return (Metrics) Proxy.newProxyInstance(Metrics.class.getClassLoader(), new Class<?>[]{Metrics.class},
                 new OwnedWork(sdk, assignment, others));
     }
 

@@ -14,7 +14,8 @@ import java.util.stream.Stream;
  *
  * @param filters the reconciler's own
  */
-record PrimaryKeys<P extends HasMetadata>(Controller<P> controller, InformerConfiguration<P> filters, SdkApi sdk) implements Keys {
+record PrimaryKeys<P extends HasMetadata>(Controller<P> controller, InformerConfiguration<P> filters,
+        SdkApi sdk) implements Keys {
     @Override
     public Stream<P> all() {
         GenericFilter<? super P> generic = filters.getGenericFilter();

@@ -61,7 +61,8 @@ public final class ShardedOperator extends Operator {
         this.shards = shards;
     }
 
-    private static ConfigurationService configuration(SdkApi sdk, Shards shards, Consumer<ConfigurationServiceOverrider> settings) {
+    private static ConfigurationService configuration(SdkApi sdk, Shards shards,
+            Consumer<ConfigurationServiceOverrider> settings) {
         try {
             Consumer<ConfigurationServiceOverrider> connected = ours -> ours.withKubernetesClient(shards.client())
                     .withCloseClientOnStop(false);

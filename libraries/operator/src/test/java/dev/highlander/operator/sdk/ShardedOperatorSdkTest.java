@@ -66,7 +66,8 @@ class ShardedOperatorSdkTest {
         }
 
         @Override
-        public UpdateControl<ConfigMap> reconcile(ConfigMap map, Context<ConfigMap> context) throws InterruptedException {
+        public UpdateControl<ConfigMap> reconcile(ConfigMap map, Context<ConfigMap> context)
+                throws InterruptedException {
             runs.add(new Run(map.getMetadata().getName(), replica));
             gate.await();
             return UpdateControl.<ConfigMap>noUpdate().rescheduleAfter(Duration.ofMillis(50));
@@ -160,7 +161,8 @@ class ShardedOperatorSdkTest {
         }
         until(() -> runs.size() == OBJECTS);
         for (int i = 0; i < OBJECTS; i++) {
-            person.configMaps().withName("map-" + i).edit(map -> new ConfigMapBuilder(map).editMetadata().addToLabels("team", map.getMetadata().getName()).endMetadata().build());
+            person.configMaps().withName("map-" + i).edit(map -> new ConfigMapBuilder(map).editMetadata()
+                    .addToLabels("team", map.getMetadata().getName()).endMetadata().build());
         }
         await().during(Duration.ofSeconds(1)).until(() -> runs.size() == OBJECTS);
         gate.countDown();

@@ -53,7 +53,8 @@ final class ExecProcessor implements Processor {
             if (code != 0) {
                 reader.join(LAST_WORDS.toMillis());
                 throw new IOException(
-                        command.getFirst() + " ended with exit code " + code + ": " + String.valueOf(said.get()).strip());
+                        command.getFirst() + " ended with exit code " + code + ": "
+                                + String.valueOf(said.get()).strip());
             }
         } finally {
             if (process.isAlive()) {

@@ -70,9 +70,12 @@ public final class ShardManagerCommand implements Callable<Integer> {
             AtomicReference<Optional<ShardManager>> latest = new AtomicReference<>(Optional.empty());
             if (healthPort != null) {
                 ShardApiCheck ready = closing.add("readiness",
-                        ShardApiCheck.start(closing.add("client", ConnectionOptions.connect(options.connection.config()))));
+                        ShardApiCheck
+                                .start(closing.add("client", ConnectionOptions.connect(options.connection.config()))));
                 HealthPort health = closing.add("health", new HealthPort(HealthPort.everywhere(healthPort),
-                        () -> latest.get().filter(manager -> !manager.isLive()).map(_ -> "the work on a ShardConfig hangs"), ready));
+                        () -> latest.get().filter(manager -> !manager.isLive())
+                                .map(_ -> "the work on a ShardConfig hangs"),
+                        ready));
                 output.line("health on port " + health.port());
             }
             Consumer<String> lines = auditLog == null

@@ -95,7 +95,8 @@ public final class ShardWorkerCommand implements Callable<Integer> {
                 () -> worker.get().filter(started -> !started.isLive()).map(_ -> "the worker has stopped reporting"),
                 () -> worker.get().filter(ShardWorker::isReady).isPresent()
                         ? Optional.empty()
-                        : Optional.of("the worker holds no lease: no manager has admitted it, or it cannot reach the API server"));
+                        : Optional.of(
+                                "the worker holds no lease: no manager has admitted it, or it cannot reach the API server"));
     }
 
     private static ShardWorker start(KubernetesClient client, ShardWorker.Place place, SystemTime time) {

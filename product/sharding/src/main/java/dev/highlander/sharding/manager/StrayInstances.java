@@ -28,11 +28,13 @@ final class StrayInstances {
                 + ", so it owns no keys. Workers create their own ShardInstances, and the manager assigns the ranges; apply a ShardConfig, and delete this";
         ShardInstanceStatus old = shard.statusOrSilent();
         long generation = Objects.requireNonNullElse(shard.getMetadata().getGeneration(), 0L);
-        List<Condition> conditions = List.of(Condition.of("Ready", false, REASON, message, generation, old.conditions(), now),
+        List<Condition> conditions = List.of(
+                Condition.of("Ready", false, REASON, message, generation, old.conditions(), now),
                 Condition.of("Stalled", true, REASON, message, generation, old.conditions(), now));
         return conditions.equals(old.conditions())
                 ? Optional.empty()
-                : Optional.of(shard.with(new ShardInstanceStatus(ShardPhase.Pending, 0, null, old.candidate(), 0, 0, null, 0, 0, 0, 0,
-                        List.of(), 0, 0, List.of(), conditions)));
+                : Optional.of(shard.with(
+                        new ShardInstanceStatus(ShardPhase.Pending, 0, null, old.candidate(), 0, 0, null, 0, 0, 0, 0,
+                                List.of(), 0, 0, List.of(), conditions)));
     }
 }

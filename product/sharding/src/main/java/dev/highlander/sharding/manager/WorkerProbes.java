@@ -44,7 +44,8 @@ final class WorkerProbes {
     /** Another command of the manager's may run workers as processes of one machine, which cannot share a port; nor can pods of the host's network. */
     private static boolean isKnownToServe(PodSpec pod, ShardConfigSpec spec, ManagerSettings settings) {
         return WorkerPod.hasDefaultImage(spec) && !OLD_RELEASE.matcher(settings.image()).matches()
-                && settings.command().equals(ManagerSettings.DEFAULT.command()) && !Boolean.TRUE.equals(pod.getHostNetwork());
+                && settings.command().equals(ManagerSettings.DEFAULT.command())
+                && !Boolean.TRUE.equals(pod.getHostNetwork());
     }
 
     private static Optional<ContainerPort> port(Container worker) {

@@ -47,7 +47,8 @@ public final class ScalingPolicy {
     }
 
     private static Wish wish(ShardConfigSpec config, Demand demand, long now) {
-        double aim = config.costPolicy().map(ShardConfigSpec.CostPolicy::targetLoad).orElse((config.scaleUpThreshold() + config.scaleDownThreshold()) / 2);
+        double aim = config.costPolicy().map(ShardConfigSpec.CostPolicy::targetLoad)
+                .orElse((config.scaleUpThreshold() + config.scaleDownThreshold()) / 2);
         boolean fits = demand.load() <= config.scaleUpThreshold() && demand.load() >= config.scaleDownThreshold();
         int byLoad = enough(demand.shards() * demand.load(), aim);
         Wish wish = new Wish(now, fits ? demand.shards() : byLoad, "Load");

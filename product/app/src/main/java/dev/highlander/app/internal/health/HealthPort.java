@@ -15,7 +15,8 @@ import java.util.concurrent.Executors;
 public final class HealthPort implements AutoCloseable {
     private final HttpServer server;
     /** Platform threads, which a busy processor cannot starve; one for each request, so that a slow client holds up no probe. */
-    private final ExecutorService threads = Executors.newCachedThreadPool(Thread.ofPlatform().daemon().name("health-", 0).factory());
+    private final ExecutorService threads = Executors
+            .newCachedThreadPool(Thread.ofPlatform().daemon().name("health-", 0).factory());
 
     /** One aspect of a process's health. Must not block. */
     @FunctionalInterface

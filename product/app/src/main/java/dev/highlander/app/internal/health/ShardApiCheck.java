@@ -39,11 +39,13 @@ public final class ShardApiCheck implements HealthPort.Check, AutoCloseable {
 
     private Optional<String> ask() {
         try {
-            var _ = client.resources(ShardConfig.class).inAnyNamespace().list(new ListOptionsBuilder().withLimit(1L).build());
+            var _ = client.resources(ShardConfig.class).inAnyNamespace()
+                    .list(new ListOptionsBuilder().withLimit(1L).build());
             return Optional.empty();
         } catch (KubernetesClientException e) {
             // Anybody may read the reason, so it names no account or address.
-            return Optional.of("cannot list ShardConfigs: " + (e.getCode() > 0 ? "the API server responds " + e.getCode() : "no response from the API server"));
+            return Optional.of("cannot list ShardConfigs: "
+                    + (e.getCode() > 0 ? "the API server responds " + e.getCode() : "no response from the API server"));
         }
     }
 

@@ -17,7 +17,8 @@ class HealthPortTest {
 
     @Test
     void eachEndpointSaysWhatIsWrong() throws Exception {
-        try (HealthPort port = new HealthPort(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), () -> dead, () -> unready)) {
+        try (HealthPort port = new HealthPort(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), () -> dead,
+                () -> unready)) {
             assertThat(get(port, "/healthz")).isEqualTo("200 ok");
             assertThat(get(port, "/readyz")).isEqualTo("503 starting");
             unready = Optional.empty();
@@ -30,7 +31,8 @@ class HealthPortTest {
 
     private static String get(HealthPort port, String path) throws Exception {
         try (HttpClient client = HttpClient.newHttpClient()) {
-            HttpResponse<String> response = client.send(HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port.port() + path)).build(),
+            HttpResponse<String> response = client.send(
+                    HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port.port() + path)).build(),
                     HttpResponse.BodyHandlers.ofString());
             return response.statusCode() + " " + response.body().strip();
         }
