@@ -15,7 +15,10 @@ import io.javaoperatorsdk.operator.api.reconciler.Reconciler;
 import io.javaoperatorsdk.operator.processing.Controller;
 import io.javaoperatorsdk.operator.processing.event.source.filter.OnAddFilter;
 import io.javaoperatorsdk.operator.processing.event.source.filter.OnUpdateFilter;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An {@link Operator} of which all replicas act, each primary resource with exactly one of them. Instead of {@code new Operator()}:
@@ -30,6 +33,7 @@ import java.util.function.Consumer;
  * and lets others take over before it stops, so stop it: {@link #installShutdownHook}.
  */
 public final class ShardedOperator extends Operator {
+    private final SdkApi sdk;
     private final Shards shards;
 
     /**
@@ -45,17 +49,20 @@ public final class ShardedOperator extends Operator {
      * A replica with further settings.
      *
      * @param settings as for {@link Operator#Operator(Consumer)}, but for the client: that comes from the replica's connection
+     * @throws IllegalStateException if the SDK's version is not compatible
      */
     public ShardedOperator(Replica replica, Consumer<ConfigurationServiceOverrider> settings) {
-        this(new Shards(replica), settings);
+        this(SdkApi.find(), new Shards(replica), settings);
     }
 
-    private ShardedOperator(Shards shards, Consumer<ConfigurationServiceOverrider> settings) {
-        super(configuration(shards, settings));
+    private ShardedOperator(SdkApi sdk, Shards shards, Consumer<ConfigurationServiceOverrider> settings) {
+        super(configuration(sdk, shards, settings));
+        this.sdk = sdk;
         this.shards = shards;
     }
 
-    private static ConfigurationService configuration(Shards shards, Consumer<ConfigurationServiceOverrider> settings) {
+    private static ConfigurationService configuration(SdkApi sdk, Shards shards,
+            Consumer<ConfigurationServiceOverrider> settings) {
         try {
             Consumer<ConfigurationServiceOverrider> connected = ours -> ours.withKubernetesClient(shards.client())
                     .withCloseClientOnStop(false);
@@ -68,7 +75,7 @@ public final class ShardedOperator extends Operator {
             // What a second layer does not name it takes from the first, but for the client and the cloner.
             return ConfigurationService.newOverriddenConfigurationService(theirs,
                     connected.andThen(ours -> ours.withResourceCloner(theirs.getResourceCloner())
-                            .withMetrics(new OwnedWork(shards.assignment(), theirs.getMetrics()))));
+                            .withMetrics(OwnedWork.around(theirs.getMetrics(), sdk, shards.assignment()))));
         } catch (RuntimeException e) {
             shards.close();
             throw e;
@@ -82,16 +89,23 @@ public final class ShardedOperator extends Operator {
         InformerConfiguration<P> informer = configuration.getInformerConfig();
         OnAddFilter<? super P> add = informer.getOnAddFilter();
         OnUpdateFilter<? super P> update = informer.getOnUpdateFilter();
+        AtomicReference<@Nullable PrimaryKeys<P>> keys = new AtomicReference<>();
         // Not deletions: they clear what is remembered of an object that was this replica's once.
         ControllerConfiguration<P> ours = ControllerConfigurationOverrider.override(configuration)
                 .withOnAddFilter(object -> assignment.isMine(object) && (add == null || add.accept(object)))
-                .withOnUpdateFilter((object, before) -> assignment.isMine(object)
-                        && (update == null || update.accept(object, before)))
+                .withOnUpdateFilter((object, before) -> {
+                    boolean mine = assignment.isMine(object);
+                    if (mine && !assignment.isMine(before)) {
+                        // Its key has changed. A label raises no generation, so the SDK's own filter would drop the update.
+                        Objects.requireNonNull(keys.get()).offer(object);
+                    }
+                    return mine && (update == null || update.accept(object, before));
+                })
                 .build();
         RegisteredController<P> registered = super.register(reconciler, ours);
-        if (registered instanceof Controller<P> controller) {
-            assignment.follow(new PrimaryKeys<>(controller));
-        }
+        PrimaryKeys<P> primaries = new PrimaryKeys<>((Controller<P>) registered, informer, sdk);
+        keys.set(primaries);
+        assignment.follow(primaries);
         return registered;
     }
 

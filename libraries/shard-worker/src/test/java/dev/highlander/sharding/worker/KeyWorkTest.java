@@ -7,6 +7,7 @@ import dev.highlander.ownership.time.SystemTime;
 import dev.highlander.reconcile.NamespacedName;
 import dev.highlander.resources.shard.ShardConfigSpec.Processing;
 import dev.highlander.resources.shard.ShardInstanceSpec;
+import dev.highlander.sharding.internal.Claims;
 import dev.highlander.sharding.ring.SlotSet;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
@@ -22,6 +23,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(60)
 class KeyWorkTest {
@@ -31,7 +34,7 @@ class KeyWorkTest {
     private final List<String> tries = new CopyOnWriteArrayList<>();
     private final Processing processing = new Processing(Optional.empty(), Optional.empty(), Optional.empty(),
             Optional.empty(), 4, 1, Duration.ofSeconds(20), 2);
-    private final KeyWork work = new KeyWork(tenure, this::process, processing, "shard", "uid", time,
+    private final KeyWork work = new KeyWork(tenure, Claims.NONE, this::process, processing, "shard", "uid", time,
             InstantSource.system());
 
     /** Objects in memory, all of slot 7. */
@@ -122,5 +125,23 @@ class KeyWorkTest {
         work.offer(objects.put("good", 2));
         await().until(() -> work.counts().processed() == 3);
         assertThat(tries).containsExactly("Thing/n/good@1 1", "Thing/n/other@1 1", "Thing/n/good@2 1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 5})
+    void anErrorCountsAsAnAttempt(int batch) {
+        own();
+        Processing settings = new Processing(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), 1,
+                batch, Duration.ofSeconds(20), 2);
+        try (KeyWork broken = new KeyWork(tenure, Claims.NONE, _ -> {
+            throw new NoClassDefFoundError("org/example/Missing");
+        }, settings, "shard", "uid", time, InstantSource.system())) {
+            broken.start(objects);
+            broken.offer(objects.put("a", 1));
+            broken.offer(objects.put("b", 1));
+            await().until(() -> broken.deadLetters().size() == 2);
+            assertThat(broken.deadLetters())
+                    .allMatch(letter -> letter.attempts() == 2 && letter.reason().contains("NoClassDefFoundError"));
+        }
     }
 }
