@@ -62,9 +62,13 @@ class TestTiersTest {
         for (String module : modules) {
             if (!module.equals(E2E) && !module.equals("build/test-support")) {
                 assertThat(edges).contains(module + " -> build/test-support");
-                assertThat(Files.readString(ROOT.resolve(module).resolve("pom.xml"))).as("the pom of %s", module)
-                        .doesNotContain("maven-surefire-plugin", "skipTests", "maven.test.skip", "<groups",
-                                "excludedGroups");
+                String pom = Files.readString(ROOT.resolve(module).resolve("pom.xml"));
+                assertThat(pom).as("the pom of %s", module).doesNotContain("skipTests", "maven.test.skip", "<groups",
+                        "excludedGroups", "default-test");
+                // That one adds a second run of some tests, with the newest Java Operator SDK.
+                if (!module.equals("libraries/operator")) {
+                    assertThat(pom).as("the pom of %s", module).doesNotContain("maven-surefire-plugin");
+                }
             }
         }
     }

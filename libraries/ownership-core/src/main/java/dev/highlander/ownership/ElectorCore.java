@@ -579,8 +579,9 @@ final class ElectorCore {
 
     private void renewIfDue(long now) {
         if (!calls.isAwaiting() && now >= agenda.renew) {
-            await(new LeaseRequest.Renew(config.lease(), claims.holder(), claims.epoch(), config.ttl(),
-                    state == ElectorState.REGRESSED), now);
+            LeaseRequest.Renew renew = new LeaseRequest.Renew(config.lease(), claims.holder(), claims.epoch(),
+                    config.ttl());
+            await(state == ElectorState.REGRESSED ? renew.outlivingProcess() : renew, now);
         }
     }
 

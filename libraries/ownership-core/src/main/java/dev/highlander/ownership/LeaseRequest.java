@@ -41,19 +41,24 @@ public sealed interface LeaseRequest {
      * @param holder who holds it
      * @param epoch the epoch it was granted with
      * @param ttl for how long, counted from the arrival by the store's clock
-     * @param outlivesProcess whether the lease must last that long even if the store sees the holder's process die
      */
-    record Renew(LeaseName lease, HolderId holder, Epoch epoch, Duration ttl, boolean outlivesProcess)
-            implements
-                LeaseRequest {
+    record Renew(LeaseName lease, HolderId holder, Epoch epoch, Duration ttl) implements LeaseRequest {
         /** Checks the TTL. */
         public Renew {
             positive(ttl);
         }
 
-        /** A renewal that may end with the holder's process. */
-        public Renew(LeaseName lease, HolderId holder, Epoch epoch, Duration ttl) {
-            this(lease, holder, epoch, ttl, false);
+        /**
+         * The same renewal, marked to {@linkplain #outlivesProcess outlive the process}. The mark is a TTL of one nanosecond past a whole
+         * millisecond, so stores and decorators that know only the four components pass it on.
+         */
+        public Renew outlivingProcess() {
+            return new Renew(lease, holder, epoch, Duration.ofMillis(ttl.toMillis()).plusNanos(1));
+        }
+
+        /** Whether the lease must last for its TTL even if the store sees the holder's process die. */
+        public boolean outlivesProcess() {
+            return ttl.equals(Duration.ofMillis(ttl.toMillis()).plusNanos(1));
         }
     }
 

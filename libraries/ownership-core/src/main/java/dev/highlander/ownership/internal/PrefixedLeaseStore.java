@@ -38,7 +38,7 @@ public record PrefixedLeaseStore(LeaseStore store, String prefix) implements Lea
         return switch (request) {
             case LeaseRequest.Acquire acquire -> new LeaseRequest.Acquire(lease, acquire.holder(), acquire.ttl());
             case LeaseRequest.Renew renew ->
-                new LeaseRequest.Renew(lease, renew.holder(), renew.epoch(), renew.ttl(), renew.outlivesProcess());
+                new LeaseRequest.Renew(lease, renew.holder(), renew.epoch(), renew.ttl());
             case LeaseRequest.Release release -> new LeaseRequest.Release(lease, release.holder(), release.epoch(),
                     release.successor(), release.successorGracePeriod());
             case LeaseRequest.Read ignored -> new LeaseRequest.Read(lease);

@@ -1,5 +1,6 @@
 package dev.highlander.ownership.raft;
 
+import dev.highlander.ownership.internal.LibraryThreads;
 import dev.highlander.ownership.raft.membership.Absences;
 import dev.highlander.ownership.raft.membership.Admission;
 import dev.highlander.ownership.raft.membership.GroupReport;
@@ -110,7 +111,7 @@ final class GroupKeeper implements AutoCloseable {
     }
 
     void start() {
-        thread = Thread.ofVirtual().name("raft-keeper-" + group).start(this::run);
+        thread = LibraryThreads.named("raft-keeper-" + group).start(this::run);
     }
 
     boolean keeps(RaftReplica other) {

@@ -7,6 +7,7 @@ import dev.highlander.ownership.OwnershipListener;
 import dev.highlander.ownership.OwnershipLostException;
 import dev.highlander.ownership.StaleEpochException;
 import dev.highlander.ownership.internal.ExponentialBackoff;
+import dev.highlander.ownership.internal.LibraryThreads;
 import dev.highlander.ownership.time.TimeSource;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
@@ -62,7 +63,7 @@ final class LeaderTask implements OwnershipListener {
 
     @Override
     public void gained(Ownership ownership) {
-        thread = Thread.ofVirtual().name("leader-of-" + group).start(() -> lead(ownership));
+        thread = LibraryThreads.named("leader-of-" + group).start(() -> lead(ownership));
     }
 
     @Override

@@ -6,6 +6,7 @@ import dev.highlander.ownership.ElectorContext;
 import dev.highlander.ownership.Fence;
 import dev.highlander.ownership.OwnedTask;
 import dev.highlander.ownership.OwnershipListener;
+import dev.highlander.ownership.internal.LibraryThreads;
 import dev.highlander.ownership.raft.election.LeadershipSigns;
 import dev.highlander.ownership.raft.election.PromptChannels;
 import dev.highlander.ownership.raft.election.PromptElections;
@@ -27,6 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcConfigKeys;
@@ -53,6 +55,7 @@ import org.slf4j.LoggerFactory;
  * }</pre>
  */
 public final class RaftNode implements AutoCloseable {
+    private static final Executor THREADS = LibraryThreads.unbounded("raft-prompt");
     private static final Logger LOG = LoggerFactory.getLogger(RaftNode.class);
     /** The lease that a group's leader owns. */
     public static final String LEADER = "leader";
@@ -191,7 +194,7 @@ public final class RaftNode implements AutoCloseable {
     }
 
     /**
-     * Competes as {@link #lead} does, and runs a task on a virtual thread whenever this node is the leader.
+     * Competes as {@link #lead} does, and runs a task on its own thread whenever this node is the leader.
      *
      * <p>The task is interrupted when the leadership ends. The next leader starts only after the task has ended or its lease has
      * expired.
@@ -295,7 +298,7 @@ public final class RaftNode implements AutoCloseable {
         timeouts.adjust(time.nanos());
         boolean open = connect();
         time.after(open ? WHILE_CONNECTED : config.electionMin().dividedBy(2),
-                () -> Thread.ofVirtual().name("raft-prompt").start(this::keepPrompt));
+                () -> THREADS.execute(this::keepPrompt));
     }
 
     /** Opens connections to all others that are not open; says whether all were. */

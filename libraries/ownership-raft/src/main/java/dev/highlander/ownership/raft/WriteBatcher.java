@@ -1,5 +1,6 @@
 package dev.highlander.ownership.raft;
 
+import dev.highlander.ownership.internal.LibraryThreads;
 import dev.highlander.ownership.raft.state.Command;
 import dev.highlander.ownership.raft.state.Reply;
 import dev.highlander.ownership.time.TimeSource;
@@ -84,7 +85,7 @@ final class WriteBatcher {
             inFlight++;
             return take();
         } else if (timer == null) {
-            timer = time.after(LINGER, () -> Thread.ofVirtual().name("raft-batch").start(this::sendOverdue));
+            timer = time.after(LINGER, () -> LibraryThreads.named("raft-batch").start(this::sendOverdue));
         }
         sending = false;
         return List.of();

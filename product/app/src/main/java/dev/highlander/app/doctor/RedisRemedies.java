@@ -44,7 +44,7 @@ final class RedisRemedies {
 
     private static String commands(RedisLeaseStoreConfig settings) {
         return ACL
-                + "+evalsha +eval +time +get +set +del +pttl +hmget +hset +hget +hdel +hincrby +publish +subscribe +ping"
+                + "+evalsha +eval +time +get +set +del +pttl +hmget +hset +hget +hdel +hincrby +publish +subscribe +ping +info"
                 + (settings.channel().endsWith("@0") ? "" : " +select") + (settings.replicas() > 0 ? " +wait" : "")
                 + (settings.uri().contains("-cluster://") ? " +cluster" : "");
     }

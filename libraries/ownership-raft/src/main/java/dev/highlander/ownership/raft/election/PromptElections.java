@@ -1,5 +1,6 @@
 package dev.highlander.ownership.raft.election;
 
+import dev.highlander.ownership.internal.LibraryThreads;
 import dev.highlander.ownership.raft.RaftMember;
 import dev.highlander.ownership.time.TimeSource;
 import java.io.IOException;
@@ -118,7 +119,7 @@ public final class PromptElections {
         if (closed) {
             return;
         }
-        Thread.ofVirtual().name("raft-prompt-election").start(() -> {
+        LibraryThreads.named("raft-prompt-election").start(() -> {
             try {
                 task.run();
             } catch (RuntimeException e) {
@@ -219,7 +220,7 @@ public final class PromptElections {
     /** Asks whether they would vote, which binds nobody, and tells their terms and where their logs end whatever they say. */
     private Map<RaftPeerId, RequestVoteReplyProto> ask(RaftGroupMemberId self, List<RaftPeerId> others, long term,
             TermIndex own) {
-        Executor asking = question -> Thread.ofVirtual().name("raft-prompt-question").start(question);
+        Executor asking = question -> LibraryThreads.named("raft-prompt-question").start(question);
         Map<RaftPeerId, CompletableFuture<Optional<RequestVoteReplyProto>>> asked = new HashMap<>();
         for (RaftPeerId other : others) {
             RequestVoteRequestProto question = RequestVoteRequestProto.newBuilder()
