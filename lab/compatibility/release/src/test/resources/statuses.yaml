@@ -25,6 +25,7 @@ reasons:
   rows:
     Accepted: ["the spec is valid, and this controller manages it"]
     Adopting: ["a new leader takes over the running pod, without a restart"]
+    BackfillFailed: ["a time of a cron job's backfill or catching up did not succeed", "`highlander describe NAME` lists them. Backfill them again, or dismiss them with `highlander run NAME --cancel`"]
     BackOff: ["a failed process waits up to a minute for its next pod", "read `highlander logs NAME --previous`"]
     ClaimReplaced: ["a claim that was never bound is replaced by one with the new storage class or size"]
     ClockSkew: ["the leader's clock is behind the API server's, so no cron run starts until it has caught up", "set the clock, or `highlander step-down`"]

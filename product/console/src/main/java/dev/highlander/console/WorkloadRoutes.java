@@ -46,7 +46,7 @@ final class WorkloadRoutes {
     private static final Logger log = LoggerFactory.getLogger(WorkloadRoutes.class);
     private static final String NAME = "([a-z0-9][-a-z0-9.]*(?:/[a-z0-9][-a-z0-9.]*)?)";
     private static final Pattern ORDER = Pattern
-            .compile("/api/workloads/" + NAME + "/(suspend|resume|restart|run|backfill|switchover|pause|unpause)");
+            .compile("/api/workloads/" + NAME + "/(suspend|resume|restart|run|backfill|cancel|switchover|pause|unpause)");
     private static final Set<String> TENANT_ORDERS = Set.of("/api/pause", "/api/unpause");
     private static final Pattern DETAIL = Pattern.compile("/api/workloads/" + NAME + "/detail");
     private static final Pattern LOG = Pattern.compile("/api/logs/" + NAME);
@@ -176,6 +176,7 @@ final class WorkloadRoutes {
             case "SWITCHOVER" -> control.switchover(name, text(query, "to"));
             case "BACKFILL" -> control.backfill(name, requiredTime(query, "from"), requiredTime(query, "to"),
                     flag(query, "force"));
+            case "CANCEL" -> control.cancelBackfill(name);
             case "PAUSE", "UNPAUSE" -> pauseOrUnpause(order, Optional.of(name), query);
             default -> control.carryOut(WorkloadControl.Order.valueOf(order), name);
         };

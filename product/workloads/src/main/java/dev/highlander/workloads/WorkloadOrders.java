@@ -9,6 +9,8 @@ import dev.highlander.resources.Workload;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.custom.CustomResources;
+import dev.highlander.resources.custom.RunHistory;
+import dev.highlander.resources.custom.WorkloadRecord;
 import dev.highlander.resources.custom.WorkloadResource;
 import dev.highlander.workloads.cron.CronState;
 import dev.highlander.workloads.cron.Run;
@@ -17,6 +19,7 @@ import dev.highlander.workloads.guard.LeaseWatch;
 import dev.highlander.workloads.guard.Switchover;
 import dev.highlander.workloads.internal.apply.ApiReader;
 import dev.highlander.workloads.internal.apply.RecordStore;
+import dev.highlander.workloads.internal.cache.ObjectName;
 import dev.highlander.workloads.internal.cron.Backfill;
 import dev.highlander.workloads.internal.desired.DesiredState;
 import dev.highlander.workloads.internal.desired.DesiredStates;
@@ -57,10 +60,12 @@ import java.util.stream.Collectors;
  */
 public final class WorkloadOrders {
     /** Not the leader's field manager, whose writes the fence checks. */
+    private static final String FIELD_MANAGER = "highlander-console";
     private static final PatchContext MERGE = new PatchContext.Builder().withPatchType(PatchType.JSON_MERGE)
-            .withFieldManager("highlander-console").build();
+            .withFieldManager(FIELD_MANAGER).build();
     private static final int MAX_REASON_LENGTH = 200;
     private static final int MAX_NAMED = 5;
+    private static final int MAX_ATTEMPTS = 20;
 
     private final SnapshotReader snapshots;
     private final RecordStore records;
@@ -213,7 +218,7 @@ public final class WorkloadOrders {
 
     /** Starts a run of a cron job now. */
     public String run(WorkloadKey key) {
-        CronState state = runs(key);
+        CronState state = runs(key, records.history(key));
         String policy = state.cron().getSpec().getConcurrencyPolicy();
         if (!ConcurrencyPolicy.Allow.name().equals(policy) && !state.unfinished().isEmpty()) {
             throw new OrderRefusedException(key + " still runs: job " + state.unfinished().getFirst().name()
@@ -227,28 +232,12 @@ public final class WorkloadOrders {
      * or wait, and unless {@code force} is set, those that have succeeded.
      */
     public String backfill(WorkloadKey key, Instant from, Instant to, boolean force) {
-        CronState state = runs(key);
-        Backfill backfill;
-        try {
-            backfill = Backfill.of(state, from, to, force);
-        } catch (IllegalArgumentException e) {
-            throw new OrderRefusedException(key + " " + e.getMessage());
-        }
-        int queued = 0;
-        for (Job job : backfill.jobs()) {
-            try {
-                client.resource(job).create();
-                queued++;
-            } catch (KubernetesClientException e) {
-                // On a conflict, a concurrent request has queued this time.
-                if (e.getCode() != 409) {
-                    throw e;
-                }
-            }
-        }
-        int skipped = backfill.skipped() + backfill.jobs().size() - queued;
-        return key + ": queued " + queued + " of " + (queued + skipped) + " scheduled times"
-                + (skipped == 0 ? "" : "; the others have succeeded, run or wait");
+        return changeBacklog(key, state -> Backfill.of(state, from, to, force));
+    }
+
+    /** Drops the times that wait for a backfill or to be caught up. If none waits or runs, it dismisses those that failed. */
+    public String cancelBackfill(WorkloadKey key) {
+        return changeBacklog(key, Backfill::cancel);
     }
 
     /**
@@ -262,6 +251,41 @@ public final class WorkloadOrders {
         } catch (Switchover.ImpossibleException | IOException e) {
             throw new OrderRefusedException(key + " cannot switch over: " + e.getMessage());
         }
+    }
+
+    /** A compare-and-swap of the record, which the leader writes too. */
+    private String changeBacklog(WorkloadKey key, Function<CronState, Backfill> change) {
+        for (int attempt = 1;; attempt++) {
+            // Before the Jobs, so that a time which starts in between makes the write conflict.
+            Optional<WorkloadRecord> stored = records.read(new ApiReader(client), key);
+            CronState state = runs(key, stored.map(WorkloadRecord::getSpec).orElse(RunHistory.EMPTY));
+            WorkloadRecord record = stored.orElseThrow(() -> new OrderRefusedException(
+                    key + " has no WorkloadRecord yet; is there a controller that leads?"));
+            Backfill result;
+            try {
+                result = change.apply(state);
+            } catch (IllegalArgumentException e) {
+                throw new OrderRefusedException(key + " " + e.getMessage());
+            }
+            record.setSpec(state.history().with(result.backlog()));
+            try {
+                if (!replace(record).getSpec().backlog().equals(result.backlog())) {
+                    throw new OrderRefusedException(key + " cannot be backfilled: " + RecordStore.OUTDATED_CRD);
+                }
+                return key + ": " + result.message();
+            } catch (KubernetesClientException e) {
+                if (e.getCode() != 409 || attempt == MAX_ATTEMPTS) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private WorkloadRecord replace(WorkloadRecord record) {
+        ObjectName name = ObjectName.of(record);
+        String path = name.path() + "?fieldManager=" + FIELD_MANAGER;
+        return client.getKubernetesSerialization().unmarshal(Optional.ofNullable(client.raw(path, "PUT", record))
+                .orElseThrow(() -> new OrderRefusedException(name + " was deleted")), WorkloadRecord.class);
     }
 
     /** Returns the end of a sentence if there is a pause already. */
@@ -297,7 +321,7 @@ public final class WorkloadOrders {
     }
 
     /** The runs of a cron job as the API server has them. A CronJob of its name that is somebody else's does not count. */
-    private CronState runs(WorkloadKey key) {
+    private CronState runs(WorkloadKey key, RunHistory history) {
         if (!(declared(key).spec().orElseThrow() instanceof CronJobSpec)) {
             throw new OrderRefusedException(key
                     + " is no cron job, so it has no runs; restart it with `highlander restart " + key.name() + "`");
@@ -311,7 +335,7 @@ public final class WorkloadOrders {
             throw new OrderRefusedException(key + " cannot run: " + Planner.clashMessage(new MarkedObject(cron)));
         }
         return new CronState(cron, reader.list(Job.class, scope).stream().map(Run::new).toList(), List.of(),
-                records.history(key), Set.of(),
+                history, Set.of(),
                 clock.instant(), ZoneId.systemDefault());
     }
 

@@ -254,8 +254,8 @@ class CronRunsTest {
                 .hasMessageContaining("the next time after that is 2027-03-01T11:59:00Z");
         assertThatThrownBy(() -> cluster.leader().orders().backfill(key, from, from.plus(Duration.ofDays(1)), false))
                 .hasMessageContaining("up to now");
-        assertThatThrownBy(() -> cluster.leader().orders().backfill(key, from.minus(Duration.ofDays(1)), from, false))
-                .hasMessageContaining("one request takes 100, so end it at 2027-02-28T13:37:00Z");
+        assertThatThrownBy(() -> cluster.leader().orders().backfill(key, from.minus(Duration.ofDays(70)), from, false))
+                .hasMessageContaining("100000 or more scheduled times");
     }
 
     @Test

@@ -15,9 +15,16 @@ public record RunHistory(
         @Field(doc = "A cron job's position in its schedule.") Schedule schedule,
         @Field(doc = "The last run of a cron job that ended.") LastRun lastRun,
         @Field(doc = "The last exit of the main container whose log was saved.") Exit lastExit,
-        @Field(doc = "The last 100 ranges of a cron job's scheduled times whose runs all succeeded, each as FIRST/LAST.") List<String> succeeded,
+        @Field(doc = "The last 100 ranges of a cron job's scheduled times whose runs all succeeded, each as FIRST/LAST ZONE SCHEDULE.") List<String> succeeded,
         @Field(doc = "Who ran the workload, oldest first. Only in a record whose name begins with timeline.") List<Period> timeline,
-        @Field(doc = "From when on the timeline leaves nothing out.") String timelineSince) {
+        @Field(doc = "From when on the timeline leaves nothing out.") String timelineSince,
+        @Field(doc = "The past times that a cron job has yet to run, and how those before them ended.") Backlog backlog) {
+    /** Without a backlog. */
+    public RunHistory(Completion completion, Schedule schedule, LastRun lastRun, Exit lastExit, List<String> succeeded,
+            List<Period> timeline, String timelineSince) {
+        this(completion, schedule, lastRun, lastExit, succeeded, timeline, timelineSince, Backlog.EMPTY);
+    }
+
     /** Without a timeline. */
     public RunHistory(Completion completion, Schedule schedule, LastRun lastRun, Exit lastExit,
             List<String> succeeded) {
@@ -41,36 +48,42 @@ public record RunHistory(
         succeeded = List.copyOf(requireNonNullElse(succeeded, List.of()));
         timeline = List.copyOf(requireNonNullElse(timeline, List.of()));
         timelineSince = requireNonNullElse(timelineSince, "");
+        backlog = requireNonNullElse(backlog, Backlog.EMPTY);
     }
 
     /** A copy with another {@code completion}. */
     public RunHistory with(Completion other) {
-        return new RunHistory(other, schedule, lastRun, lastExit, succeeded, timeline, timelineSince);
+        return new RunHistory(other, schedule, lastRun, lastExit, succeeded, timeline, timelineSince, backlog);
     }
 
     /** A copy with another {@code schedule}. */
     public RunHistory with(Schedule other) {
-        return new RunHistory(completion, other, lastRun, lastExit, succeeded, timeline, timelineSince);
+        return new RunHistory(completion, other, lastRun, lastExit, succeeded, timeline, timelineSince, backlog);
     }
 
     /** A copy with another {@code lastRun}. */
     public RunHistory with(LastRun other) {
-        return new RunHistory(completion, schedule, other, lastExit, succeeded, timeline, timelineSince);
+        return new RunHistory(completion, schedule, other, lastExit, succeeded, timeline, timelineSince, backlog);
     }
 
     /** A copy with another {@code lastExit}. */
     public RunHistory with(Exit other) {
-        return new RunHistory(completion, schedule, lastRun, other, succeeded, timeline, timelineSince);
+        return new RunHistory(completion, schedule, lastRun, other, succeeded, timeline, timelineSince, backlog);
+    }
+
+    /** A copy with another {@code backlog}. */
+    public RunHistory with(Backlog other) {
+        return new RunHistory(completion, schedule, lastRun, lastExit, succeeded, timeline, timelineSince, other);
     }
 
     /** A copy with other {@code succeeded} ranges. */
     public RunHistory withSucceeded(List<String> ranges) {
-        return new RunHistory(completion, schedule, lastRun, lastExit, ranges, timeline, timelineSince);
+        return new RunHistory(completion, schedule, lastRun, lastExit, ranges, timeline, timelineSince, backlog);
     }
 
     /** A copy with another timeline. */
     public RunHistory withTimeline(List<Period> periods, String since) {
-        return new RunHistory(completion, schedule, lastRun, lastExit, succeeded, periods, since);
+        return new RunHistory(completion, schedule, lastRun, lastExit, succeeded, periods, since, backlog);
     }
 
     /** The completion of a process. */

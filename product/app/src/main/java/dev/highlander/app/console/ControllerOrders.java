@@ -40,6 +40,11 @@ public final class ControllerOrders implements WorkloadControl {
     }
 
     @Override
+    public String cancelBackfill(Name workload) {
+        return refusing(() -> workloads.orders().cancelBackfill(key(workload)));
+    }
+
+    @Override
     public String switchover(Name workload, Optional<String> successor) {
         return refusing(() -> workloads.orders().switchover(key(workload), successor));
     }

@@ -246,7 +246,8 @@ public final class WorkloadDetails {
                 requireNonNullElse(state.cron().getSpec().getTimeZone(), state.defaultZone().getId()), suspended,
                 state.nextTime().filter(_ -> !suspended),
                 state.runs().reversed().stream().map(Run::summary).map(run -> new WorkloadDetail.Run(run.job(),
-                        run.scheduledAt(), run.startedAt(), run.finishedAt(), run.result(), run.failure())).toList());
+                        run.scheduledAt(), run.startedAt(), run.finishedAt(), run.result(), run.failure())).toList(),
+                BacklogViews.of(state.history().backlog(), suspended));
     }
 
     private static Optional<WorkloadDetail.Exit> lastExit(RunHistory.Exit exit) {

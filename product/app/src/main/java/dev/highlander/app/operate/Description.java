@@ -152,10 +152,22 @@ final class Description {
     private void cron(JsonNode cron) {
         field("Schedule", text(cron, "schedule") + " (" + text(cron, "timeZone") + ")");
         field("Next run", time(cron, "next", cron.path("suspended").asBoolean() ? "none, suspended" : "none"));
+        if (cron.hasNonNull("backlog")) {
+            backlog(cron.path("backlog"));
+        }
         section("Runs", List.of("JOB", "RESULT", "SCHEDULED", "STARTED", "FINISHED", "MESSAGE"),
                 reversed(cron.path("runs")),
                 run -> List.of(text(run, "job"), text(run, "result"), time(run, "scheduledAt", "manual"),
                         time(run, "startedAt", "-"), time(run, "finishedAt", "-"), run.path("message").asText()));
+    }
+
+    /** Its times are in RFC 3339, as {@code run --for} takes them. */
+    private void backlog(JsonNode backlog) {
+        field("Backlog", text(backlog, "summary") + (backlog.hasNonNull("next") ? "; next " + text(backlog, "next") : ""));
+        if (!backlog.path("failures").isEmpty()) {
+            section("Failed times", List.of("SCHEDULED", "JOB", "MESSAGE"), backlog.path("failures"),
+                    failure -> List.of(text(failure, "scheduledAt"), text(failure, "job"), text(failure, "message")));
+        }
     }
 
     private void timeline(JsonNode timeline) {

@@ -96,8 +96,8 @@ public abstract class OrderCommand extends ConsoleCommand {
             "Examples:", "  highlander run nightly-report",
             "  highlander run nightly-report --for 2027-03-01T02:00:00Z",
             "  highlander run nightly-report --from 2027-03-01T00:00:00+01:00 --to 2027-03-08T00:00:00+01:00",
-            "  highlander logs -f nightly-report", "",
-            "Exit code 0 once its Jobs exist, 1 if that was refused, 2 for a usage error or an unreachable controller."})
+            "  highlander run nightly-report --cancel", "  highlander logs -f nightly-report", "",
+            "Exit code 0 once it is stored, 1 if that was refused, 2 for a usage error or an unreachable controller."})
     public static final class Run extends OrderCommand {
         @Option(names = "--for", paramLabel = "TIME", description = "Backfill this scheduled time, in RFC 3339.")
         @Nullable
@@ -110,14 +110,19 @@ public abstract class OrderCommand extends ConsoleCommand {
         String to;
         @Option(names = "--force", description = "Backfill also the times that have succeeded.")
         boolean force;
+        @Option(names = "--cancel", description = "Drop the times that wait for a backfill or to be caught up. If none waits or runs, dismiss those that failed.")
+        boolean cancel;
 
         @Override
         String order() {
-            return parameters().isEmpty() ? "run" : "backfill";
+            return cancel ? "cancel" : parameters().isEmpty() ? "run" : "backfill";
         }
 
         @Override
         Map<String, String> parameters() {
+            if (cancel && (time != null || from != null || to != null || force)) {
+                throw new UserError("--cancel drops every time that waits, so it takes no --for, --from, --to or --force");
+            }
             if (time != null && from == null && to == null) {
                 return range(utc("--for", time), utc("--for", time));
             }

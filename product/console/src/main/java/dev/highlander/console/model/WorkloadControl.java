@@ -58,6 +58,16 @@ public interface WorkloadControl {
     }
 
     /**
+     * Drops the past times that a cron job has yet to run. If none waits or runs, it dismisses those that failed.
+     *
+     * @return what comes of it, in a sentence
+     * @throws RefusedException as {@link #carryOut}
+     */
+    default String cancelBackfill(Name workload) {
+        throw new RefusedException(workload + " cannot be backfilled by this controller");
+    }
+
+    /**
      * Keeps a workload from being moved or replaced, while its program runs on.
      *
      * @param workload empty for the whole tenant

@@ -75,13 +75,38 @@ public record WorkloadDetail(Cause cause, boolean guarded, List<Condition> condi
      *
      * @param next absent while it is suspended, or if the schedule has no further time
      * @param runs those whose Jobs are kept, the newest first
+     * @param backlog absent unless it has been backfilled or has caught up
      */
-    public record Cron(String schedule, String timeZone, boolean suspended, Optional<Instant> next, List<Run> runs) {
+    public record Cron(String schedule, String timeZone, boolean suspended, Optional<Instant> next, List<Run> runs,
+            Optional<Backlog> backlog) {
+        /** Without a backlog. */
+        public Cron(String schedule, String timeZone, boolean suspended, Optional<Instant> next, List<Run> runs) {
+            this(schedule, timeZone, suspended, next, runs, Optional.empty());
+        }
+
         /** Copies the list. */
         public Cron {
             runs = List.copyOf(runs);
         }
     }
+
+    /**
+     * The progress of a cron job's backfills and catching up, in scheduled times.
+     *
+     * @param summary the counts in a sentence
+     * @param next the time that starts next
+     * @param failures the times that failed and have not succeeded since, also of earlier backfills
+     */
+    public record Backlog(String summary, int total, int waiting, int running, int succeeded, int failed,
+            int cancelled, int missed, Optional<Instant> next, List<FailedTime> failures) {
+        /** Copies the list. */
+        public Backlog {
+            failures = List.copyOf(failures);
+        }
+    }
+
+    /** A past time whose run did not succeed. */
+    public record FailedTime(Instant scheduledAt, String job, String message) {}
 
     /**
      * A run of a cron job.

@@ -30,9 +30,10 @@ export function workloadActions(w) {
   return h('span', { class: 'acts' },
     w.details?.standbys > 0 && !suspended ? switchover(w) : '',
     cron ? act('run', 'Run', 'A run starts now, outside the schedule.') : '',
+    w.cron?.backlog?.waiting ? act('cancel', 'Drop backlog', 'The past times that wait do not run. A run that has started may finish.') : '',
     cron || suspended || w.details?.paused ? '' : act('restart', 'Restart', 'Its pods are replaced. It is down until the new ones have started.'),
     suspended ? act('resume', 'Resume', cron ? 'Runs start on schedule again.' : 'It starts again.')
-      : act('suspend', 'Suspend', cron ? 'No scheduled run starts until it is resumed.' : 'It stops until it is resumed.'),
+      : act('suspend', 'Suspend', cron ? 'No scheduled or backfilled run starts until it is resumed.' : 'It stops until it is resumed.'),
     pause);
 }
 

@@ -124,7 +124,7 @@ function lastExit({ pod, exitCode, at, log }) {
     log.length ? h('pre', { class: 'text', tabindex: 0, role: 'group', 'aria-label': 'Last log lines' }, plainLog(log.slice(-EXIT_LINES).join('\n'))) : '');
 }
 
-function cron({ schedule, timeZone, suspended, next, runs }) {
+function cron({ schedule, timeZone, suspended, next, runs, backlog }) {
   const took = (run) => {
     if (run.startedAt && run.finishedAt) return duration(Date.parse(run.finishedAt) - Date.parse(run.startedAt));
     return run.result === 'Running' ? sinceText(run.startedAt, 'span') : '–';
@@ -133,6 +133,12 @@ function cron({ schedule, timeZone, suspended, next, runs }) {
     h('dl', { class: 'facts' },
       fact('Schedule', h('code', {}, schedule), { more: timeZone }),
       next ? fact('Next run', sinceText(next, 'in'), { more: timestamp(next) }) : fact('Next run', suspended ? 'suspended' : 'none')),
+    backlog ? h('p', { class: `cause ${backlog.failures.length ? 'bad' : ''}`, id: 'backlog' }, `Backlog: ${backlog.summary}`,
+      backlog.next ? ['. Next: ', timestamp(backlog.next)] : '') : '',
+    backlog?.failures.length ? table([
+      { title: 'Failed time', cell: (failure) => timestamp(failure.scheduledAt) },
+      { title: 'Job', cell: (failure) => [h('span', { class: 'name' }, failure.job), problem(failure.message)] }],
+    backlog.failures, { caption: 'Past times that failed', key: (failure) => failure.scheduledAt }) : '',
     table([
       { title: 'Job', cell: (run) => [h('span', { class: 'name' }, run.job), problem(run.message)] },
       { title: 'Result', style: 'badge', cell: (run) => badge(RUN_TONES[run.result] ?? '', run.result) },

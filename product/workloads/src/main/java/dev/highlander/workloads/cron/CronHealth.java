@@ -3,8 +3,10 @@ package dev.highlander.workloads.cron;
 import static java.util.Objects.requireNonNullElse;
 
 import dev.highlander.resources.ConcurrencyPolicy;
+import dev.highlander.resources.custom.Backlog;
 import dev.highlander.resources.custom.RunHistory;
 import dev.highlander.workloads.guard.Switchover;
+import dev.highlander.workloads.internal.reason.Reason;
 import dev.highlander.workloads.render.PodTemplates;
 import dev.highlander.workloads.report.Fault;
 import dev.highlander.workloads.report.PodFacts;
@@ -27,10 +29,11 @@ public final class CronHealth {
     public static Optional<Fault> fault(CronState state, Function<HasMetadata, Optional<Fault>> warnings) {
         return state.unfinished().stream().filter(run -> !run.held() && !run.deleting() && !run.hasSucceededPod())
                 .flatMap(run -> notRunning(state, run, warnings).stream()).findFirst()
-                .or(() -> Optional.of(state.history().lastRun()).filter(last -> !last.error().isEmpty())
+                .or(() -> Optional.of(state.history().lastRun()).filter(last -> !last.error().isEmpty()
+                        && state.backlog().failures().stream().noneMatch(failure -> failure.job().equals(last.job())))
                         .map(last -> new Fault("LastRunFailed",
                                 "its last run, Job " + last.job() + ", did not succeed: " + last.error())))
-                .or(() -> missed(state));
+                .or(() -> missed(state)).or(() -> failedTimes(state));
     }
 
     /** Why a finished run failed; empty if it succeeded. */
@@ -63,12 +66,19 @@ public final class CronHealth {
                 .findFirst();
     }
 
+    private static Optional<Fault> failedTimes(CronState state) {
+        List<Backlog.Failure> failures = state.backlog().failures();
+        return failures.reversed().stream().findFirst().map(last -> Reason.BackfillFailed.fault(
+                (failures.size() == 1 ? "the past time " : failures.size() + " past times did not succeed; the last, ")
+                        + last.time() + (failures.size() == 1 ? "" : ",") + " failed: " + last.error()));
+    }
+
     private static Optional<Fault> missed(CronState state) {
         // With Replace, the old run may use its whole grace period.
         long grace = requireNonNullElse(
                 PodTemplates.of(state.cron()).orElseThrow().getSpec().getTerminationGracePeriodSeconds(), 0L);
         Duration tolerance = CronRules.ON_TIME.plusSeconds(state.policy() == ConcurrencyPolicy.Replace ? grace : 0);
-        return state.due().stream().findFirst().filter(time -> state.now().isAfter(time.plus(tolerance)))
+        return state.nextCatchUp().or(() -> state.due().stream().findFirst()).filter(time -> state.now().isAfter(time.plus(tolerance)))
                 .map(time -> "the run of " + time + " has not started"
                         + (state.busy() ? ": an earlier run has not ended" : ""))
                 .or(() -> Optional.of(state.history().schedule().missed()).filter(time -> !time.isEmpty())

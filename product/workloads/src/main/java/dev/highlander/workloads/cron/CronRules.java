@@ -3,15 +3,14 @@ package dev.highlander.workloads.cron;
 import static java.util.Objects.requireNonNullElse;
 import static java.util.Objects.requireNonNullElseGet;
 
-import dev.highlander.cron.WallClockSchedule;
 import dev.highlander.reconcile.Events;
 import dev.highlander.resources.ConcurrencyPolicy;
 import dev.highlander.resources.custom.RunHistory;
 import dev.highlander.resources.custom.RunHistory.LastRun;
 import dev.highlander.resources.custom.RunHistory.Schedule;
+import dev.highlander.workloads.internal.cron.Backlogs;
 import dev.highlander.workloads.internal.cron.SucceededTimes;
 import dev.highlander.workloads.internal.plan.Removal;
-import dev.highlander.workloads.render.MarkedObject;
 import dev.highlander.workloads.render.Marks;
 import dev.highlander.workloads.report.PodFacts;
 import dev.highlander.workloads.report.Timestamps;
@@ -37,6 +36,8 @@ import org.jspecify.annotations.Nullable;
  * <li>The recorded cursor moves to the time, so no Job is created for it again, even after this one is deleted.
  * <li>The Job is admitted when no process of another run can be alive. Manual runs and retries pass this step too.
  * </ol>
+ *
+ * <p>Past times follow {@link BacklogRules}.
  */
 public final class CronRules {
     /** How late a time is still run although a later one has come. Longer than a change of leaders takes. */
@@ -48,34 +49,64 @@ public final class CronRules {
 
     /** How far the clocks of leaders and the API server may differ before one counts as wrong. */
     public static final Duration MAX_CLOCK_SKEW = Duration.ofMinutes(1);
-    /** How many runs are active at once under {@code Allow} while missed times are caught up. */
-    private static final int MAX_PARALLEL_CATCH_UP = 10;
 
     private CronRules() {}
 
     /** The next action; empty if there is nothing to do now. */
     public static Optional<CronAction> decide(CronState state) {
-        return followSchedule(state).or(() -> advanceCursor(state))
+        return migrateSucceeded(state).or(() -> advanceCursor(state)).or(() -> BacklogRules.catchUp(state))
+                .or(() -> followSchedule(state)).or(() -> BacklogRules.takeOver(state)).or(() -> retractSuccess(state))
                 .or(() -> state.runs().stream().filter(run -> !run.deleting())
                         .flatMap(run -> repair(state, run).stream()).findFirst())
-                .or(() -> removeRestoredPod(state)).or(() -> recordResult(state)).or(() -> admit(state))
-                .or(() -> start(state)).or(() -> publish(state))
+                .or(() -> removeRestoredPod(state)).or(() -> BacklogRules.track(state))
+                .or(() -> BacklogRules.recordResult(state)).or(() -> recordResult(state)).or(() -> admit(state))
+                .or(() -> publish(state))
+                // Before a new Job, which a quota may refuse until the old ones are gone.
                 .or(() -> prune(state, true,
                         requireNonNullElse(state.cron().getSpec().getSuccessfulJobsHistoryLimit(), 3)))
                 .or(() -> prune(state, false,
-                        requireNonNullElse(state.cron().getSpec().getFailedJobsHistoryLimit(), 1)));
+                        requireNonNullElse(state.cron().getSpec().getFailedJobsHistoryLimit(), 1)))
+                .or(() -> start(state)).or(() -> BacklogRules.start(state));
+    }
+
+    /** What to do when a quota of Jobs keeps refusing a new one: delete the oldest Job whose result is recorded. */
+    public static Optional<CronAction> makeRoom(CronState state) {
+        Instant recorded = state.plausible(state.history().lastRun().time());
+        return state.runs().stream()
+                .filter(run -> run.finished() && !run.deleting() && state.started(run).isEmpty()
+                        && !state.plausible(run.finishedAt().toString()).isAfter(recorded)
+                        && !(state.wasInterrupted(run) && run.mayRetry()))
+                .findFirst().map(run -> new CronAction.Delete(run.job(), "the quota of Jobs has no room for the next"));
+    }
+
+    /** Adds the schedule to the ranges of version 0.3.0, before an edit can replace it. */
+    private static Optional<CronAction> migrateSucceeded(CronState state) {
+        return SucceededTimes.lacksSchedule(state.history().succeeded())
+                ? Optional.of(new CronAction.Save(state.history().withSucceeded(state.recordedSuccesses().format())))
+                : Optional.empty();
+    }
+
+    /** The event of an eviction may arrive after the Job has been recorded as a success. */
+    private static Optional<CronAction> retractSuccess(CronState state) {
+        return state.runs().stream().filter(state::wasInterrupted)
+                .filter(run -> run.scheduledTime().filter(time -> state.recordedSuccesses().contains(time)).isPresent())
+                .filter(run -> state.runs().stream().noneMatch(other -> other.succeeded()
+                        && !state.wasInterrupted(other) && other.scheduledTime().equals(run.scheduledTime())))
+                .findFirst().map(run -> new CronAction.Save(state.history()
+                        .withSucceeded(state.recordedSuccesses().minus(run.scheduledTime().orElseThrow()).format())
+                        .with(run.isOfBacklog() && state.started(run).isEmpty()
+                                ? Backlogs.reopen(state.backlog(), BacklogRules.entry(state, run))
+                                : state.backlog())));
     }
 
     /** An edited or resumed schedule counts from now, so the edit causes no run. A pending time that both schedules share stays due. */
     private static Optional<CronAction> followSchedule(CronState state) {
-        CronJob cron = state.cron();
-        Schedule old = state.history().schedule();
-        Schedule next = new Schedule(CronState.isSuspended(cron) ? "" : cron.getSpec().getSchedule(),
-                requireNonNullElse(cron.getSpec().getTimeZone(), ""), "", "");
-        if (!old.cursor().isEmpty() && old.expression().equals(next.expression())
-                && old.timeZone().equals(next.timeZone())) {
+        if (state.followsSchedule()) {
             return Optional.empty();
         }
+        CronJob cron = state.cron();
+        Schedule old = state.history().schedule();
+        Schedule next = state.wantedSchedule();
         Instant cursor;
         if (old.cursor().isEmpty()) {
             // Go on where Kubernetes, or a record that was lost, left off.
@@ -93,7 +124,7 @@ public final class CronRules {
 
     private static Optional<CronAction> advanceCursor(CronState state) {
         Schedule schedule = state.history().schedule();
-        return lastScheduled(state).filter(state.cursor()::isBefore).map(time -> new CronAction.Save(
+        return lastScheduled(state).filter(time -> !schedule.cursor().isEmpty() && state.cursor().isBefore(time)).map(time -> new CronAction.Save(
                 state.history().with(
                         moved(schedule, time, state.now().isBefore(time.plus(ON_TIME)) ? "" : schedule.missed()))));
     }
@@ -104,21 +135,21 @@ public final class CronRules {
             return Optional.of(new CronAction.Delete(run.job(),
                     "Kubernetes scheduled it because the CronJob was resumed; resume the workload instead"));
         }
-        if (state.runs().stream().anyMatch(other -> other.annotation(Run.RETRY_OF).equals(run.uid()))) {
+        if (state.isRepeated(run)) {
             return Optional.of(new CronAction.Delete(run.job(), "another Job repeats it"));
         }
         if (state.wasInterrupted(run) && run.mayRetry()) {
             return Optional.of(new CronAction.Create(run.retry(state.cron(), run.attempt() + 1),
                     "Job " + run.name() + " was interrupted"));
         }
-        if (run.finished() || run.held()) {
+        if (run.finished()) {
             return Optional.empty();
         }
-        if (isStuckOnOldTemplate(state, run)) {
+        if (run.held() ? isHeldOnOldTemplate(state, run) : isStuckOnOldTemplate(state, run)) {
             return Optional.of(new CronAction.Create(run.retry(state.cron(), run.attempt()),
                     "Job " + run.name() + " was not running, and the spec has changed"));
         }
-        return state.podsOf(run).stream().filter(PodFacts::keptAliveBySidecar).findFirst().map(pod -> pod.completed()
+        return state.podsOf(run).stream().filter(PodFacts::keptAliveBySidecar).findFirst().filter(_ -> !run.held()).map(pod -> pod.completed()
                 ? new CronAction.Complete(run.job())
                 : new CronAction.Delete(pod.pod(), "its main container failed and a sidecar runs on"));
     }
@@ -133,13 +164,16 @@ public final class CronRules {
                 .findFirst().map(pod -> new CronAction.Delete(pod, "its restored Job starts a pod of its own"));
     }
 
+    private static boolean isHeldOnOldTemplate(CronState state, Run run) {
+        return state.isOutdated(run) && state.started(run).filter(entry -> !entry.cancelled()).isPresent();
+    }
+
     private static boolean isStuckOnOldTemplate(CronState state, Run run) {
         List<PodFacts> pods = state.podsOf(run);
         String template = run.annotation(Marks.TEMPLATE);
         // A Job of an earlier version has no digest. It is left alone while its pod may just be starting.
         Duration timeout = template.isEmpty() ? CATCH_UP : STUCK;
-        return !template.equals(new MarkedObject(state.cron()).annotation(Marks.TEMPLATE))
-                && state.now().isAfter(run.startedAt().plus(timeout))
+        return state.isOutdated(run) && state.now().isAfter(run.startedAt().plus(timeout))
                 && !run.hasSucceededPod() && pods.stream().noneMatch(pod -> pod.running() || pod.exitedWithZero());
     }
 
@@ -153,8 +187,9 @@ public final class CronRules {
                         || (state.wasInterrupted(run) && recorded.error().isEmpty()));
         return newest.map(run -> {
             String error = CronHealth.failure(state, run);
+            // Saved only together with a result: an outdated CRD drops the field, and a write of its own would be repeated for ever.
             RunHistory history = state.history().with(new LastRun(run.name(), run.finishedAt().toString(), error))
-                    .withSucceeded(succeeded(state));
+                    .withSucceeded(state.succeeded().format());
             boolean madeUpFor = error.isEmpty() && run.scheduledTime()
                     .map(time -> run.isBackfill() && time.toString().equals(history.schedule().missed())).orElse(true)
                     && run.startedAt().isAfter(Timestamps.orEpoch(history.schedule().missed()));
@@ -163,27 +198,14 @@ public final class CronRules {
         });
     }
 
-    /** Saved only together with a result: an outdated CRD drops the field, and a write of its own would be repeated for ever. */
-    private static List<String> succeeded(CronState state) {
-        return SucceededTimes.add(state.history().succeeded(),
-                state.runs().stream().filter(run -> run.succeeded() && !state.wasInterrupted(run))
-                        .flatMap(run -> run.scheduledTime().stream()).toList(),
-                new WallClockSchedule(state.cron().getSpec().getSchedule(), state.zone()));
-    }
-
-    /** Backfills run one at a time, oldest first, and only while no other run waits. */
+    /** A Job of the backlog lets every other go first, and is held by a suspension. */
     private static Optional<CronAction> admit(CronState state) {
         if (state.policy() != ConcurrencyPolicy.Allow && state.busy()) {
             return Optional.empty();
         }
-        List<Run> held = state.runs().stream().filter(run -> run.held() && !run.deleting())
-                .filter(run -> state.runs().stream()
-                        .noneMatch(other -> other.uid().equals(run.annotation(Run.RETRY_OF))))
-                .toList();
-        return held.stream().filter(run -> !run.isBackfill()).findFirst()
-                .or(() -> held.stream().min(Comparator.comparing(run -> run.scheduledTime().orElse(Instant.EPOCH)))
-                        .filter(_ -> state.due().isEmpty() && state.active().stream().noneMatch(Run::isBackfill)))
-                .map(run -> new CronAction.Admit(run.job()));
+        return state.runs().stream().filter(run -> run.held() && !run.deleting() && !state.isRepeated(run))
+                .filter(run -> !run.isOfBacklog() || !CronState.isSuspended(state.cron()))
+                .min(Comparator.comparing(Run::isBackfill)).map(run -> new CronAction.Admit(run.job()));
     }
 
     private static Optional<CronAction> start(CronState state) {
@@ -194,36 +216,35 @@ public final class CronRules {
         List<Instant> missed = due.stream().takeWhile(time -> whyMissed(state, time, due.getLast()).isPresent())
                 .toList();
         if (!missed.isEmpty()) {
-            Instant last = missed.getLast();
-            return Optional.of(
-                    new CronAction.Miss(state.history().with(moved(state.history().schedule(), last, last.toString())),
-                            "missed the scheduled time " + last + (missed.size() > 1 ? " and earlier ones" : "") + ": "
-                                    + whyMissed(state, last, due.getLast()).orElseThrow()));
+            return Optional.of(miss(state.history(), missed.getLast(), missed,
+                    whyMissed(state, missed.getLast(), due.getLast()).orElseThrow()));
         }
-        if (state.policy() == ConcurrencyPolicy.Allow
-                ? !state.catchesUpAll() || due.size() == 1 || state.active().size() < MAX_PARALLEL_CATCH_UP
-                : !state.busy() && state.active().isEmpty()) {
+        if (state.policy() == ConcurrencyPolicy.Allow || (!state.busy() && state.unfinished().isEmpty())) {
             return Optional.of(new CronAction.Create(Run.scheduled(state.cron(), due.getFirst()),
                     "scheduled for " + due.getFirst()));
         }
         return state.unfinished().stream()
-                .filter(run -> state.policy() == ConcurrencyPolicy.Replace && !run.deleting() && !run.isBackfill()
+                .filter(run -> state.policy() == ConcurrencyPolicy.Replace && !run.deleting() && !run.isOfBacklog()
                         && run.startedAt().isBefore(due.getLast()))
                 .findFirst()
                 .map(run -> new CronAction.Delete(run.job(), "the run of " + due.getLast() + " replaces it"));
     }
 
+    /** Gives up times, and leaves the schedule at {@code cursor}. */
+    static CronAction miss(RunHistory history, Instant cursor, List<Instant> times, String why) {
+        return new CronAction.Miss(history.with(moved(history.schedule(), cursor, times.getLast().toString())),
+                "missed the scheduled time " + times.getLast() + (times.size() > 1 ? " and earlier ones" : "") + ": "
+                        + why);
+    }
+
     /** Only a deadline gives up the latest time. Earlier ones are given up so that no backlog builds. */
     private static Optional<String> whyMissed(CronState state, Instant time, Instant latest) {
-        Long deadline = state.cron().getSpec().getStartingDeadlineSeconds();
-        if (deadline != null && state.now().isAfter(time.plusSeconds(deadline))) {
-            return Optional.of("it could not start within startingDeadlineSeconds (" + deadline + ")");
-        }
-        if (time.equals(latest) || state.catchesUpAll()) {
-            return Optional.empty();
+        Optional<String> late = state.pastDeadline(time);
+        if (late.isPresent() || time.equals(latest)) {
+            return late;
         }
         Instant blockedSince = state.policy() == ConcurrencyPolicy.Replace ? latest : time;
-        return state.active().stream()
+        return state.unfinished().stream()
                 .filter(run -> state.policy() != ConcurrencyPolicy.Allow && run.startedAt().isBefore(blockedSince))
                 .findFirst().map(run -> "Job " + run.name() + " had not ended by the next time")
                 .or(() -> Optional.of("it could not start before the next time")
@@ -232,7 +253,8 @@ public final class CronRules {
 
     private static Optional<CronAction> publish(CronState state) {
         CronJobStatus old = status(state.cron());
-        List<Run> active = state.active().stream().filter(run -> !run.deleting()).toList();
+        List<Run> active = state.unfinished().stream().filter(run -> !run.deleting() && !(run.isOfBacklog() && run.held()))
+                .toList();
         String scheduled = later(state, old.getLastScheduleTime(), lastScheduled(state));
         String succeeded = later(state, old.getLastSuccessfulTime(), Timestamps.parse(state.history().lastRun().time())
                 .filter(_ -> state.history().lastRun().error().isEmpty()));
@@ -265,7 +287,7 @@ public final class CronRules {
                 .map(Instant::toString).orElse(known);
     }
 
-    private static Schedule moved(Schedule schedule, Instant cursor, String missed) {
+    static Schedule moved(Schedule schedule, Instant cursor, String missed) {
         return new Schedule(schedule.expression(), schedule.timeZone(),
                 cursor.truncatedTo(ChronoUnit.SECONDS).toString(), missed);
     }

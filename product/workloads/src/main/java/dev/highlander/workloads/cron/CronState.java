@@ -1,9 +1,15 @@
 package dev.highlander.workloads.cron;
 
+import static java.util.Objects.requireNonNullElse;
+
 import dev.highlander.cron.WallClockSchedule;
 import dev.highlander.resources.CatchUpPolicy;
 import dev.highlander.resources.ConcurrencyPolicy;
+import dev.highlander.resources.custom.Backlog;
 import dev.highlander.resources.custom.RunHistory;
+import dev.highlander.workloads.internal.cron.Backlogs;
+import dev.highlander.workloads.internal.cron.SucceededTimes;
+import dev.highlander.workloads.internal.cron.TimeRange;
 import dev.highlander.workloads.render.MarkedObject;
 import dev.highlander.workloads.render.Marks;
 import dev.highlander.workloads.report.PodFacts;
@@ -16,7 +22,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,9 +34,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record CronState(CronJob cron, List<Run> runs, List<Pod> pods, RunHistory history, Set<String> interrupted,
         Instant now, ZoneId defaultZone) {
-
-    /** How many due times are looked at together when all are caught up. */
-    private static final int CATCH_UP_BATCH = 100;
 
     /** Orders the runs by their start. */
     public CronState {
@@ -54,8 +56,7 @@ public record CronState(CronJob cron, List<Run> runs, List<Pod> pods, RunHistory
     public Optional<Instant> nextTime() {
         List<Instant> due = due();
         return schedule(history.schedule())
-                .flatMap(schedule -> schedule
-                        .next(due.isEmpty() ? cursor() : due.size() == CATCH_UP_BATCH ? now : due.getLast()));
+                .flatMap(schedule -> schedule.next(due.isEmpty() ? cursor() : due.getLast()));
     }
 
     /** The runs that have neither succeeded nor failed. */
@@ -63,22 +64,84 @@ public record CronState(CronJob cron, List<Run> runs, List<Pod> pods, RunHistory
         return runs.stream().filter(run -> !run.finished()).toList();
     }
 
-    /** Scheduled times that have come and are neither started nor missed, oldest first. */
+    /** The scheduled times that have succeeded, by the record and by the Jobs that are kept. */
+    public SucceededTimes succeeded() {
+        SucceededTimes times = recordedSuccesses();
+        TimeRange.Source source = source();
+        for (Run run : runs) {
+            if (run.succeeded() && !wasInterrupted(run) && !isRepeated(run) && run.scheduledTime().isPresent()) {
+                times = times.plus(run.scheduledTime().get(), source);
+            }
+        }
+        return times;
+    }
+
+    SucceededTimes recordedSuccesses() {
+        return SucceededTimes.parse(history.succeeded(), recordedSource());
+    }
+
+    /** The latest scheduled times that have come and are neither started, owed nor missed, oldest first. */
     List<Instant> due() {
-        return schedule(history.schedule()).map(schedule -> catchesUpAll()
-                ? Stream.iterate(schedule.next(cursor()), time -> time.filter(due -> !due.isAfter(now)).isPresent(),
-                        time -> time.flatMap(schedule::next))
-                        .limit(CATCH_UP_BATCH).flatMap(Optional::stream).toList()
-                : schedule.recent(cursor(), now)).orElse(List.of());
+        return schedule(history.schedule()).map(schedule -> schedule.recent(cursor(), now)).orElse(List.of());
+    }
+
+    Backlog backlog() {
+        return history.backlog();
+    }
+
+    /** The oldest time that is owed by {@code catchUpPolicy}. */
+    Optional<Instant> nextCatchUp() {
+        return Backlogs.next(backlog()).filter(Backlog.Owed::catchUp).map(owed -> Instant.parse(owed.first()));
+    }
+
+    /** The backlog's entry for a Job. */
+    Optional<Backlog.Started> started(Run run) {
+        return backlog().started().stream().filter(entry -> entry.job().equals(run.firstJob())).findFirst();
+    }
+
+    /** Why a time may not start any more, if that is so. */
+    Optional<String> pastDeadline(Instant time) {
+        return Optional.ofNullable(cron.getSpec().getStartingDeadlineSeconds())
+                .filter(deadline -> now.isAfter(time.plusSeconds(deadline)))
+                .map(deadline -> "it could not start within startingDeadlineSeconds (" + deadline + ")");
+    }
+
+    /** The schedule to follow, without a position. */
+    RunHistory.Schedule wantedSchedule() {
+        return new RunHistory.Schedule(isSuspended(cron) ? "" : cron.getSpec().getSchedule(),
+                requireNonNullElse(cron.getSpec().getTimeZone(), ""), "", "");
+    }
+
+    /** False after an edit, a suspension or a resumption that is not recorded yet. */
+    boolean followsSchedule() {
+        RunHistory.Schedule recorded = history.schedule();
+        return !recorded.cursor().isEmpty() && recorded.expression().equals(wantedSchedule().expression())
+                && recorded.timeZone().equals(wantedSchedule().timeZone());
+    }
+
+    /** The CronJob's schedule. */
+    TimeRange.Source source() {
+        return new TimeRange.Source(cron.getSpec().getSchedule(), zone());
+    }
+
+    /** The schedule that the record follows; the CronJob's if it follows none. */
+    TimeRange.Source recordedSource() {
+        RunHistory.Schedule recorded = history.schedule();
+        return recorded.expression().isEmpty() ? source() : new TimeRange.Source(recorded.expression(), zone(recorded));
     }
 
     boolean catchesUpAll() {
         return new MarkedObject(cron).annotation(Marks.CATCH_UP).equals(CatchUpPolicy.All.name());
     }
 
-    /** The unfinished runs without the queued backfills, which hold no other run up. */
-    List<Run> active() {
-        return unfinished().stream().filter(run -> !(run.isBackfill() && run.held())).toList();
+    /** Whether the template has changed since a Job was created. */
+    boolean isOutdated(Run run) {
+        return !run.annotation(Marks.TEMPLATE).equals(new MarkedObject(cron).annotation(Marks.TEMPLATE));
+    }
+
+    /** Whether another Job repeats this one. */
+    boolean isRepeated(Run run) {
+        return runs.stream().anyMatch(other -> other.annotation(Run.RETRY_OF).equals(run.uid()));
     }
 
     /** A recorded time, unless a clock that was ahead has written it. */
@@ -94,8 +157,11 @@ public record CronState(CronJob cron, List<Run> runs, List<Pod> pods, RunHistory
     Optional<WallClockSchedule> schedule(RunHistory.Schedule recorded) {
         return recorded.expression().isEmpty()
                 ? Optional.empty()
-                : Optional.of(new WallClockSchedule(recorded.expression(),
-                        recorded.timeZone().isEmpty() ? defaultZone : ZoneId.of(recorded.timeZone())));
+                : Optional.of(new WallClockSchedule(recorded.expression(), zone(recorded)));
+    }
+
+    private ZoneId zone(RunHistory.Schedule recorded) {
+        return recorded.timeZone().isEmpty() ? defaultZone : ZoneId.of(recorded.timeZone());
     }
 
     /** The time zone of the CronJob's schedule. */

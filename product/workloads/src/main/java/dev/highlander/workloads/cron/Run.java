@@ -26,6 +26,8 @@ public record Run(Job job) {
     /** Annotation: when the main container had completed and the Job was suspended to stop its sidecars. */
     public static final String COMPLETED = "highlander.plexobject.io/completed";
     private static final String BACKFILL = "highlander.plexobject.io/backfill";
+    /** Annotation of the Jobs for a time of the backlog: the name of the first of them, by which the record knows them. */
+    private static final String FIRST_JOB = "highlander.plexobject.io/first-job";
     private static final String SCHEDULED_TIME_VARIABLE = "HIGHLANDER_SCHEDULED_TIME";
     private static final String ATTEMPT = "highlander.plexobject.io/attempt";
     private static final String SCHEDULED = "batch.kubernetes.io/cronjob-scheduled-timestamp";
@@ -48,10 +50,19 @@ public record Run(Job job) {
 
     /** A Job that makes up for a past time; {@code attempt}, from 0 to 35, tells several for one time apart. */
     public static Job backfill(CronJob cron, Instant time, int attempt) {
-        return create(cron,
-                "b" + Long.toString(time.getEpochSecond(), Character.MAX_RADIX)
-                        + Integer.toString(attempt, Character.MAX_RADIX),
-                Map.of(SCHEDULED, time.toString(), BACKFILL, "true"));
+        return owed(cron, time, attempt, false);
+    }
+
+    /** The same, for a backfill or to catch up. */
+    static Job owed(CronJob cron, Instant time, int attempt, boolean catchUp) {
+        String suffix = "b" + Long.toString(time.getEpochSecond(), Character.MAX_RADIX)
+                + Integer.toString(attempt, Character.MAX_RADIX);
+        Map<String, String> annotations = new TreeMap<>(
+                Map.of(SCHEDULED, time.toString(), FIRST_JOB, cron.getMetadata().getName() + "-" + suffix));
+        if (!catchUp) {
+            annotations.put(BACKFILL, "true");
+        }
+        return create(cron, suffix, annotations);
     }
 
     /** The Job that repeats this one with the present template. Its name follows from this one's uid, so there is only one. */
@@ -60,6 +71,9 @@ public record Run(Job job) {
         scheduledTime().ifPresent(time -> annotations.put(SCHEDULED, time.toString()));
         if (isBackfill()) {
             annotations.put(BACKFILL, "true");
+        }
+        if (isOfBacklog()) {
+            annotations.put(FIRST_JOB, firstJob());
         }
         return create(cron, "r" + Integer.toHexString(uid().hashCode()), annotations);
     }
@@ -117,6 +131,25 @@ public record Run(Job job) {
 
     boolean isBackfill() {
         return !annotation(BACKFILL).isEmpty();
+    }
+
+    boolean isRetry() {
+        return !annotation(RETRY_OF).isEmpty();
+    }
+
+    /** Whether it is for a backfill, or to catch up. */
+    boolean isOfBacklog() {
+        return (isBackfill() || !annotation(FIRST_JOB).isEmpty()) && scheduledTime().isPresent();
+    }
+
+    /** The name by which the backlog knows it. */
+    String firstJob() {
+        return annotation(FIRST_JOB).isEmpty() ? name() : annotation(FIRST_JOB);
+    }
+
+    /** Whether it is one of the suspended Jobs that version 0.3.0 created for all times of a backfill at once. */
+    public boolean isQueuedByEarlierVersion() {
+        return isOfBacklog() && annotation(FIRST_JOB).isEmpty() && held() && !finished() && !isRetry() && !deleting();
     }
 
     /** Whether Kubernetes has scheduled it, because somebody resumed the CronJob. The leader's Jobs have no controller. */

@@ -16,6 +16,7 @@ import dev.highlander.workloads.internal.cache.InformerCache;
 import dev.highlander.workloads.internal.cache.ObjectName;
 import dev.highlander.workloads.internal.cache.PendingWrites;
 import dev.highlander.workloads.internal.cache.WorkloadMemory;
+import dev.highlander.workloads.internal.cron.Backlogs;
 import dev.highlander.workloads.internal.desired.Rendering;
 import dev.highlander.workloads.internal.guard.model.GuardReport;
 import dev.highlander.workloads.internal.snapshot.Scope;
@@ -45,6 +46,10 @@ import org.slf4j.LoggerFactory;
  * nothing to remember has no record. Thread-safe.
  */
 public final class RecordStore {
+    /** Why a backlog cannot be stored. */
+    public static final String OUTDATED_CRD = "the CRD of WorkloadRecords is of an earlier version, which cannot hold past times to run;"
+            + " run `kubectl apply --server-side --force-conflicts -f deploy/crds`";
+
     private static final Logger log = LoggerFactory.getLogger(RecordStore.class);
     private static final String COMPLETED = "completed ";
     private static final String OPEN = "open ";
@@ -146,8 +151,8 @@ public final class RecordStore {
     /** The history of a cron job, with the cursor of another cluster if that is ahead. */
     public RunHistory cronHistory(WorkloadKey key, Optional<WorkloadRecord> record, CronJob cron) {
         RunHistory history = historyOf(record);
-        return newerImport(key, history.schedule().cursor()).map(text -> text.split(" ", 2))
-                .map(parts -> history.with(new Schedule(
+        return newerImport(key, Backlogs.sharedCursor(history)).map(text -> text.split(" ", 2))
+                .map(parts -> Backlogs.handedOver(history).with(new Schedule(
                         // The times since the cursor are due only if the other cluster followed the same schedule.
                         parts[0].equals(digest(cron.getSpec().getSchedule())) ? cron.getSpec().getSchedule() : "",
                         requireNonNullElse(cron.getSpec().getTimeZone(), ""), parts[1], "")))
@@ -163,6 +168,18 @@ public final class RecordStore {
             pending.written(key, base.map(old -> api.replace(old, next)).orElseGet(() -> api.create(next)));
             changed.run();
         }
+    }
+
+    /** Whether the installed CRD has the field for a history's backlog. Without it, the API server drops that silently. */
+    public boolean keepsBacklog(ApiWriter api, WorkloadKey key, RunHistory history) {
+        WorkloadRecord probe = blank(key.namespace(), "dry-run." + name(key), Map.of());
+        probe.setSpec(history);
+        return api.dryRun(probe).getSpec().backlog().equals(history.backlog());
+    }
+
+    /** A workload's record as the API server has it. */
+    public Optional<WorkloadRecord> read(ApiReader reader, WorkloadKey key) {
+        return reader.get(WorkloadRecord.class, key.namespace(), name(key));
     }
 
     /** Writes our epoch on a record that has an older one, so that a former leader's delete conflicts. */
@@ -210,7 +227,7 @@ public final class RecordStore {
         Stream.concat(cache.recorded(), pending.keys().stream()).forEach(key -> {
             RunHistory history = history(key);
             String text = key.kind() == WorkloadKind.CRON_JOB
-                    ? digest(history.schedule().expression()) + " " + history.schedule().cursor()
+                    ? digest(history.schedule().expression()) + " " + Backlogs.sharedCursor(history)
                     : (history.completion().fingerprint().isEmpty() ? OPEN : COMPLETED) + history.completion().time();
             if (timeOf(text).isAfter(timeOf(all.getOrDefault(key.toString(), "")))) {
                 all.put(key.toString(), text);

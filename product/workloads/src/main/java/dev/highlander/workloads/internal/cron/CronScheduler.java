@@ -2,6 +2,7 @@ package dev.highlander.workloads.internal.cron;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.highlander.resources.custom.Backlog;
 import dev.highlander.resources.custom.RunHistory;
 import dev.highlander.resources.custom.WorkloadRecord;
 import dev.highlander.workloads.WorkloadListener;
@@ -9,6 +10,7 @@ import dev.highlander.workloads.cron.CronAction;
 import dev.highlander.workloads.cron.CronRules;
 import dev.highlander.workloads.cron.CronState;
 import dev.highlander.workloads.cron.Run;
+import dev.highlander.workloads.internal.apply.ApiErrors;
 import dev.highlander.workloads.internal.apply.ApiWriter;
 import dev.highlander.workloads.internal.apply.LeaderApi;
 import dev.highlander.workloads.internal.apply.RecordStore;
@@ -24,6 +26,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJobStatus;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
+import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -35,7 +38,7 @@ import java.util.Optional;
 
 /** Applies what {@link CronRules} decide. The cache only tells that there is work; every write rests on Jobs and pods read from the API server. */
 record CronScheduler(Snapshot snapshot, LeaderApi leader, InformerCache cache, RecordStore records,
-        WorkloadListener listener, InstantSource clock) {
+        QuotaRefusals refusals, WorkloadListener listener, InstantSource clock) {
     /** Timers follow the monotonic clock, so a step of the wall clock delays a run by at most this. */
     private static final Duration LONGEST_SLEEP = Duration.ofMinutes(1);
     /** No event tells that a run has become overdue or stuck. */
@@ -48,7 +51,7 @@ record CronScheduler(Snapshot snapshot, LeaderApi leader, InformerCache cache, R
         Instant cursor = Timestamps.orEpoch(cached.history().schedule().cursor());
         return cursor.isAfter(cached.now().plus(CronRules.MAX_CLOCK_SKEW))
                 ? rewind(cached, cursor)
-                : new Supervision(Optional.empty(), Optional.of(applyDueActions(cached)));
+                : applyDueActions(cached);
     }
 
     /**
@@ -68,18 +71,17 @@ record CronScheduler(Snapshot snapshot, LeaderApi leader, InformerCache cache, R
         }
         Instant now = Collections.max(List.of(state.now(), serverTime)).truncatedTo(ChronoUnit.SECONDS);
         RunHistory.Schedule schedule = state.history().schedule();
-        save(state, snapshot.record(), state.history()
+        save(state, snapshot.record(), state.history().with(Backlogs.upTo(state.history().backlog(), now))
                 .with(new RunHistory.Schedule(schedule.expression(), schedule.timeZone(), now.toString(), "")));
         records.discardImport(snapshot.key());
         leader.events().warning(snapshot, Reason.ClockSkew,
                 "a clock that was ahead had moved the schedule to " + cursor + "; it continues from " + now);
-        return new Supervision(Optional.empty(), Optional.of(Plan.SOON));
+        return again(Plan.SOON);
     }
 
-    /** Returns when to reconcile again. */
-    private Duration applyDueActions(CronState cached) {
+    private Supervision applyDueActions(CronState cached) {
         if (CronRules.decide(cached).isEmpty()) {
-            return sleep(cached);
+            return again(sleep(cached));
         }
         // Jobs first: a pod of a Job that is listed as finished or gone is then listed too.
         List<Job> jobs = new ArrayList<>(leader.reader().list(Job.class, snapshot.scope()));
@@ -92,9 +94,22 @@ record CronScheduler(Snapshot snapshot, LeaderApi leader, InformerCache cache, R
                     cache.interrupted(jobs, pods), clock.instant(), cached.defaultZone());
             CronAction action = CronRules.decide(state).orElse(null);
             if (action == null) {
-                return sleep(state);
+                return again(sleep(state));
             }
-            HasMetadata result = apply(state, record, action);
+            if (action instanceof CronAction.Save(RunHistory history) && !canStore(state, history)) {
+                return new Supervision(Optional.of(Reason.WriteFailed.fault(RecordStore.OUTDATED_CRD)),
+                        Optional.of(WHILE_ACTIVE));
+            }
+            HasMetadata result;
+            try {
+                result = apply(state, record, action);
+            } catch (KubernetesClientException e) {
+                if (!QuotaRefusals.isRefusal(e)) {
+                    throw e;
+                }
+                return makeRoom(state, record, e);
+            }
+            refusals.reset(snapshot.key());
             if (action instanceof CronAction.Delete || action instanceof CronAction.Complete) {
                 break; // the pods have to be listed again
             } else if (result instanceof Job job) {
@@ -104,7 +119,31 @@ record CronScheduler(Snapshot snapshot, LeaderApi leader, InformerCache cache, R
                 cron = (CronJob) result;
             }
         }
-        return Plan.SOON;
+        return again(Plan.SOON);
+    }
+
+    private boolean canStore(CronState state, RunHistory history) {
+        return !state.history().backlog().equals(Backlog.EMPTY) || history.backlog().equals(Backlog.EMPTY)
+                || records.keepsBacklog(leader.api(), snapshot.key(), history);
+    }
+
+    /** A run matters more than the Job of a finished one, so those go first when the quota is full. */
+    private Supervision makeRoom(CronState state, Optional<WorkloadRecord> record, KubernetesClientException refusal) {
+        if (!refusals.lasts(snapshot.key(), state.now())) {
+            return again(QuotaRefusals.LAG);
+        }
+        Optional<CronAction> delete = CronRules.makeRoom(state);
+        if (delete.isEmpty()) {
+            return new Supervision(Optional.of(Reason.WriteFailed.fault(ApiErrors.message(refusal))),
+                    Optional.of(WHILE_ACTIVE));
+        }
+        HasMetadata _ = apply(state, record, delete.get());
+        refusals.reset(snapshot.key());
+        return again(Plan.SOON);
+    }
+
+    private static Supervision again(Duration delay) {
+        return new Supervision(Optional.empty(), Optional.of(delay));
     }
 
     /** Returns the object that the action concerned. */

@@ -33,6 +33,7 @@ public final class CronSupervisor implements KindSupervisor {
     private final WorkloadListener listener;
     private final InstantSource clock;
     private final VersionCheck admission;
+    private final QuotaRefusals refusals;
 
     public CronSupervisor(LeaderApi leader, InformerCache cache, RecordStore records, WorkloadListener listener,
             InstantSource clock) {
@@ -42,12 +43,13 @@ public final class CronSupervisor implements KindSupervisor {
         this.listener = listener;
         this.clock = clock;
         this.admission = new VersionCheck(leader.memory());
+        this.refusals = new QuotaRefusals(leader.memory().newMap());
     }
 
     @Override
     public Supervision supervise(Snapshot snapshot, HasMetadata main) {
         Supervision runs = CronStrategy.state(snapshot)
-                .map(new CronScheduler(snapshot, leader, cache, records, listener, clock)::run)
+                .map(new CronScheduler(snapshot, leader, cache, records, refusals, listener, clock)::run)
                 .orElse(Supervision.NONE);
         return new Supervision(
                 runs.fault().or(() -> admission.run(snapshot.key(), main, () -> dryRunPod(main, leader.api()))),

@@ -5,7 +5,7 @@ import dev.highlander.workloads.report.Fault;
 /** The reasons that the controller gives itself, spelled as in conditions and events. {@code docs/reference/status.md} explains each. */
 public enum Reason implements Cause {
     // Of conditions. Some are reasons of events too.
-    Adopting, BackOff, ClaimReplaced, ClockSkew, Completed, ConfigChanged, ConfigMapUnreadable, CrashLoopBackOff,
+    Adopting, BackfillFailed, BackOff, ClaimReplaced, ClockSkew, Completed, ConfigChanged, ConfigMapUnreadable, CrashLoopBackOff,
     CreateFailed, Creating, DetachFailed, EgressRestricted, Ending, FailedCreate, Gone, GuardedPodsRemain,
     GuardUnavailable, HolderNotReady, ImageUnreadable, InactiveCluster, Interrupted, InterventionUnreadable,
     InvalidSpec, LastRunFailed, MostNodesSilent, Moving, NameClash, NamespaceTerminating, NoPod, NoReplicas,
