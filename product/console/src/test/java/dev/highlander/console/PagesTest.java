@@ -199,6 +199,7 @@ class PagesTest {
     void aCronJobShowsItsScheduleAndRuns() {
         open("/workloads/cronjob/default/daily-report");
         shows("#cron", "30 10 * * *", "Europe/Berlin", "in 21 h", "manually", "BackoffLimitExceeded");
+        shows("#cron", "Backlog: 2 of 7 times succeeded, 1 failed, 4 waiting", "DeadlineExceeded");
         assertThat(browser.texts("#cron td[data-label=Result]")).containsExactly("Succeeded", "Succeeded", "Failed");
         assertThat(column("Period")).startsWith("Idle");
     }

@@ -58,7 +58,10 @@ record SampleDetails(Instant now) {
                         new Run("daily-report-29558010", ago(9000), ago(9000), ago(8700), "Succeeded", ""),
                         new Run("daily-report-x7k2p", Optional.empty(), ago(50_000), ago(49_720), "Succeeded", ""),
                         new Run("daily-report-29556570", ago(95_400), ago(95_400), ago(95_000), "Failed",
-                                "BackoffLimitExceeded")))),
+                                "BackoffLimitExceeded")),
+                        Optional.of(new WorkloadDetail.Backlog("2 of 7 times succeeded, 1 failed, 4 waiting", 7, 4, 0,
+                                2, 1, 0, 0, ago(500_000), List.of(new WorkloadDetail.FailedTime(
+                                        now.minusSeconds(586_400), "daily-report-btp3k200", "DeadlineExceeded")))))),
                 new Timeline("pods", ago(90_000), "no-overlap", "No two pods ran at once.", List.of(
                         new Timeline.Entry("gap", "", "", "", "", Optional.empty(), ago(8700), Optional.empty(), true,
                                 "", ""),

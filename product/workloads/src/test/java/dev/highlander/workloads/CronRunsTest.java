@@ -298,7 +298,7 @@ class CronRunsTest {
                 .getSpec().lastRun().job().equals(pod.getMetadata().getOwnerReferences().getFirst().getName())));
     }
 
-    private static String scheduledTime(Pod pod) {
+    static String scheduledTime(Pod pod) {
         return pod.getSpec().getContainers().getFirst().getEnv().stream()
                 .filter(variable -> variable.getName().equals("HIGHLANDER_SCHEDULED_TIME"))
                 .findFirst().orElseThrow().getValue();

@@ -12,6 +12,7 @@ import dev.highlander.controlplane.controllers.job.JobController;
 import dev.highlander.controlplane.controllers.job.LeftPods;
 import dev.highlander.controlplane.controllers.loop.ClusterView;
 import dev.highlander.controlplane.controllers.loop.ControlLoop;
+import dev.highlander.controlplane.controllers.quota.QuotaController;
 import dev.highlander.controlplane.controllers.replica.ReplicaController;
 import dev.highlander.controlplane.controllers.stateful.StatefulSetController;
 import dev.highlander.controlplane.controllers.volume.ProtectionController;
@@ -30,6 +31,7 @@ import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.config.GuardConfig;
 import dev.highlander.resources.custom.Condition;
 import dev.highlander.resources.custom.CustomResources;
+import dev.highlander.resources.custom.RunHistory;
 import dev.highlander.resources.custom.WorkloadRecord;
 import dev.highlander.resources.custom.WorkloadStatus;
 import dev.highlander.testkit.TestCluster;
@@ -38,6 +40,9 @@ import io.fabric8.kubernetes.api.model.EventBuilder;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.NodeBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.Quantity;
+import io.fabric8.kubernetes.api.model.ResourceQuota;
+import io.fabric8.kubernetes.api.model.ResourceQuotaBuilder;
 import io.fabric8.kubernetes.api.model.apiextensions.v1.CustomResourceDefinition;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.time.Duration;
@@ -46,6 +51,7 @@ import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -104,6 +110,8 @@ final class WorkloadCluster implements AutoCloseable {
     final Queue<Runnable> beforeNextWrite = new ConcurrentLinkedQueue<>();
     /** For controllers that are started from now on. */
     GuardConfig guard = GuardConfig.NONE;
+    String name = "test";
+    private Optional<QuotaController> quotas = Optional.empty();
 
     /** Never loses its lease. A reconciliation during which the clock jumps is repeated: its timer would be late by the jump. */
     private record Term(long epoch, InstantSource clock, Queue<Runnable> beforeNextWrite) implements Authority {
@@ -146,7 +154,7 @@ final class WorkloadCluster implements AutoCloseable {
     /** Starts a controller that watches only. */
     WorkloadController standby() {
         WorkloadController controller = WorkloadController.start(client,
-                WorkloadSettings.of(new RenderIdentity("c-" + (epoch + controllers.size()), "test", "default"),
+                WorkloadSettings.of(new RenderIdentity("c-" + (epoch + controllers.size()), name, "default"),
                         "default", true).withGuard(guard),
                 file, () -> clock.instant().plus(skew), time, new WorkloadListener() {});
         controllers.add(controller);
@@ -252,6 +260,25 @@ final class WorkloadCluster implements AutoCloseable {
                 .filter(record -> record.getMetadata().getName().startsWith("timeline.")).toList();
     }
 
+    /** What the record whose name begins so holds. */
+    RunHistory history(String prefix) {
+        return all(WorkloadRecord.class).stream().filter(record -> record.getMetadata().getName().startsWith(prefix))
+                .map(WorkloadRecord::getSpec).findFirst().orElse(RunHistory.EMPTY);
+    }
+
+    /** Sets a quota of Jobs, and waits until it is in force. */
+    void limitJobs(int jobs) {
+        if (quotas.isEmpty()) {
+            quotas = Optional.of(new QuotaController(view));
+            quotas.get().start();
+        }
+        Map<String, Quantity> hard = Map.of("count/jobs.batch", new Quantity(Integer.toString(jobs)));
+        client.resource(new ResourceQuotaBuilder().withNewMetadata().withName("jobs").withNamespace("default")
+                .endMetadata().withNewSpec().withHard(hard).endSpec().build()).serverSideApply();
+        until("the quota is in force", () -> all(ResourceQuota.class).stream()
+                .anyMatch(quota -> quota.getStatus() != null && hard.equals(quota.getStatus().getHard())));
+    }
+
     /** Creates or changes a custom resource. */
     void apply(WorkloadKind kind, String name, String spec) {
         client.resource(client.getKubernetesSerialization().unmarshal(
@@ -264,6 +291,7 @@ final class WorkloadCluster implements AutoCloseable {
     public void close() {
         controllers.forEach(WorkloadController::close);
         garbage.close();
+        quotas.ifPresent(QuotaController::close);
         loops.forEach(ControlLoop::close);
         view.close();
         informers.close();

@@ -21,6 +21,8 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Drives the real reconciler with random edits, exits, evictions, deletions, hand-overs, clock jumps and restores. No program ever runs twice at once; after each burst every
  * program runs again, and a workload is healthy only if it runs. A seed fixes the operations, not the interleaving of threads.
  *
+ * <p>{@link BacklogModel} does the same with backfills, suspensions, edited schedules, cancellations and quotas.
+ *
  * <p>More seeds: {@code scripts/it WorkloadModelTest -Dhighlander.seeds=100}.
  */
 @Timeout(600)
@@ -48,6 +50,23 @@ class WorkloadModelTest {
                 model.disturb();
             }
             model.converge();
+        } catch (AssertionError | RuntimeException e) {
+            throw new AssertionError("seed " + seed + ": " + history, e);
+        }
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    @Tag("long")
+    void eachOwedTimeRunsOnceOrIsCancelledInOrder(long seed) throws InterruptedException {
+        List<String> history = new ArrayList<>();
+        try (WorkloadCluster cluster = new WorkloadCluster()) {
+            BacklogModel model = new BacklogModel(cluster, new Random(seed));
+            for (int i = 0; i < BURSTS * OPERATIONS; i++) {
+                history.add(model.operate());
+                model.settle();
+            }
+            model.drain();
         } catch (AssertionError | RuntimeException e) {
             throw new AssertionError("seed " + seed + ": " + history, e);
         }

@@ -7,10 +7,13 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.app.console.WorkloadDetails;
 import dev.highlander.console.Json;
 import dev.highlander.console.model.EventView;
+import dev.highlander.console.model.WorkloadDetail;
 import io.fabric8.kubernetes.api.model.EventBuilder;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -43,6 +46,22 @@ class DescriptionTest {
         new Description(new PrintWriter(out, true)).print(detail);
 
         assertThat(out.toString()).containsPattern("Paused: +disk check");
+    }
+
+    @Test
+    void aBacklogIsShownWithEachFailedTime() {
+        Instant failed = Instant.parse("2027-03-01T02:00:00Z");
+        ObjectNode detail = JsonNodeFactory.instance.objectNode();
+        detail.putObject("spec");
+        detail.putObject("cron").set("backlog",
+                Json.tree(new WorkloadDetail.Backlog("0 of 2 times succeeded, 1 failed, 1 waiting", 2, 1, 0, 0, 1, 0, 0,
+                        Optional.of(failed.plusSeconds(60)),
+                        List.of(new WorkloadDetail.FailedTime(failed, "report-b1", "BackoffLimitExceeded")))));
+        StringWriter out = new StringWriter();
+        new Description(new PrintWriter(out, true)).print(detail);
+
+        assertThat(out.toString()).contains("1 failed, 1 waiting; next 2027-03-01T02:01:00Z")
+                .containsPattern("2027-03-01T02:00:00Z +report-b1 +BackoffLimitExceeded");
     }
 
     @Test
