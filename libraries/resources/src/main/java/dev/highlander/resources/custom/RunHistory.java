@@ -91,7 +91,13 @@ public record RunHistory(
     @JsonIgnoreProperties(ignoreUnknown = true)
     public record Completion(
             @Field(doc = "The spec that completed; empty after a change of the spec.") String fingerprint,
-            @Field(doc = "When this was recorded.") String time) {
+            @Field(doc = "When this was recorded.") String time,
+            @Field(doc = "A digest of that spec which leaves out the controller's settings.") String work) {
+
+        /** Without a digest of the work. */
+        public Completion(String fingerprint, String time) {
+            this(fingerprint, time, "");
+        }
 
         /** Nothing is recorded. */
         public static final Completion EMPTY = new Completion("", "");
@@ -99,6 +105,7 @@ public record RunHistory(
         /** Stored objects omit empty fields. */
         public Completion {
             fingerprint = requireNonNullElse(fingerprint, "");
+            work = requireNonNullElse(work, "");
             time = requireNonNullElse(time, "");
         }
     }

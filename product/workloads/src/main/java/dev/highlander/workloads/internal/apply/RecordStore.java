@@ -17,6 +17,7 @@ import dev.highlander.workloads.internal.cache.ObjectName;
 import dev.highlander.workloads.internal.cache.PendingWrites;
 import dev.highlander.workloads.internal.cache.WorkloadMemory;
 import dev.highlander.workloads.internal.cron.Backlogs;
+import dev.highlander.workloads.internal.desired.ProcessWork;
 import dev.highlander.workloads.internal.desired.Rendering;
 import dev.highlander.workloads.internal.guard.model.GuardReport;
 import dev.highlander.workloads.internal.snapshot.Scope;
@@ -100,13 +101,14 @@ public final class RecordStore {
 
     /** A record's history, updated by what the workload's objects, its guard's Lease and other clusters show. */
     public RunHistory observe(Scope scope, Optional<WorkloadRecord> record, Optional<Rendering> rendering,
+            Optional<ProcessWork> work,
             List<HasMetadata> objects, GuardReport guard,
             Optional<Instant> declaredAt, Instant now) {
         WorkloadKey key = scope.key();
         RunHistory stored = historyOf(record);
         if (key.kind() == WorkloadKind.PROCESS) {
             return stored.with(
-                    completion(scope, stored.completion(), rendering.map(Rendering::fingerprint), objects, guard, now));
+                    completion(scope, stored.completion(), rendering.map(Rendering::fingerprint), work, objects, guard, now));
         }
         return objects.stream().filter(object -> object instanceof CronJob && scope.owns(object)).findFirst()
                 .map(cron -> cronHistory(key, record, (CronJob) cron))
@@ -123,15 +125,18 @@ public final class RecordStore {
                 since.truncatedTo(ChronoUnit.SECONDS).toString(), "");
     }
 
-    private Completion completion(Scope scope, Completion stored, Optional<String> desired, List<HasMetadata> pods,
+    private Completion completion(Scope scope, Completion stored, Optional<String> desired, Optional<ProcessWork> work,
+            List<HasMetadata> pods,
             GuardReport guard, Instant now) {
         // Specs differ between clusters, so a completion elsewhere counts for the spec that is desired here on arrival.
         Optional<String> elsewhere = newerImport(scope.key(), stored.time())
                 .filter(_ -> pods.isEmpty() && desired.isPresent());
         if (elsewhere.isPresent()) {
             cache.exits().forget(scope.key());
-            return new Completion(elsewhere.get().startsWith(COMPLETED) ? desired.orElseThrow() : "",
-                    timeOf(elsewhere.get()).toString());
+            String time = timeOf(elsewhere.get()).toString();
+            return elsewhere.get().startsWith(COMPLETED)
+                    ? new Completion(desired.orElseThrow(), time, work.orElseThrow().digest())
+                    : new Completion("", time);
         }
         Optional<String> seen = pods.stream().filter(scope::owns).map(pod -> new PodFacts((Pod) pod))
                 .filter(PodFacts::completed).findFirst()
@@ -143,9 +148,14 @@ public final class RecordStore {
                         && pod.annotation(Marks.GUARD).isEmpty()
                         && cache.warnings().isEvicted(pod.pod().getMetadata().getUid()));
         String completed = Stream.concat(seen.stream(), Stream.of(evicted ? "" : stored.fingerprint()))
-                .filter(known -> desired.map(known::equals).orElse(true))
+                .filter(known -> !known.isEmpty())
+                .filter(known -> desired.map(known::equals).orElse(true)
+                        || (known.equals(stored.fingerprint()) && work.orElseThrow().digest().equals(stored.work()))
+                        || work.orElseThrow().hadFingerprint(known, pods))
                 .findFirst().orElse("");
-        return completed.equals(stored.fingerprint()) ? stored : new Completion(completed, now.toString());
+        boolean same = completed.equals(stored.fingerprint());
+        return new Completion(completed, same ? stored.time() : now.toString(),
+                completed.isEmpty() ? "" : work.map(ProcessWork::digest).orElse(same ? stored.work() : ""));
     }
 
     /** The history of a cron job, with the cursor of another cluster if that is ahead. */

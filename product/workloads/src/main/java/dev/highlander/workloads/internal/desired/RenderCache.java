@@ -25,7 +25,7 @@ public final class RenderCache {
     private volatile boolean versionKnown;
     private volatile boolean modernCluster = true;
 
-    private record Entry(Workload declared, Rendering rendering) {}
+    private record Entry(Workload declared, Rendering rendering, ProcessWork work) {}
 
     public RenderCache(RenderIdentity identity, String guardImage, boolean guardByDefault, WorkloadMemory memory) {
         this.guardByDefault = guardByDefault;
@@ -54,9 +54,18 @@ public final class RenderCache {
         }
     }
 
+    public Rendering of(Workload workload) {
+        return entry(workload).rendering;
+    }
+
+    /** Of a process. */
+    public ProcessWork workOf(Workload workload) {
+        return entry(workload).work;
+    }
+
     // An unchanged workload keeps its instance; comparing by value would cost as much as the digests.
     @SuppressWarnings("ReferenceEquality")
-    public Rendering of(Workload workload) {
+    private Entry entry(Workload workload) {
         Entry entry = cache.get(workload.key());
         if (entry == null || entry.declared != workload
                 || entry.rendering.safeguards().modernCluster() != modernCluster) {
@@ -65,9 +74,10 @@ public final class RenderCache {
                     workload.reference());
             // A default must not make a workload depend on a registry.
             boolean readsImages = workload.spec().flatMap(spec -> spec.template().guard()).isPresent();
-            entry = new Entry(workload, Rendering.of(resolved, identity, guardImage, modernCluster, readsImages));
+            entry = new Entry(workload, Rendering.of(resolved, identity, guardImage, modernCluster, readsImages),
+                    new ProcessWork(workload, identity));
             cache.put(workload.key(), entry);
         }
-        return entry.rendering;
+        return entry;
     }
 }

@@ -102,7 +102,7 @@ public final class SnapshotReader {
                 tracker.observe(scope, desired, objects, rendering.map(Rendering::fingerprint).orElse(""),
                         guard),
                 record,
-                records.observe(scope, record, rendering, objects, guard,
+                records.observe(scope, record, rendering, desired.valid().map(renderings::workOf), objects, guard,
                         declaredAt(key, desired, resource, previous),
                         now),
                 Optional.empty(), previous, now);

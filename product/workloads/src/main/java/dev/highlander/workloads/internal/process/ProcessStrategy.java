@@ -119,7 +119,7 @@ public final class ProcessStrategy implements KindStrategy {
             if ((names.indexOf(name) < replicas && !superfluous)
                     || (completed && facts.filter(PodFacts::completed).isPresent())) {
                 slots.add(new Slot(pod,
-                        planner(snapshot, name).plan(pod, snapshot.tracked().pods().getOrDefault(name, unseen),
+                        planner(snapshot, name, facts).plan(pod, snapshot.tracked().pods().getOrDefault(name, unseen),
                                 () -> predecessor(snapshot, pods), completed)));
             } else if (pod.isPresent()) {
                 slots.add(new Slot(pod, Planner.remove(snapshot.scope(), List.of(pod.get()), List.of()).about(pod)));
@@ -128,11 +128,15 @@ public final class ProcessStrategy implements KindStrategy {
         return slots;
     }
 
-    private static PodPlanner planner(Snapshot snapshot, String podName) {
+    private static PodPlanner planner(Snapshot snapshot, String podName, Optional<PodFacts> present) {
         Rendering rendering = snapshot.rendering().orElseThrow();
+        // The pod that did the work stays, with its log, although the controller's settings have changed since.
+        String fingerprint = present.filter(PodFacts::completed).map(pod -> pod.annotation(Marks.FINGERPRINT))
+                .filter(own -> !own.isEmpty() && own.equals(snapshot.history().completion().fingerprint()))
+                .orElse(rendering.fingerprint());
         return new PodPlanner(snapshot.scope(), (ProcessSpec) rendering.spec(),
                 snapshot.owner().isEmpty() ? Marks.FILE_OWNER : snapshot.ownerUid(),
-                rendering.fingerprint(), snapshot.configDigest(), () -> rendering.plain().getFirst(), () -> {
+                fingerprint, snapshot.configDigest(), () -> rendering.plain().getFirst(), () -> {
                     Rendered pod = rendering.objects().getFirst();
                     pod.object().getMetadata().setName(podName);
                     return pod;
