@@ -27,6 +27,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -39,6 +42,7 @@ import org.slf4j.LoggerFactory;
  * <p>Thread-safe. Pods keep running when it is closed.
  */
 public final class WorkloadController implements AutoCloseable {
+    private static final int INJECTED_SYNC_SECONDS = 10;
     private static final Logger log = LoggerFactory.getLogger(WorkloadController.class);
     private static final Duration FIRST_SYNC = Duration.ofSeconds(1);
     private static final Duration SYNC_TIMEOUT = Duration.ofSeconds(10);
@@ -244,8 +248,15 @@ public final class WorkloadController implements AutoCloseable {
 
     /** Whether an object is this tenant's, or was created for one of its workloads. An object that is not cached is judged by its name. */
     public boolean concerns(ObjectReference about) {
-        return context.cache.tenantOf(about).map(context.settings.identity().tenant()::equals)
-                .orElseGet(() -> context.injected.concerns(about) || context.desired.isNamedAfterWorkload(about));
+        return context.cache.concerns(about,
+                other -> context.injected.concerns(other) || context.desired.isNamedAfterWorkload(other));
+    }
+
+    /** Completes when {@link #concerns} knows the tenant's objects. */
+    public CompletionStage<Void> whenObjectsKnown() {
+        // The controller may lack the right to list injected objects.
+        return CompletableFuture.allOf(context.informers.whenSynced(), context.injected.whenSynced()
+                .completeOnTimeout(null, INJECTED_SYNC_SECONDS, TimeUnit.SECONDS));
     }
 
     /** The custom resources that this tenant neither serves nor takes a spec from. */

@@ -74,8 +74,14 @@ final class HttpListWatch<T extends HasMetadata> implements ListWatch<T>, Partia
 
     @Override
     public Listed<T> list(String selector, String exactly) throws IOException, InterruptedException {
-        Frames<T> reading = frames();
         List<T> items = new ArrayList<>();
+        Listed<T> listed = list(selector, exactly, items::add);
+        return new Listed<>(listed.revision(), items, listed.isSelected());
+    }
+
+    /** The same, with the objects given to {@code sink} page by page, and not returned. */
+    Listed<T> list(String selector, String exactly, Consumer<T> sink) throws IOException, InterruptedException {
+        Frames<T> reading = frames();
         boolean selected = !selector.isEmpty();
         String next = "";
         while (true) {
@@ -86,10 +92,10 @@ final class HttpListWatch<T extends HasMetadata> implements ListWatch<T>, Partia
                 throw Frames.refusal(answer.body(), answer.code(), answer.header("Retry-After"));
             }
             Frames.Page<T> page = reading.page(answer.body());
-            items.addAll(page.items());
+            page.items().forEach(sink);
             selected &= page.selector().equals(selector);
             if (page.next().isEmpty()) {
-                return new Listed<>(page.revision(), items, selected);
+                return new Listed<>(page.revision(), List.of(), selected);
             }
             next = page.next();
         }

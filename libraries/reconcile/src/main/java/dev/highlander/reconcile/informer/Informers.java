@@ -11,11 +11,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,16 +55,17 @@ public final class Informers implements AutoCloseable {
      * @return whether all did within the bound; false as well when this was closed meanwhile
      */
     public boolean awaitSync(Duration bound) throws InterruptedException {
-        CompletableFuture<Void> all;
-        synchronized (this) {
-            all = CompletableFuture.allOf(informers.stream().map(Informer::synced).toArray(CompletableFuture[]::new));
-        }
         try {
-            all.get(bound.toMillis(), TimeUnit.MILLISECONDS);
+            whenSynced().get(bound.toMillis(), TimeUnit.MILLISECONDS);
             return true;
         } catch (TimeoutException | ExecutionException | CancellationException ignored) {
             return false;
         }
+    }
+
+    /** Completes when the informers started so far are {@link #synced}; exceptionally if this is closed before. */
+    public synchronized CompletableFuture<Void> whenSynced() {
+        return CompletableFuture.allOf(informers.stream().map(Informer::synced).toArray(CompletableFuture[]::new));
     }
 
     /** Whether every informer started so far holds the first list, and every handler has been shown it. */
@@ -116,6 +120,8 @@ public final class Informers implements AutoCloseable {
         private final List<ResourceEventHandler<? super T>> handlers = new ArrayList<>();
         private Omissions omissions = Omissions.NONE;
         private @Nullable Part part;
+        private final List<Limits.Limit<T>> limits = new ArrayList<>();
+        private CountDownLatch limitsReady = new CountDownLatch(0);
 
         private Source(Informers owner, KubernetesClient client, Class<T> type, Address address) {
             this.owner = owner;
@@ -160,6 +166,27 @@ public final class Informers implements AutoCloseable {
             return this;
         }
 
+        /**
+         * Keeps only so many of the objects to which a test applies: those that arrived or changed last. It bounds the memory for objects that no
+         * selector can leave out. An object counts against the first limit that applies to it. Handlers are not told that one was dropped, and see
+         * it as added if it changes again.
+         */
+        public Source<T> limit(Predicate<? super T> applies, int most) {
+            if (most < 0) {
+                throw new IllegalArgumentException("the limit is " + most + "; expected 0 or more");
+            }
+            limits.add(new Limits.Limit<>(applies, most));
+            return this;
+        }
+
+        /** Delays the first list of an informer with a {@link #limit} until what its tests read is ready, such as other informers. */
+        public Source<T> limitAfter(CompletionStage<?> ready) {
+            CountDownLatch latch = new CountDownLatch(1);
+            CompletionStage<Void> _ = ready.thenRun(latch::countDown);
+            limitsReady = latch;
+            return this;
+        }
+
         /** Keeps an index: {@link Informer#byIndex} finds the objects that have a value among these. */
         public Source<T> index(String name, Function<T, List<String>> values) {
             indexes.put(name, values);
@@ -195,16 +222,22 @@ public final class Informers implements AutoCloseable {
         /**
          * Starts the informer; it fills in the background.
          *
-         * @throws IllegalStateException the {@link Informers} are closed
+         * @throws IllegalStateException the {@link Informers} are closed, or it has both a part and a limit
          */
         public Informer<T> start() {
+            if (part != null && !limits.isEmpty()) {
+                throw new IllegalStateException("the informer of " + address + " cannot have both a part and a limit");
+            }
             LocalCopy<T> copy = new LocalCopy<>(indexes);
             handlers.forEach(copy::add);
             String name = address.toString();
             HttpListWatch<T> all = new HttpListWatch<>(client, address, type, omissions);
             PartialListWatch<T> some = part == null ? null : new PartialListWatch<>(all, copy, part);
+            ListWatch<T> whole = limits.isEmpty()
+                    ? all
+                    : new LimitedListWatch<>(all, copy, new Limits<>(limits), limitsReady);
             Informer<T> informer = new Informer<>(name, copy,
-                    new Reflector<>(name, some == null ? all : some, copy, Thread::sleep), some);
+                    new Reflector<>(name, some == null ? whole : some, copy, Thread::sleep), some);
             owner.start(informer);
             return informer;
         }

@@ -142,12 +142,19 @@ final class LocalCopy<T extends HasMetadata> {
     void exclude(Predicate<T> unwanted) {
         changing.lock();
         try {
-            for (T object : list()) {
-                if (unwanted.test(object)) {
-                    objects.remove(key(object));
-                    indexes.values().forEach(index -> index.move(key(object), object, null));
-                }
-            }
+            list().stream().filter(unwanted).forEach(this::forget);
+        } finally {
+            changing.unlock();
+        }
+    }
+
+    /** The same for one. */
+    void forget(T object) {
+        changing.lock();
+        try {
+            String key = key(object);
+            T before = objects.remove(key);
+            indexes.values().forEach(index -> index.move(key, before, null));
         } finally {
             changing.unlock();
         }

@@ -17,6 +17,8 @@ import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -27,6 +29,9 @@ import org.jspecify.annotations.Nullable;
 public final class RecentEvents implements AutoCloseable {
     /** Of the workloads' own events, and again of their pods'. */
     private static final int LIMIT = 200;
+    /** Kept in case their objects have yet to reach the controller's cache. */
+    private static final int MAX_FOREIGN = 1000;
+    private static final int MAX_OWN = 20_000;
 
     private final InstantSource clock;
     private final Instant begin;
@@ -39,16 +44,15 @@ public final class RecentEvents implements AutoCloseable {
     private final Deque<Noted> recentOfPods = new ArrayDeque<>();
     private long arrivals;
 
-    /** An event, and whether it was known to belong to the tenant when it arrived. */
-    private record Noted(long arrival, ObjectReference about, EventView view, boolean certain) {}
+    private record Noted(long arrival, EventView view) {}
 
     /** Selects the events of a tenant. */
     interface Scope {
         /** Selects all events. */
         Scope ALL = new Scope() {
             @Override
-            public boolean known() {
-                return true;
+            public CompletionStage<Void> known() {
+                return CompletableFuture.completedFuture(null);
             }
 
             @Override
@@ -57,8 +61,8 @@ public final class RecentEvents implements AutoCloseable {
             }
         };
 
-        /** Whether the caches have synced. */
-        boolean known();
+        /** Completes when {@link #concerns} can be asked. */
+        CompletionStage<Void> known();
 
         /** Whether an event about that object belongs to the tenant, as far as is known. */
         boolean concerns(ObjectReference about);
@@ -67,8 +71,8 @@ public final class RecentEvents implements AutoCloseable {
         static Scope of(WorkloadController controller) {
             return new Scope() {
                 @Override
-                public boolean known() {
-                    return controller.synced();
+                public CompletionStage<Void> known() {
+                    return controller.whenObjectsKnown();
                 }
 
                 @Override
@@ -82,7 +86,7 @@ public final class RecentEvents implements AutoCloseable {
     /**
      * Follows the events of a cluster.
      *
-     * @param scope which of them matter; of those that come before that is known it is asked again later
+     * @param scope which of them matter
      * @param listener told of events since this moment; must not block
      */
     RecentEvents(KubernetesClient client, InstantSource clock, Scope scope, Consumer<EventView> listener) {
@@ -91,7 +95,9 @@ public final class RecentEvents implements AutoCloseable {
         // Events tell whole seconds, so those of the present one count as new.
         this.begin = clock.instant().minusSeconds(1);
         this.listener = listener;
-        this.all = informers.watch(client, Event.class).handler(new ResourceEventHandler<>() {
+        this.all = informers.watch(client, Event.class).limitAfter(scope.known())
+                .limit(event -> !scope.concerns(event.getInvolvedObject()), MAX_FOREIGN).limit(_ -> true, MAX_OWN)
+                .handler(new ResourceEventHandler<>() {
             @Override
             public void onAdd(Event event) {
                 take(event);
@@ -112,7 +118,6 @@ public final class RecentEvents implements AutoCloseable {
     List<EventView> newestFirst() {
         synchronized (recent) {
             return Stream.concat(recent.stream(), recentOfPods.stream())
-                    .filter(noted -> noted.certain || scope.concerns(noted.about))
                     .sorted(Comparator.comparingLong(Noted::arrival).reversed()).map(Noted::view).toList();
         }
     }
@@ -133,19 +138,18 @@ public final class RecentEvents implements AutoCloseable {
     }
 
     private void take(Event event) {
-        boolean certain = scope.known();
-        if (certain && !scope.concerns(event.getInvolvedObject())) {
+        if (!scope.concerns(event.getInvolvedObject())) {
             return;
         }
         EventView view = view(event);
         synchronized (recent) {
             Deque<Noted> alike = view.own() ? recent : recentOfPods;
-            alike.addFirst(new Noted(arrivals++, event.getInvolvedObject(), view, certain));
+            alike.addFirst(new Noted(arrivals++, view));
             if (alike.size() > LIMIT) {
                 alike.removeLast();
             }
         }
-        if (certain && !view.at().isBefore(begin)) {
+        if (!view.at().isBefore(begin)) {
             listener.accept(view);
         }
     }

@@ -21,6 +21,7 @@ public record ApiReader(KubernetesClient client) {
 
     public <T extends HasMetadata> List<T> list(Class<T> type, Scope scope) {
         return client.resources(type).inNamespace(scope.key().namespace()).withLabel(Marks.APP, scope.key().name())
+                .withLabel(Marks.MANAGED_BY, Marks.MANAGER)
                 .list().getItems().stream()
                 .filter(scope::owns).toList();
     }

@@ -34,7 +34,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -43,6 +45,8 @@ import java.util.stream.Stream;
  */
 public final class InformerCache {
     private static final String BY_APP = "app";
+    /** Of each type. They only save requests: a name clash with an object that was dropped shows when ours is created. */
+    private static final int MAX_OF_OTHER_TENANTS = 200;
 
     private final WorkloadSettings settings;
 
@@ -59,10 +63,11 @@ public final class InformerCache {
     /**
      * Starts the informers, which fill in the background.
      *
+     * @param namedAfterWorkload judges an object that is not cached, once the desired states are wired
      * @param changed called with the key of every workload that a change concerns
      */
     public InformerCache(Informers informers, WorkloadMemory memory, KubernetesClient client, WorkloadSettings settings,
-            HolderHistory history,
+            HolderHistory history, CompletableFuture<Predicate<ObjectReference>> namedAfterWorkload,
             Consumer<WorkloadKey> changed) {
         this.settings = settings;
         resourceWrites = new PendingWrites(this, memory);
@@ -78,10 +83,12 @@ public final class InformerCache {
         }
         for (WorkloadKind kind : WorkloadKind.values()) {
             resources.put(kind,
-                    informers.watch(client, CustomResources.type(kind)).feed(WorkloadResource::key, changed).start());
+                    informers.watch(client, CustomResources.type(kind)).limit(this::hasOtherTenantLabel, MAX_OF_OTHER_TENANTS)
+                            .feed(WorkloadResource::key, changed).start());
         }
 
         warnings = new WarningEvents(informers.watch(client, Event.class),
+                informers.whenSynced().thenCombine(namedAfterWorkload, (_, named) -> about -> concerns(about, named)),
                 about -> cached(about).flatMap(object -> ownWorkload(object).stream()).toList(), changed);
     }
 
@@ -93,6 +100,7 @@ public final class InformerCache {
 
     private <T extends HasMetadata> Informer<T> follow(Informers.Source<T> source, Consumer<WorkloadKey> changed) {
         return source.withLabel(Marks.MANAGED_BY, Marks.MANAGER)
+                .limit(object -> !new MarkedObject(object).isOf(settings.identity().tenant()), MAX_OF_OTHER_TENANTS)
                 .index(BY_APP, object -> List.of(new MarkedObject(object).label(Marks.APP)))
                 .feedAll(this::ownWorkload, changed)
                 .start();
@@ -117,7 +125,7 @@ public final class InformerCache {
         return Optional.ofNullable(records.get(namespace + "/" + name));
     }
 
-    /** Every record, of any tenant. */
+    /** Every record of this tenant, and some of others. */
     public Stream<WorkloadRecord> records() {
         return records.list().stream();
     }
@@ -192,10 +200,11 @@ public final class InformerCache {
         return new MarkedObject(object).label(Marks.TENANT).equals(settings.identity().tenant());
     }
 
-    /** The tenant label of an object, if it is cached. */
-    public Optional<String> tenantOf(ObjectReference about) {
+    /** Whether an object is this tenant's: by its label if it is cached with one, or else by {@code otherwise}. */
+    public boolean concerns(ObjectReference about, Predicate<ObjectReference> otherwise) {
         return cached(about).map(object -> new MarkedObject(object).label(Marks.TENANT))
-                .filter(tenant -> !tenant.isEmpty()).findFirst();
+                .filter(tenant -> !tenant.isEmpty()).findFirst().map(settings.identity().tenant()::equals)
+                .orElseGet(() -> otherwise.test(about));
     }
 
     private Stream<? extends HasMetadata> cached(ObjectReference about) {

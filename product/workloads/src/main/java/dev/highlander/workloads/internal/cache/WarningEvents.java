@@ -18,6 +18,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -32,13 +33,22 @@ public final class WarningEvents {
     private static final String EVICTED = "Evicted";
     private static final Set<Integer> KILLED = Set.of(137, 143);
     private static final int LONGEST_MESSAGE = 300;
+    /** Kept in case their objects have yet to reach the cache. */
+    private static final int MAX_FOREIGN = 500;
+    private static final int MAX_OWN = 10_000;
 
     private final Informer<Event> informer;
 
-    /** Starts the informer; {@code workloadsOf} finds the workloads that an event's object belongs to. */
-    WarningEvents(Informers.Source<Event> source, Function<ObjectReference, List<WorkloadKey>> workloadsOf,
-            Consumer<WorkloadKey> changed) {
-        informer = source.withField("type", "Warning")
+    /**
+     * Starts the informer.
+     *
+     * @param own tells the tenant's objects from others, once it can
+     * @param workloadsOf finds the workloads that an event's object belongs to
+     */
+    WarningEvents(Informers.Source<Event> source, CompletableFuture<Predicate<ObjectReference>> own,
+            Function<ObjectReference, List<WorkloadKey>> workloadsOf, Consumer<WorkloadKey> changed) {
+        informer = source.withField("type", "Warning").limitAfter(own).limit(event -> !isRelevant(event), 0)
+                .limit(event -> !own.join().test(event.getInvolvedObject()), MAX_FOREIGN).limit(_ -> true, MAX_OWN)
                 .index(BY_SUBJECT,
                         event -> isRelevant(event)
                                 ? List.of(String.valueOf(event.getInvolvedObject().getUid()))

@@ -26,6 +26,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
@@ -115,6 +116,10 @@ public final class InjectedWorkloads implements AutoCloseable {
         return informers.synced();
     }
 
+    public CompletableFuture<Void> whenSynced() {
+        return informers.whenSynced();
+    }
+
     public boolean awaitSync(Duration timeout) throws InterruptedException {
         return informers.awaitSync(timeout);
     }
@@ -143,6 +148,7 @@ public final class InjectedWorkloads implements AutoCloseable {
 
     private <T extends HasMetadata> Informer<T> watch(Class<T> type) {
         return informers.watch(client, type).withLabel(InjectedMarks.INJECTED, "true")
+                .limit(object -> keysOf(object).isEmpty(), 0)
                 .index(BY_KEY, object -> keysOf(object).stream().map(WorkloadKey::toString).toList())
                 .feedAll(this::keysOf, this::changed).start();
     }

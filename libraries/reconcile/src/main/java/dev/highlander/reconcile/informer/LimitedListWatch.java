@@ -1,0 +1,52 @@
+package dev.highlander.reconcile.informer;
+
+import dev.highlander.reconcile.NamespacedName;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CountDownLatch;
+import java.util.function.Consumer;
+
+/** A collection without the objects that exceed its {@link Limits}. They are dropped page by page, so a list needs no more memory than its result. */
+final class LimitedListWatch<T extends HasMetadata> implements ListWatch<T> {
+    private final HttpListWatch<T> source;
+    private final LocalCopy<T> copy;
+    private final Limits<T> limits;
+    /** Open when the limits can tell the objects apart. */
+    private final CountDownLatch ready;
+
+    LimitedListWatch(HttpListWatch<T> source, LocalCopy<T> copy, Limits<T> limits, CountDownLatch ready) {
+        this.source = source;
+        this.copy = copy;
+        this.limits = limits;
+        this.ready = ready;
+    }
+
+    @Override
+    public Listed<T> list() throws IOException, InterruptedException {
+        ready.await();
+        limits.clear();
+        Map<NamespacedName, T> kept = new LinkedHashMap<>();
+        Listed<T> listed = source.list("", "", object -> {
+            kept.put(NamespacedName.of(object), object);
+            limits.admit(object).map(NamespacedName::of).ifPresent(kept::remove);
+        });
+        return new Listed<>(listed.revision(), List.copyOf(kept.values()));
+    }
+
+    @Override
+    public void watch(String revision, Consumer<Change<T>> sink) throws IOException, InterruptedException {
+        source.watch(revision, change -> {
+            sink.accept(change);
+            switch (change.type()) {
+                case ADDED, MODIFIED -> limits.admit(change.object()).ifPresent(copy::forget);
+                case DELETED -> limits.remove(change.object());
+                case BOOKMARK -> {
+                    // It is no object.
+                }
+            }
+        });
+    }
+}
