@@ -104,6 +104,7 @@ events:
   text: >-
     `highlander events` and `kubectl get events` show them. A workload that gets a problem also has one Warning with that [reason](#reasons-of-a-workload).
   rows:
+    AnnotationIgnored: ["Warning: an annotation for [Reloader](../workloads.md#restarting-when-a-configmap-changes) does not do here what it does there", "change it as the message says"]
     ClockSkew: ["Warning: a clock that was ahead had moved a cron schedule, which goes back to the present", "check the times that ran early: they may run again"]
     Completed: ["a cron run's main container has succeeded, and its sidecars are stopped"]
     ConfigurationFollowed: ["a controller has loaded its changed config file"]

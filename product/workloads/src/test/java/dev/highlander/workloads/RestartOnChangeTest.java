@@ -1,9 +1,12 @@
 package dev.highlander.workloads;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.highlander.resources.WorkloadKind;
 import dev.highlander.workloads.render.MarkedObject;
 import dev.highlander.workloads.render.Marks;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
+import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import java.time.Duration;
@@ -59,6 +62,19 @@ class RestartOnChangeTest {
         cluster.until("it is applied", () -> cluster.status("service").observedGeneration() == 2);
         poll();
         awaitStarts(2, 1, 2, 2);
+    }
+
+    @Test
+    void aReloaderAnnotationThatIsNotFollowedGetsOneWarning() {
+        cluster.apply(WorkloadKind.PROCESS, "process",
+                "image: app, args: [process], annotations: {configmap.reloader.stakater.com/reload: 'settings-.*'}");
+        cluster.lead();
+        cluster.until("it warns", () -> cluster.status("process").healthy()
+                && cluster.all(Event.class).stream().anyMatch(event -> event.getReason().equals("AnnotationIgnored")));
+        poll();
+
+        assertThat(cluster.all(Event.class)).filteredOn(event -> event.getReason().equals("AnnotationIgnored"))
+                .map(Event::getCount).containsExactly(1);
     }
 
     private void write(String value) {

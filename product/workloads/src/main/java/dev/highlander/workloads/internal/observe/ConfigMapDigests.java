@@ -3,7 +3,6 @@ package dev.highlander.workloads.internal.observe;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.highlander.ownership.time.TimeSource;
-import dev.highlander.resources.PodTemplate;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
 import dev.highlander.workloads.internal.apply.ApiErrors;
@@ -12,38 +11,36 @@ import dev.highlander.workloads.internal.desired.Rendering;
 import dev.highlander.workloads.internal.reason.Cause;
 import dev.highlander.workloads.internal.reason.Reason;
 import dev.highlander.workloads.internal.snapshot.Snapshot;
+import dev.highlander.workloads.render.MarkedObject;
 import dev.highlander.workloads.render.PodTemplates;
 import dev.highlander.workloads.report.Fault;
 import io.fabric8.kubernetes.api.model.ConfigMap;
-import io.fabric8.kubernetes.api.model.ObjectMeta;
-import io.fabric8.kubernetes.api.model.PodSpec;
-import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
- * Polls the ConfigMaps of workloads that restart when one changes: those with {@code restartOnChange}, and processes with Reloader's annotations,
- * which Reloader itself follows only on Deployments and StatefulSets. Reads no Secret. One for each term; thread-safe for different workloads.
+ * Polls the ConfigMaps of workloads that restart when one changes: those with {@code restartOnChange}, and processes with {@link ReloaderAnnotations}.
+ * Reads no Secret. One for each term; thread-safe for different workloads.
  */
 public final class ConfigMapDigests {
     private static final Duration POLL = Duration.ofSeconds(10);
     /** For Reloader's annotations, which may predate the permission to read ConfigMaps. */
     private static final Duration DENIED_POLL = Duration.ofMinutes(5);
-    private static final String RELOAD = "configmap.reloader.stakater.com/reload";
-    private static final List<String> AUTO = List.of("reloader.stakater.com/auto",
-            "configmap.reloader.stakater.com/auto");
     private static final JsonMapper JSON = new JsonMapper();
 
     private final LeaderApi leader;
     private final TimeSource time;
     private final Map<WorkloadKey, Polled> polled;
+    private final Map<WorkloadKey, Set<String>> warned;
 
     /** The digest is empty while a required ConfigMap is missing or unreadable, which restarts nothing. */
     public record Result(Optional<String> digest, Optional<Fault> fault, Optional<Duration> pollAfter) {
@@ -56,22 +53,23 @@ public final class ConfigMapDigests {
         this.time = time;
         this.leader = leader;
         this.polled = leader.memory().newMap();
+        this.warned = leader.memory().newMap();
     }
 
     public Result read(Snapshot snapshot) {
-        Rendering rendering = snapshot.rendering().filter(_ -> snapshot.key().kind() != WorkloadKind.CRON_JOB)
-                .orElse(null);
+        Rendering rendering = snapshot.rendering().orElse(null);
         if (rendering == null) {
             return Result.NONE;
         }
-        boolean explicit = rendering.spec().template().restartOnChange().orElse(false);
+        ReloaderAnnotations reloader = ReloaderAnnotations.of(snapshot, () -> usesSecrets(pod(rendering)));
+        warnOnce(snapshot, reloader.warnings());
+        boolean explicit = snapshot.key().kind() != WorkloadKind.CRON_JOB
+                && rendering.spec().template().restartOnChange().orElse(false);
         Map<String, Boolean> names = new TreeMap<>();
-        if (explicit || AUTO.stream().anyMatch(name -> reloaderAnnotation(snapshot, name).equals("true"))) {
-            names.putAll(usedBy(PodTemplates.of(rendering.plain().getFirst().object()).orElseThrow().getSpec()));
+        if (explicit || reloader.auto()) {
+            names.putAll(usedBy(pod(rendering)));
         }
-        Stream.of(reloaderAnnotation(snapshot, RELOAD).split(",", -1)).map(String::strip)
-                .filter(name -> !name.isEmpty())
-                .forEach(name -> names.putIfAbsent(name, false));
+        reloader.names().forEach(name -> names.putIfAbsent(name, false));
         if (names.isEmpty()) {
             return Result.NONE;
         }
@@ -96,6 +94,10 @@ public final class ConfigMapDigests {
                 if (map.isEmpty() && name.getValue()) {
                     return new Result(Optional.empty(), Optional.empty(), Optional.of(POLL));
                 }
+                if (!explicit && map.filter(it -> new MarkedObject(it).annotation(ReloaderAnnotations.IGNORE).equals("true")).isPresent()) {
+                    warnOnce(snapshot, List.of(ReloaderAnnotations.IGNORE + " of ConfigMap " + name.getKey()
+                            + " is not supported, so its changes restart the process; list the other ConfigMaps by name"));
+                }
                 map.ifPresent(it -> contents.put(name.getKey(),
                         List.of(new TreeMap<>(it.getData()), new TreeMap<>(it.getBinaryData()))));
             } catch (KubernetesClientException e) {
@@ -116,24 +118,29 @@ public final class ConfigMapDigests {
         return new Result(Optional.of(digest), Optional.empty(), Optional.of(POLL));
     }
 
-    /** From the custom resource, the short field or the pod template of a process. */
-    private static String reloaderAnnotation(Snapshot snapshot, String name) {
-        if (snapshot.key().kind() != WorkloadKind.PROCESS) {
-            return "";
+    /** Once in a term for each text. */
+    private void warnOnce(Snapshot snapshot, List<String> warnings) {
+        for (String warning : warnings) {
+            Set<String> known = warned.computeIfAbsent(snapshot.key(), _ -> new HashSet<>());
+            // An entry of the config file has nothing to put an event on before its pod exists.
+            if ((snapshot.owner().isPresent() || snapshot.main().isPresent()) && known.add(warning)) {
+                leader.events().warning(snapshot, Reason.AnnotationIgnored, warning);
+            }
         }
-        PodTemplate template = snapshot.rendering().orElseThrow().spec().template();
-        return snapshot.owner().map(owner -> owner.getMetadata().getAnnotations()).map(all -> all.get(name))
-                .or(() -> Optional.ofNullable(template.annotations().get(name)))
-                .or(() -> template.template().map(PodTemplateSpec::getMetadata).map(ObjectMeta::getAnnotations)
-                        .map(all -> all.get(name)))
-                .orElse("");
+    }
+
+    private static JsonNode pod(Rendering rendering) {
+        return JSON.valueToTree(PodTemplates.of(rendering.plain().getFirst().object()).orElseThrow().getSpec());
+    }
+
+    private static boolean usesSecrets(JsonNode pod) {
+        return Stream.of("secret", "secretRef", "secretKeyRef").anyMatch(field -> pod.findValue(field) != null);
     }
 
     /** The ConfigMaps in a pod's volumes and environment, each with whether the pod requires it. */
-    private static Map<String, Boolean> usedBy(PodSpec pod) {
+    private static Map<String, Boolean> usedBy(JsonNode pod) {
         Map<String, Boolean> names = new TreeMap<>();
-        JsonNode tree = JSON.valueToTree(pod);
-        Stream.of("configMap", "configMapRef", "configMapKeyRef").flatMap(field -> tree.findValues(field).stream())
+        Stream.of("configMap", "configMapRef", "configMapKeyRef").flatMap(field -> pod.findValues(field).stream())
                 .filter(reference -> reference.has("name"))
                 .forEach(reference -> names.merge(reference.path("name").asText(),
                         !reference.path("optional").asBoolean(), Boolean::logicalOr));

@@ -15,7 +15,7 @@ public enum Reason implements Cause {
     VolumeResizeFailed,
     VolumeResizing, WaitingForLease, WorkloadPaused, WriteFailed,
     // Of events only.
-    Created, Deleted, Failover, GuardLimited, HandedOver, HolderGone, MissedSchedule, NodeLost, PodLost,
+    AnnotationIgnored, Created, Deleted, Failover, GuardLimited, HandedOver, HolderGone, MissedSchedule, NodeLost, PodLost,
     PodReplaced, RenewalFailed, Renewing, Replacing, Restored, Stopping, TokenOutdated, TokenReissued, Updated,
     VolumeDetached;
 
