@@ -46,7 +46,8 @@ final class WorkloadRoutes {
     private static final Logger log = LoggerFactory.getLogger(WorkloadRoutes.class);
     private static final String NAME = "([a-z0-9][-a-z0-9.]*(?:/[a-z0-9][-a-z0-9.]*)?)";
     private static final Pattern ORDER = Pattern
-            .compile("/api/workloads/" + NAME + "/(suspend|resume|restart|run|backfill|cancel|switchover|pause|unpause)");
+            .compile("/api/workloads/" + NAME
+                    + "/(suspend|resume|restart|run|backfill|cancel|switchover|pause|unpause)");
     private static final Set<String> TENANT_ORDERS = Set.of("/api/pause", "/api/unpause");
     private static final Pattern DETAIL = Pattern.compile("/api/workloads/" + NAME + "/detail");
     private static final Pattern LOG = Pattern.compile("/api/logs/" + NAME);

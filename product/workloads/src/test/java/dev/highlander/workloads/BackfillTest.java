@@ -132,10 +132,12 @@ class BackfillTest {
     void anOutdatedCrdRefusesABackfillAndLosesNoTime() {
         start("image: app, catchUpPolicy: All");
         cluster.client.apiextensions().v1().customResourceDefinitions()
-                .withName("workloadrecords.highlander.plexobject.io").patch(PatchContext.of(PatchType.JSON), """
-                        [{"op": "remove", "path": "/spec/versions/0/schema/openAPIV3Schema/properties/spec/properties/backlog"}]""");
+                .withName("workloadrecords.highlander.plexobject.io").patch(PatchContext.of(PatchType.JSON),
+                        """
+                                [{"op": "remove", "path": "/spec/versions/0/schema/openAPIV3Schema/properties/spec/properties/backlog"}]""");
         cluster.idle();
-        assertThatThrownBy(() -> backfill(1, 2)).hasMessageContaining("CRD of WorkloadRecords is of an earlier version");
+        assertThatThrownBy(() -> backfill(1, 2))
+                .hasMessageContaining("CRD of WorkloadRecords is of an earlier version");
 
         cluster.pass(Duration.ofHours(3));
         cluster.until("it says why", () -> cluster.status("c").lastError().contains("CRD of WorkloadRecords"));

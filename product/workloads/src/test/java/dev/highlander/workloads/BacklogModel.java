@@ -122,7 +122,8 @@ final class BacklogModel {
         boolean force = random.nextInt(4) == 0;
         List<Instant> times = timesBetween(from.minusNanos(1), to);
         List<Instant> open = times.stream()
-                .filter(time -> !catchUp.contains(time) && !backfill.contains(time) && !running.equals(Optional.of(time))
+                .filter(time -> !catchUp.contains(time) && !backfill.contains(time)
+                        && !running.equals(Optional.of(time))
                         && (force || failed.contains(time) || !succeeded.contains(time)))
                 .toList();
         assertThat(cluster.leader().orders().backfill(KEY, from, to, force))

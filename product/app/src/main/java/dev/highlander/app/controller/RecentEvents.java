@@ -98,21 +98,21 @@ public final class RecentEvents implements AutoCloseable {
         this.all = informers.watch(client, Event.class).limitAfter(scope.known())
                 .limit(event -> !scope.concerns(event.getInvolvedObject()), MAX_FOREIGN).limit(_ -> true, MAX_OWN)
                 .handler(new ResourceEventHandler<>() {
-            @Override
-            public void onAdd(Event event) {
-                take(event);
-            }
+                    @Override
+                    public void onAdd(Event event) {
+                        take(event);
+                    }
 
-            @Override
-            public void onUpdate(Event before, Event event) {
-                take(event);
-            }
+                    @Override
+                    public void onUpdate(Event before, Event event) {
+                        take(event);
+                    }
 
-            @Override
-            public void onDelete(Event event, boolean finalStateUnknown) {
-                // an event that has expired has still happened
-            }
-        }).start();
+                    @Override
+                    public void onDelete(Event event, boolean finalStateUnknown) {
+                        // an event that has expired has still happened
+                    }
+                }).start();
     }
 
     List<EventView> newestFirst() {

@@ -163,7 +163,8 @@ final class Description {
 
     /** Its times are in RFC 3339, as {@code run --for} takes them. */
     private void backlog(JsonNode backlog) {
-        field("Backlog", text(backlog, "summary") + (backlog.hasNonNull("next") ? "; next " + text(backlog, "next") : ""));
+        field("Backlog",
+                text(backlog, "summary") + (backlog.hasNonNull("next") ? "; next " + text(backlog, "next") : ""));
         if (!backlog.path("failures").isEmpty()) {
             section("Failed times", List.of("SCHEDULED", "JOB", "MESSAGE"), backlog.path("failures"),
                     failure -> List.of(text(failure, "scheduledAt"), text(failure, "job"), text(failure, "message")));

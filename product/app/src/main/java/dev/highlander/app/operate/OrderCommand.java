@@ -121,7 +121,8 @@ public abstract class OrderCommand extends ConsoleCommand {
         @Override
         Map<String, String> parameters() {
             if (cancel && (time != null || from != null || to != null || force)) {
-                throw new UserError("--cancel drops every time that waits, so it takes no --for, --from, --to or --force");
+                throw new UserError(
+                        "--cancel drops every time that waits, so it takes no --for, --from, --to or --force");
             }
             if (time != null && from == null && to == null) {
                 return range(utc("--for", time), utc("--for", time));

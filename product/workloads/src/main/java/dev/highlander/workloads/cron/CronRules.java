@@ -124,9 +124,11 @@ public final class CronRules {
 
     private static Optional<CronAction> advanceCursor(CronState state) {
         Schedule schedule = state.history().schedule();
-        return lastScheduled(state).filter(time -> !schedule.cursor().isEmpty() && state.cursor().isBefore(time)).map(time -> new CronAction.Save(
-                state.history().with(
-                        moved(schedule, time, state.now().isBefore(time.plus(ON_TIME)) ? "" : schedule.missed()))));
+        return lastScheduled(state).filter(time -> !schedule.cursor().isEmpty() && state.cursor().isBefore(time))
+                .map(time -> new CronAction.Save(
+                        state.history().with(
+                                moved(schedule, time,
+                                        state.now().isBefore(time.plus(ON_TIME)) ? "" : schedule.missed()))));
     }
 
     /** Ends or repeats a run that Kubernetes would leave open or count wrongly. */
@@ -149,9 +151,10 @@ public final class CronRules {
             return Optional.of(new CronAction.Create(run.retry(state.cron(), run.attempt()),
                     "Job " + run.name() + " was not running, and the spec has changed"));
         }
-        return state.podsOf(run).stream().filter(PodFacts::keptAliveBySidecar).findFirst().filter(_ -> !run.held()).map(pod -> pod.completed()
-                ? new CronAction.Complete(run.job())
-                : new CronAction.Delete(pod.pod(), "its main container failed and a sidecar runs on"));
+        return state.podsOf(run).stream().filter(PodFacts::keptAliveBySidecar).findFirst().filter(_ -> !run.held())
+                .map(pod -> pod.completed()
+                        ? new CronAction.Complete(run.job())
+                        : new CronAction.Delete(pod.pod(), "its main container failed and a sidecar runs on"));
     }
 
     /** A restored Job does not recognise its restored pod, and starts another. */
@@ -253,7 +256,8 @@ public final class CronRules {
 
     private static Optional<CronAction> publish(CronState state) {
         CronJobStatus old = status(state.cron());
-        List<Run> active = state.unfinished().stream().filter(run -> !run.deleting() && !(run.isOfBacklog() && run.held()))
+        List<Run> active = state.unfinished().stream()
+                .filter(run -> !run.deleting() && !(run.isOfBacklog() && run.held()))
                 .toList();
         String scheduled = later(state, old.getLastScheduleTime(), lastScheduled(state));
         String succeeded = later(state, old.getLastSuccessfulTime(), Timestamps.parse(state.history().lastRun().time())

@@ -108,7 +108,8 @@ public final class RecordStore {
         RunHistory stored = historyOf(record);
         if (key.kind() == WorkloadKind.PROCESS) {
             return stored.with(
-                    completion(scope, stored.completion(), rendering.map(Rendering::fingerprint), work, objects, guard, now));
+                    completion(scope, stored.completion(), rendering.map(Rendering::fingerprint), work, objects, guard,
+                            now));
         }
         return objects.stream().filter(object -> object instanceof CronJob && scope.owns(object)).findFirst()
                 .map(cron -> cronHistory(key, record, (CronJob) cron))

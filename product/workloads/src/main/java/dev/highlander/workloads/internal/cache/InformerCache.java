@@ -83,7 +83,8 @@ public final class InformerCache {
         }
         for (WorkloadKind kind : WorkloadKind.values()) {
             resources.put(kind,
-                    informers.watch(client, CustomResources.type(kind)).limit(this::hasOtherTenantLabel, MAX_OF_OTHER_TENANTS)
+                    informers.watch(client, CustomResources.type(kind))
+                            .limit(this::hasOtherTenantLabel, MAX_OF_OTHER_TENANTS)
                             .feed(WorkloadResource::key, changed).start());
         }
 

@@ -65,7 +65,9 @@ public record Backfill(Backlog backlog, String message) {
         Backlog backlog = state.history().backlog();
         if (Backlogs.isIdle(backlog)) {
             return new Backfill(Backlog.EMPTY, "no time waits"
-                    + (backlog.failures().isEmpty() ? "" : "; dismissed " + times(backlog.failures().size()) + " that failed"));
+                    + (backlog.failures().isEmpty()
+                            ? ""
+                            : "; dismissed " + times(backlog.failures().size()) + " that failed"));
         }
         return new Backfill(Backlogs.cancel(backlog), "cancelled " + times(Backlogs.waiting(backlog))
                 + (backlog.started().isEmpty() ? "" : "; a run that has started may finish"));
@@ -85,7 +87,8 @@ public record Backfill(Backlog backlog, String message) {
                     + "`, which has no fixed times to backfill; use a cron expression");
         }
         Optional<Instant> first = source.schedule().next(from.minusNanos(1));
-        List<Instant> times = first.map(time -> new TimeRange(time, to, source).times().limit(Backlogs.MAX_TIMES).toList())
+        List<Instant> times = first
+                .map(time -> new TimeRange(time, to, source).times().limit(Backlogs.MAX_TIMES).toList())
                 .orElse(List.of());
         if (times.isEmpty()) {
             throw new IllegalArgumentException("has no scheduled time "

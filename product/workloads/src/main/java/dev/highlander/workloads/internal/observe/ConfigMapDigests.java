@@ -94,7 +94,9 @@ public final class ConfigMapDigests {
                 if (map.isEmpty() && name.getValue()) {
                     return new Result(Optional.empty(), Optional.empty(), Optional.of(POLL));
                 }
-                if (!explicit && map.filter(it -> new MarkedObject(it).annotation(ReloaderAnnotations.IGNORE).equals("true")).isPresent()) {
+                if (!explicit
+                        && map.filter(it -> new MarkedObject(it).annotation(ReloaderAnnotations.IGNORE).equals("true"))
+                                .isPresent()) {
                     warnOnce(snapshot, List.of(ReloaderAnnotations.IGNORE + " of ConfigMap " + name.getKey()
                             + " is not supported, so its changes restart the process; list the other ConfigMaps by name"));
                 }

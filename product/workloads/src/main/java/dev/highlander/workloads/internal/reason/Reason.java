@@ -5,7 +5,8 @@ import dev.highlander.workloads.report.Fault;
 /** The reasons that the controller gives itself, spelled as in conditions and events. {@code docs/reference/status.md} explains each. */
 public enum Reason implements Cause {
     // Of conditions. Some are reasons of events too.
-    Adopting, BackfillFailed, BackOff, ClaimReplaced, ClockSkew, Completed, ConfigChanged, ConfigMapUnreadable, CrashLoopBackOff,
+    Adopting, BackfillFailed, BackOff, ClaimReplaced, ClockSkew, Completed, ConfigChanged, ConfigMapUnreadable,
+    CrashLoopBackOff,
     CreateFailed, Creating, DetachFailed, EgressRestricted, Ending, FailedCreate, Gone, GuardedPodsRemain,
     GuardUnavailable, HolderNotReady, ImageUnreadable, InactiveCluster, Interrupted, InterventionUnreadable,
     InvalidSpec, LastRunFailed, MostNodesSilent, Moving, NameClash, NamespaceTerminating, NoPod, NoReplicas,
@@ -15,7 +16,8 @@ public enum Reason implements Cause {
     VolumeResizeFailed,
     VolumeResizing, WaitingForLease, WorkloadPaused, WriteFailed,
     // Of events only.
-    AnnotationIgnored, Created, Deleted, Failover, GuardLimited, HandedOver, HolderGone, MissedSchedule, NodeLost, PodLost,
+    AnnotationIgnored, Created, Deleted, Failover, GuardLimited, HandedOver, HolderGone, MissedSchedule, NodeLost,
+    PodLost,
     PodReplaced, RenewalFailed, Renewing, Replacing, Restored, Stopping, TokenOutdated, TokenReissued, Updated,
     VolumeDetached;
 
