@@ -16,6 +16,8 @@ import dev.highlander.workloads.internal.cache.InformerCache;
 import dev.highlander.workloads.internal.cache.ObjectName;
 import dev.highlander.workloads.internal.cache.PendingWrites;
 import dev.highlander.workloads.internal.cache.WorkloadMemory;
+import dev.highlander.workloads.internal.cron.Backlogs;
+import dev.highlander.workloads.internal.desired.ProcessWork;
 import dev.highlander.workloads.internal.desired.Rendering;
 import dev.highlander.workloads.internal.guard.model.GuardReport;
 import dev.highlander.workloads.internal.snapshot.Scope;
@@ -45,6 +47,10 @@ import org.slf4j.LoggerFactory;
  * nothing to remember has no record. Thread-safe.
  */
 public final class RecordStore {
+    /** Why a backlog cannot be stored. */
+    public static final String OUTDATED_CRD = "the CRD of WorkloadRecords is of an earlier version, which cannot hold past times to run;"
+            + " run `kubectl apply --server-side --force-conflicts -f deploy/crds`";
+
     private static final Logger log = LoggerFactory.getLogger(RecordStore.class);
     private static final String COMPLETED = "completed ";
     private static final String OPEN = "open ";
@@ -95,13 +101,15 @@ public final class RecordStore {
 
     /** A record's history, updated by what the workload's objects, its guard's Lease and other clusters show. */
     public RunHistory observe(Scope scope, Optional<WorkloadRecord> record, Optional<Rendering> rendering,
+            Optional<ProcessWork> work,
             List<HasMetadata> objects, GuardReport guard,
             Optional<Instant> declaredAt, Instant now) {
         WorkloadKey key = scope.key();
         RunHistory stored = historyOf(record);
         if (key.kind() == WorkloadKind.PROCESS) {
             return stored.with(
-                    completion(scope, stored.completion(), rendering.map(Rendering::fingerprint), objects, guard, now));
+                    completion(scope, stored.completion(), rendering.map(Rendering::fingerprint), work, objects, guard,
+                            now));
         }
         return objects.stream().filter(object -> object instanceof CronJob && scope.owns(object)).findFirst()
                 .map(cron -> cronHistory(key, record, (CronJob) cron))
@@ -118,15 +126,18 @@ public final class RecordStore {
                 since.truncatedTo(ChronoUnit.SECONDS).toString(), "");
     }
 
-    private Completion completion(Scope scope, Completion stored, Optional<String> desired, List<HasMetadata> pods,
+    private Completion completion(Scope scope, Completion stored, Optional<String> desired, Optional<ProcessWork> work,
+            List<HasMetadata> pods,
             GuardReport guard, Instant now) {
         // Specs differ between clusters, so a completion elsewhere counts for the spec that is desired here on arrival.
         Optional<String> elsewhere = newerImport(scope.key(), stored.time())
                 .filter(_ -> pods.isEmpty() && desired.isPresent());
         if (elsewhere.isPresent()) {
             cache.exits().forget(scope.key());
-            return new Completion(elsewhere.get().startsWith(COMPLETED) ? desired.orElseThrow() : "",
-                    timeOf(elsewhere.get()).toString());
+            String time = timeOf(elsewhere.get()).toString();
+            return elsewhere.get().startsWith(COMPLETED)
+                    ? new Completion(desired.orElseThrow(), time, work.orElseThrow().digest())
+                    : new Completion("", time);
         }
         Optional<String> seen = pods.stream().filter(scope::owns).map(pod -> new PodFacts((Pod) pod))
                 .filter(PodFacts::completed).findFirst()
@@ -138,16 +149,21 @@ public final class RecordStore {
                         && pod.annotation(Marks.GUARD).isEmpty()
                         && cache.warnings().isEvicted(pod.pod().getMetadata().getUid()));
         String completed = Stream.concat(seen.stream(), Stream.of(evicted ? "" : stored.fingerprint()))
-                .filter(known -> desired.map(known::equals).orElse(true))
+                .filter(known -> !known.isEmpty())
+                .filter(known -> desired.map(known::equals).orElse(true)
+                        || (known.equals(stored.fingerprint()) && work.orElseThrow().digest().equals(stored.work()))
+                        || work.orElseThrow().hadFingerprint(known, pods))
                 .findFirst().orElse("");
-        return completed.equals(stored.fingerprint()) ? stored : new Completion(completed, now.toString());
+        boolean same = completed.equals(stored.fingerprint());
+        return new Completion(completed, same ? stored.time() : now.toString(),
+                completed.isEmpty() ? "" : work.map(ProcessWork::digest).orElse(same ? stored.work() : ""));
     }
 
     /** The history of a cron job, with the cursor of another cluster if that is ahead. */
     public RunHistory cronHistory(WorkloadKey key, Optional<WorkloadRecord> record, CronJob cron) {
         RunHistory history = historyOf(record);
-        return newerImport(key, history.schedule().cursor()).map(text -> text.split(" ", 2))
-                .map(parts -> history.with(new Schedule(
+        return newerImport(key, Backlogs.sharedCursor(history)).map(text -> text.split(" ", 2))
+                .map(parts -> Backlogs.handedOver(history).with(new Schedule(
                         // The times since the cursor are due only if the other cluster followed the same schedule.
                         parts[0].equals(digest(cron.getSpec().getSchedule())) ? cron.getSpec().getSchedule() : "",
                         requireNonNullElse(cron.getSpec().getTimeZone(), ""), parts[1], "")))
@@ -163,6 +179,18 @@ public final class RecordStore {
             pending.written(key, base.map(old -> api.replace(old, next)).orElseGet(() -> api.create(next)));
             changed.run();
         }
+    }
+
+    /** Whether the installed CRD has the field for a history's backlog. Without it, the API server drops that silently. */
+    public boolean keepsBacklog(ApiWriter api, WorkloadKey key, RunHistory history) {
+        WorkloadRecord probe = blank(key.namespace(), "dry-run." + name(key), Map.of());
+        probe.setSpec(history);
+        return api.dryRun(probe).getSpec().backlog().equals(history.backlog());
+    }
+
+    /** A workload's record as the API server has it. */
+    public Optional<WorkloadRecord> read(ApiReader reader, WorkloadKey key) {
+        return reader.get(WorkloadRecord.class, key.namespace(), name(key));
     }
 
     /** Writes our epoch on a record that has an older one, so that a former leader's delete conflicts. */
@@ -210,7 +238,7 @@ public final class RecordStore {
         Stream.concat(cache.recorded(), pending.keys().stream()).forEach(key -> {
             RunHistory history = history(key);
             String text = key.kind() == WorkloadKind.CRON_JOB
-                    ? digest(history.schedule().expression()) + " " + history.schedule().cursor()
+                    ? digest(history.schedule().expression()) + " " + Backlogs.sharedCursor(history)
                     : (history.completion().fingerprint().isEmpty() ? OPEN : COMPLETED) + history.completion().time();
             if (timeOf(text).isAfter(timeOf(all.getOrDefault(key.toString(), "")))) {
                 all.put(key.toString(), text);
