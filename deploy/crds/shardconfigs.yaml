@@ -2775,6 +2775,18 @@ spec:
                     pattern: ^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$
                     maxLength: 63
                   description: Zones over which the workers are spread.
+                costPolicy:
+                  type: object
+                  required:
+                    - targetLoad
+                  properties:
+                    targetLoad:
+                      type: number
+                      minimum: 0
+                      maximum: 1
+                      description: The manager keeps the fewest workers whose mean load is at most this; above scaleDownThreshold,
+                        and at least 0.05 below scaleUpThreshold.
+                  description: Consolidates workers even while the load is between the two thresholds.
               x-kubernetes-validations:
                 - rule: self.minShards <= self.maxShards
                   message: minShards must not be greater than maxShards
@@ -2788,6 +2800,9 @@ spec:
                   message: 'the processor workloads needs keyBy namespace/name and no sharded: it selects its objects itself'
                 - rule: duration(self.healthCheckInterval) >= duration('1s')
                   message: healthCheckInterval must be at least 1s
+                - rule: '!has(self.costPolicy) || (self.costPolicy.targetLoad > self.scaleDownThreshold && self.scaleUpThreshold
+                    - self.costPolicy.targetLoad >= 0.0499)'
+                  message: costPolicy.targetLoad must be above scaleDownThreshold, and at least 0.05 below scaleUpThreshold
               description: The desired state.
             status:
               type: object

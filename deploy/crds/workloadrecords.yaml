@@ -42,6 +42,10 @@ spec:
                       type: string
                       maxLength: 65536
                       description: When this was recorded.
+                    work:
+                      type: string
+                      maxLength: 65536
+                      description: A digest of that spec which leaves out the controller's settings.
                   description: Whether a process has completed.
                 schedule:
                   type: object
@@ -108,7 +112,8 @@ spec:
                   items:
                     type: string
                     maxLength: 65536
-                  description: The last 100 ranges of a cron job's scheduled times whose runs all succeeded, each as FIRST/LAST.
+                  description: The last 100 ranges of a cron job's scheduled times whose runs all succeeded, each as FIRST/LAST
+                    ZONE SCHEDULE.
                 timeline:
                   type: array
                   items:
@@ -173,5 +178,101 @@ spec:
                   type: string
                   maxLength: 65536
                   description: From when on the timeline leaves nothing out.
+                backlog:
+                  type: object
+                  properties:
+                    owed:
+                      type: array
+                      items:
+                        type: object
+                        properties:
+                          first:
+                            type: string
+                            maxLength: 65536
+                            description: The first time.
+                          last:
+                            type: string
+                            maxLength: 65536
+                            description: The last time.
+                          count:
+                            type: integer
+                            format: int32
+                            description: How many times there are.
+                          expression:
+                            type: string
+                            maxLength: 65536
+                            description: The schedule that gives the times between them.
+                          timeZone:
+                            type: string
+                            maxLength: 65536
+                            description: Its time zone.
+                          catchUp:
+                            type: boolean
+                            description: Whether they are owed by catchUpPolicy, not by a backfill.
+                      description: The times that have not started.
+                    started:
+                      type: array
+                      items:
+                        type: object
+                        properties:
+                          time:
+                            type: string
+                            maxLength: 65536
+                            description: The scheduled time.
+                          job:
+                            type: string
+                            maxLength: 65536
+                            description: The name of its first Job.
+                          expression:
+                            type: string
+                            maxLength: 65536
+                            description: The schedule that the time is of.
+                          timeZone:
+                            type: string
+                            maxLength: 65536
+                            description: Its time zone.
+                          cancelled:
+                            type: boolean
+                            description: Whether it was cancelled, so that no further Job starts for it.
+                      description: The times whose Jobs may start or have started, and have no result yet.
+                    failures:
+                      type: array
+                      items:
+                        type: object
+                        properties:
+                          time:
+                            type: string
+                            maxLength: 65536
+                            description: The scheduled time.
+                          job:
+                            type: string
+                            maxLength: 65536
+                            description: The name of its last Job.
+                          error:
+                            type: string
+                            maxLength: 65536
+                            description: Why it failed.
+                      description: The last 1000 times that failed and have not succeeded since.
+                    counts:
+                      type: object
+                      properties:
+                        succeeded:
+                          type: integer
+                          format: int32
+                          description: Times that succeeded.
+                        failed:
+                          type: integer
+                          format: int32
+                          description: Times that failed.
+                        cancelled:
+                          type: integer
+                          format: int32
+                          description: Times that were cancelled.
+                        missed:
+                          type: integer
+                          format: int32
+                          description: Times that were past startingDeadlineSeconds.
+                      description: How many times have ended since the backlog was last empty.
+                  description: The past times that a cron job has yet to run, and how those before them ended.
       subresources:
         status: {}

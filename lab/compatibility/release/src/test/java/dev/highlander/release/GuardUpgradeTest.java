@@ -225,8 +225,9 @@ class GuardUpgradeTest {
             assertThat(ALL).allSatisfy(name -> assertThat(outdatedPods(console, name)).isEmpty());
 
             console.post("report", backfillFrom(2020));
-            assertThat(client.batch().v1().jobs().inNamespace("default").withLabel("app", "report").list().getItems())
-                    .as("Jobs for 2020 and 2024, of which 2024 has succeeded").hasSize(1);
+            awaitLong().untilAsserted(() -> assertThat(
+                    client.batch().v1().jobs().inNamespace("default").withLabel("app", "report").list().getItems())
+                    .as("Jobs for 2020 and 2024, of which 2024 has succeeded").hasSize(1));
             // The release's standby takes over, and the working tree's agent becomes its standby.
             console.post("service", "switchover");
             String epoch = Objects.requireNonNull(epochs.get("service"));

@@ -182,7 +182,7 @@ public final class Informers implements AutoCloseable {
         /** Delays the first list of an informer with a {@link #limit} until what its tests read is ready, such as other informers. */
         public Source<T> limitAfter(CompletionStage<?> ready) {
             CountDownLatch latch = new CountDownLatch(1);
-            CompletionStage<Void> _ = ready.thenRun(latch::countDown);
+            var ignored = ready.thenRun(latch::countDown);
             limitsReady = latch;
             return this;
         }
