@@ -2,6 +2,7 @@ package dev.highlander.release;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,6 +14,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.schema.CoreSchema;
@@ -22,6 +24,7 @@ import org.snakeyaml.engine.v2.schema.CoreSchema;
  * entry is one line: the name, a tab, and the attributes in JSON.
  */
 final class Inventory {
+    private static final Pattern RULE_OF_A_FIELD = Pattern.compile("^!has\\(self\\.(\\w+)\\) \\|\\| ");
     static final JsonMapper JSON = new JsonMapper();
 
     private final SortedMap<String, ObjectNode> entries = new TreeMap<>();
@@ -71,11 +74,12 @@ final class Inventory {
     List<String> breaksIn(Inventory later) {
         List<String> breaks = new ArrayList<>();
         entries.forEach((name, before) -> {
-            ObjectNode after = later.entries.get(name);
-            if (after == null) {
+            ObjectNode found = later.entries.get(name);
+            if (found == null) {
                 breaks.add(name + ": removed");
                 return;
             }
+            ObjectNode after = withoutRulesOfNewFields(name, found);
             Set<String> keywords = new TreeSet<>();
             before.fieldNames().forEachRemaining(keywords::add);
             after.fieldNames().forEachRemaining(keywords::add);
@@ -84,6 +88,16 @@ final class Inventory {
                             + ", is " + show(after.path(keyword))));
         });
         return breaks;
+    }
+
+    /** A rule that holds whenever a field is missing which this version lacks rejects none of this version's objects. */
+    private ObjectNode withoutRulesOfNewFields(String name, ObjectNode later) {
+        ObjectNode copy = later.deepCopy();
+        if (copy.path("x-kubernetes-validations") instanceof ArrayNode rules) {
+            rules.removeIf(rule -> RULE_OF_A_FIELD.matcher(rule.asText()).results()
+                    .anyMatch(field -> !entries.containsKey(name + "." + field.group(1))));
+        }
+        return copy;
     }
 
     private static boolean isCompatible(String keyword, JsonNode oldEntry, JsonNode newEntry) {

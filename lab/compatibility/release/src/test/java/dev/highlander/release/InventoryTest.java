@@ -49,6 +49,13 @@ class InventoryTest {
         assertThat(breaks(other, one)).hasSize(1);
     }
 
+    @Test
+    void aNewRulePassesOnlyIfItIsAboutANewField() throws IOException {
+        String rule = "field\t{\"x-kubernetes-validations\":[\"!has(self.a) || self.a > 0\"]}\nfield.a";
+        assertThat(Inventory.parse("field").breaksIn(Inventory.parse(rule))).isEmpty();
+        assertThat(Inventory.parse("field\nfield.a").breaksIn(Inventory.parse(rule))).hasSize(1);
+    }
+
     private static List<String> breaks(String before, String after) throws IOException {
         return Inventory.parse("field\t" + before).breaksIn(Inventory.parse("field\t" + after));
     }

@@ -15,6 +15,7 @@ import dev.highlander.workloads.internal.apply.ApiWriter;
 import dev.highlander.workloads.internal.apply.LeaderApi;
 import dev.highlander.workloads.internal.apply.RecordStore;
 import dev.highlander.workloads.internal.apply.Supervision;
+import dev.highlander.workloads.internal.backlog.Backlogs;
 import dev.highlander.workloads.internal.cache.InformerCache;
 import dev.highlander.workloads.internal.plan.Plan;
 import dev.highlander.workloads.internal.reason.Reason;

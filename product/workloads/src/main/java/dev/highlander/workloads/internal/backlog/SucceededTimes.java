@@ -1,4 +1,4 @@
-package dev.highlander.workloads.internal.cron;
+package dev.highlander.workloads.internal.backlog;
 
 import dev.highlander.resources.custom.RunHistory;
 import dev.highlander.workloads.report.Timestamps;

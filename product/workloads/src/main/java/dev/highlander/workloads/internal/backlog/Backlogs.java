@@ -1,4 +1,4 @@
-package dev.highlander.workloads.internal.cron;
+package dev.highlander.workloads.internal.backlog;
 
 import dev.highlander.resources.custom.Backlog;
 import dev.highlander.resources.custom.Backlog.Counts;
@@ -125,7 +125,7 @@ public final class Backlogs {
     }
 
     /** Without the times after {@code now}, which only a clock that was ahead can have added. */
-    static Backlog upTo(Backlog backlog, Instant now) {
+    public static Backlog upTo(Backlog backlog, Instant now) {
         return withOwed(backlog, backlog.owed().stream().flatMap(owed -> {
             TimeRange range = TimeRange.of(owed);
             List<Instant> past = range.times().takeWhile(time -> !time.isAfter(now)).toList();

@@ -1,4 +1,4 @@
-package dev.highlander.workloads.internal.cron;
+package dev.highlander.workloads.internal.backlog;
 
 import dev.highlander.cron.WallClockSchedule;
 import dev.highlander.resources.custom.Backlog;
