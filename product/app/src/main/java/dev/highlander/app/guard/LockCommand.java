@@ -156,6 +156,10 @@ public final class LockCommand implements Callable<Integer> {
         if (quiet && LoggerFactory.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME) instanceof Logger root) {
             root.setLevel(Level.ERROR);
         }
+        // Advice on the server's settings would be repeated on every command's stderr; `highlander doctor` gives it.
+        if (LoggerFactory.getLogger("dev.highlander.ownership.redis.ServerAdvice") instanceof Logger advice) {
+            advice.setLevel(Level.ERROR);
+        }
         return options.load(file, storage.given()).config();
     }
 

@@ -81,12 +81,12 @@ final class TrainingRedis implements AutoCloseable {
         StringBuilder reply = new StringBuilder("*" + arguments.size() / STEP_ARGUMENTS + "\r\n");
         for (int i = 0; i < arguments.size(); i += STEP_ARGUMENTS) {
             List<String> fields = switch (arguments.get(i)) {
-                case "acquire" -> {
+                case "acquire", "lock" -> {
                     holder = arguments.get(i + 1);
                     yield List.of("G", "3");
                 }
                 case "renew" -> List.of("R");
-                case "release" -> List.of("D", "1");
+                case "release", "unlock" -> List.of("D", "1");
                 default -> holder.isEmpty() ? List.of("T", "2", "", "", "0") : List.of("T", "3", holder, "", "1000");
             };
             reply.append(fields.stream().map(TrainingRedis::bulk)
