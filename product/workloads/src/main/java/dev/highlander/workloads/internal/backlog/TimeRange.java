@@ -21,7 +21,7 @@ public record TimeRange(Instant first, Instant last, Source source) {
         }
 
         /** The period of {@code @every}, which has no fixed times but counts from the one before. */
-        Optional<Duration> interval() {
+        public Optional<Duration> interval() {
             return expression.strip().startsWith("@every")
                     ? schedule.next(Instant.EPOCH).map(next -> Duration.between(Instant.EPOCH, next))
                     : Optional.empty();
