@@ -226,7 +226,8 @@ public final class RollbackController implements LeaseWatch.Listener, AutoClosea
     }
 
     private <T extends HasMetadata> Informer<T> watchLabelled(Class<T> type) {
-        return informers.watch(client, type).withLabel(InjectedMarks.INJECTED, "true").limit(object -> !isOurs(object), 0)
+        return informers.watch(client, type).withLabel(InjectedMarks.INJECTED, "true")
+                .limit(object -> !isOurs(object), 0)
                 .feedAll(object -> isOurs(object) ? List.of(ObjectName.of(object)) : List.of(), queue::enqueue).start();
     }
 
