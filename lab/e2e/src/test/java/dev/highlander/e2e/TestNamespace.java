@@ -12,6 +12,9 @@ import java.util.stream.Stream;
 
 /** A namespace with a generated name, which remembers the last state of each of its pods, also after their deletion. */
 final class TestNamespace implements AutoCloseable {
+    /** An attached kubectl can lose the end of the output of a container that exits at once. The image has no {@code sleep}. */
+    private static final String THEN_WAIT = "highlander \"$@\" || exit; exec 4<> <(:); read -t 1 -u 4; exit 0";
+
     private final Cluster cluster;
     private final String name;
     private final SharedIndexInformer<Pod> informer;
@@ -76,7 +79,8 @@ final class TestNamespace implements AutoCloseable {
     String injectWith(String image, String manifest, String... options) {
         return Command.run(manifest, Stream.concat(Stream.of("kubectl", "run", "inject", "-n", name, "--image", image,
                 "--stdin", "--rm", "--quiet", "--restart=Never", "--pod-running-timeout=3m", "--command", "--",
-                "highlander", "inject", "-f", "-", "--image", image), Stream.of(options)).toList()).succeeded();
+                "/bin/bash", "-c", THEN_WAIT, "bash", "inject", "-f", "-", "--image", image), Stream.of(options))
+                .toList()).succeeded();
     }
 
     /** Waits until port 8000 of the Service {@code web} responds with a higher epoch, and returns that. */
