@@ -132,7 +132,8 @@ class PagesTest {
     void aGuardedWorkloadShowsItsLastAndItsExpectedOutage() {
         open(GUARDED);
         shows("#status .facts", "Last outage", "24 s 10 min ago, expired, gap 15 s");
-        shows("#outage-panel", "6 min 15 s, plus an unknown time", "6 min or more", "guard.fencingDrivers");
+        shows("#outage-panel", "6 min 15 s, plus an unknown time", "6 min or more", "controller's guard.fencingDrivers");
+        assertThat(browser.texts("#outage code")).containsExactly("guard.fencingDrivers");
         audit();
     }
 
@@ -170,7 +171,7 @@ class PagesTest {
         assertThat(column("Period")).satisfiesExactly(
                 period -> assertThat(period).isEqualTo("Heldid-generator-b"),
                 period -> assertThat(period).isEqualTo("Gap"),
-                period -> assertThat(period).contains("id-generator-a", "the lease expired"),
+                period -> assertThat(period).contains("id-generator-a Warning", "the lease expired"),
                 period -> assertThat(period).isEqualTo("Gap"),
                 period -> assertThat(period).contains("id-generator-pod", "switchover"));
         assertThat(column("Node")).containsExactly("node-b", "", "node-a", "", "");

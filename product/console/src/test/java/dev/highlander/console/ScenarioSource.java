@@ -95,7 +95,7 @@ final class ScenarioSource extends SampleSource {
                 Map.of("part", "volume", "time", "6 min or more", "large", true, "cause",
                         "claim data of driver disk.example.com stays on the lost node, because that driver is not listed as fencing",
                         "remedy",
-                        "if the driver's detach stops all writes of a lost node, list it in the controller's guard.fencingDrivers")));
+                        "if the driver's detach stops all writes of a lost node, list it in the controller's `guard.fencingDrivers`")));
     }
 
     @Override

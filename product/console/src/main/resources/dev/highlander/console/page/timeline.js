@@ -54,8 +54,8 @@ function periodTable(periods) {
   return table([
     { title: 'Period', cell: (p) => h('div', { class: 'period' }, badge(typeOf(p).tone, typeOf(p).label),
       h('div', {}, h('span', { class: 'name' }, pods(p)), p.slot && !p.pod ? h('span', { class: 'name' }, p.slot) : '',
-        p.message || p.reason ? h('span', { class: 'note' }, p.message || p.reason) : ''),
-      FAILURES.includes(p.reason) ? badge('care', 'Warning') : '') },
+        FAILURES.includes(p.reason) ? [' ', badge('care', 'Warning')] : '',
+        p.message || p.reason ? h('span', { class: 'note' }, p.message || p.reason) : '')) },
     { title: 'Node', cell: (p) => p.node },
     ...(clusters.size > 1 ? [{ title: 'Cluster', cell: (p) => p.cluster }] : []),
     { title: 'Epoch', style: 'num', cell: (p) => (p.epoch === null ? '' : String(p.epoch)) },

@@ -73,6 +73,9 @@ export function fullName({ namespace, name }) {
   return h('span', { class: 'name' }, h('span', { class: 'ns' }, `${namespace}/`), h('wbr'), name);
 }
 
+/** A message whose commands stand in backticks, as the CLI prints it. */
+export const withCode = (text) => text.split(/`([^`]+)`/).map((part, i) => (i % 2 ? h('code', {}, part) : part));
+
 export const badge = (tone, text) => h('span', { class: `state ${tone}` }, text);
 
 /** "good", "care", "bad", or "" for a workload that is not meant to run. */

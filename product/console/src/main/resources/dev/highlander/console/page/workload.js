@@ -6,7 +6,7 @@ import { followLog, plainLog } from './logs.js';
 import { children } from './morph.js';
 import { table } from './table.js';
 import { timeline, verdict } from './timeline.js';
-import { badge, duration, eventList, fact, fullName, h, kindOf, podState, sinceText, timestamp, workloadState, workloadTone } from './view.js';
+import { badge, duration, eventList, fact, fullName, h, kindOf, podState, sinceText, timestamp, withCode, workloadState, workloadTone } from './view.js';
 
 const [type, namespace, name] = location.pathname.split('/').slice(2).map(decodeURIComponent);
 const HEALTHY = { Running: 'Healthy.', Scheduled: 'Waiting for its next run.', Completed: 'It has finished and is not started again.' };
@@ -59,7 +59,7 @@ async function loadOutage() {
     { title: 'Part', cell: (part) => part.part },
     { title: 'Time', style: 'badge', cell: (part) => badge(part.large ? 'care' : '', part.time) },
     { title: 'Cause', style: 'full', cell: (part) => part.cause },
-    { title: 'Remedy', style: 'full', cell: (part) => part.remedy || '–' }],
+    { title: 'Remedy', style: 'full', cell: (part) => withCode(part.remedy || '–') }],
   parts, { caption: 'Parts of the expected outage' })] : []);
 }
 
