@@ -36,7 +36,7 @@ public final class Highlander implements AutoCloseable {
     }
 
     /**
-     * Opens the store at a URL with the default settings. It waits up to 15 s for the store to respond.
+     * Opens the store at a URL with the default settings. It tries the lease {@code highlander-probe} for up to 15 s.
      *
      * @param url {@code redis://}, {@code postgres://}, {@code jdbc:postgresql:}, {@code jdbc:mysql:} or {@code jdbc:mariadb:}, each with
      *            its module on the class path; or {@code memory:}, which excludes no other instance and is for tests
@@ -223,7 +223,7 @@ public final class Highlander implements AutoCloseable {
         private Highlander probed(Highlander opened) {
             try {
                 if (connectTimeout.isPositive()) {
-                    StoreProbe.await(opened.store, opened.time, connectTimeout);
+                    StoreProbe.await(opened.store, opened.time, connectTimeout, keyPrefix);
                 }
                 return opened;
             } catch (RuntimeException e) {

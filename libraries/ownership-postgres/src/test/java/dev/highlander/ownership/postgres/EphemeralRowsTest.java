@@ -25,7 +25,7 @@ class EphemeralRowsTest {
 
         for (String table : List.of("leader_locks", "leader_epochs")) {
             assertThat(server.query(database, "select key from " + table))
-                    .containsExactlyInAnyOrder("shop:plain", "shop:order/2.ephemeral");
+                    .containsExactlyInAnyOrder("shop:highlander-probe", "shop:plain", "shop:order/2.ephemeral");
         }
         assertThat(lock("order/1.ephemeral")).isGreaterThan(first.next());
     }

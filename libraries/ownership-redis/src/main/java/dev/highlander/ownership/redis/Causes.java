@@ -42,14 +42,13 @@ final class Causes {
     /** The messages of a failure and its causes in one line, each once. Lettuce writes no passwords into them. */
     static String text(Throwable failure) {
         StringBuilder text = new StringBuilder();
-        String last = "";
         Throwable cause = of(failure);
         for (int depth = 0; cause != null && depth < DEEPEST; depth++, cause = cause.getCause()) {
+            cause = of(cause);
             String message = cause.getMessage();
             String line = message == null ? cause.getClass().getSimpleName() : message;
-            if (!last.contains(line)) {
+            if (text.indexOf(line) < 0) {
                 text.append(text.isEmpty() ? "" : ": ").append(line);
-                last = line;
             }
         }
         return text.toString();

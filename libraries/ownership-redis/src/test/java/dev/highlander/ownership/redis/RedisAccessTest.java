@@ -119,7 +119,17 @@ class RedisAccessTest {
         try (RedisServer server = RedisServer.start(folder)) {
             server.kill();
             assertThatThrownBy(() -> Highlander.builder().connectTimeout(Duration.ofSeconds(2)).connect(server.uri()))
-                    .isInstanceOf(LeaseStoreException.class).hasMessageStartingWith("cannot use the lease store");
+                    .isInstanceOf(LeaseStoreException.class).hasMessageStartingWith("cannot use the lease store")
+                    .message().containsOnlyOnce("Unable to connect");
+        }
+    }
+
+    @Test
+    void connectingFailsIfTheServerRefusesWritesOrTheKeysOfThePrefix() {
+        try (RedisServer server = RedisServer.start(folder, "--min-replicas-to-write", "1", "--user", "shop", "on",
+                ">secret", "~shop:*", "+@all")) {
+            assertConnectFails(server.uri(), "NOREPLICAS");
+            assertConnectFails("redis://shop:secret@127.0.0.1:" + server.port(), "needs ~shop:* and ~{shop:*");
         }
     }
 
@@ -198,6 +208,13 @@ class RedisAccessTest {
                 .trustedCertificates(folder.resolve("none.pem")).build(), time))
                 .isInstanceOf(IllegalArgumentException.class).hasMessageContaining("trustedCertificates: ")
                 .hasMessageContaining("none.pem");
+    }
+
+    /** On a loaded machine, so short a timeout may end before the first response. */
+    private static void assertConnectFails(String uri, String cause) {
+        Highlander.Builder builder = Highlander.builder().keyPrefix("shop:").connectTimeout(Duration.ofMillis(300));
+        await().atMost(LONG).untilAsserted(
+                () -> assertThatThrownBy(() -> builder.connect(uri).close()).hasMessageContaining(cause));
     }
 
     private static String documentedRules() throws IOException {
