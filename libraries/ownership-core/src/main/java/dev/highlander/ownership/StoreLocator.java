@@ -15,12 +15,18 @@ import javax.sql.DataSource;
 final class StoreLocator {
     /** The only part of a URL that a message shows: the rest may hold a password. */
     private static final Pattern SCHEME = Pattern.compile("(jdbc:[a-z0-9-]+:|[a-z][a-z0-9+-]*://).*", Pattern.DOTALL);
+    /** Such a password would be read as part of the database's or the user's name, which messages show. */
+    private static final Pattern MISPLACED_PASSWORD = Pattern.compile("(?is)([^?]*&|.*;|.*\\?.*\\?)password=.*");
 
     private StoreLocator() {}
 
     static LeaseStore open(String url, String keyPrefix, TimeSource time) {
         if (url.equals("memory:")) {
             return new InProcessLeaseStore(time);
+        }
+        if (MISPLACED_PASSWORD.matcher(url).matches()) {
+            throw new IllegalArgumentException(
+                    "url: 'password=' follows a wrong separator, expected '?' before the first parameter and '&' before others");
         }
         Matcher scheme = SCHEME.matcher(url);
         return first(provider -> provider.open(url, keyPrefix, time))

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.highlander.ownership.time.SystemTime;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.postgresql.ds.PGSimpleDataSource;
 
@@ -37,6 +38,15 @@ class HighlanderTest {
 
             assertThat(Thread.interrupted()).isTrue();
             assertThat(store.read(LeaseName.of("service")).toCompletableFuture().get().isFree()).isTrue();
+        }
+    }
+
+    @Test
+    void aPasswordAfterAWrongSeparatorIsRefusedAndNotShown() {
+        for (String parameters : List.of(";password=secret", "&password=secret", "?user=app;password=secret",
+                "?user=app?password=secret")) {
+            assertThatThrownBy(() -> Highlander.connect("jdbc:postgresql://127.0.0.1/shop" + parameters))
+                    .hasMessageContaining("wrong separator").hasMessageNotContaining("secret");
         }
     }
 

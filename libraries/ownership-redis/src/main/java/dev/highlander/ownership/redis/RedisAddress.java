@@ -149,7 +149,7 @@ record RedisAddress(Kind kind, boolean tls, @Nullable String user, @Nullable Str
         String name = (colon < 0 ? text : text.substring(0, colon)).replaceAll("[\\[\\]]", "");
         int port = colon < 0 ? usual : number(text.substring(colon + 1));
         if (name.isBlank() || port < 1 || port > 65535) {
-            throw bad(uri, "expected host[:port] with a port from 1 to 65535 instead of '" + text + "'");
+            throw bad(uri, "expected host[:port] with a port from 1 to 65535");
         }
         return new Host(name, port);
     }
@@ -188,6 +188,9 @@ record RedisAddress(Kind kind, boolean tls, @Nullable String user, @Nullable Str
     private static String masked(String uri) {
         int at = uri.lastIndexOf('@');
         int colon = uri.indexOf("://");
-        return at < 0 ? uri : (colon < 0 ? "" : uri.substring(0, colon + 3)) + "***" + uri.substring(at);
+        String scheme = colon < 0 ? "" : uri.substring(0, colon + 3);
+        String rest = at < 0 ? uri.substring(scheme.length()) : "***" + uri.substring(at);
+        // A password may also be given as an option, or stand in the port's place because its host is missing.
+        return scheme + rest.replaceFirst("(?s)([?=]|:(?![0-9]+(?:[,/#?]|$))).*", "$1***");
     }
 }

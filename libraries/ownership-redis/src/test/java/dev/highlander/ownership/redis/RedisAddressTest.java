@@ -57,7 +57,8 @@ class RedisAddressTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"redis://app:hidden@h:many", "http://hidden@h", "redis://app:hidden%@h",
-        "redis-sentinel://:hidden@a", "redis://app:hid@hidden@h/x"})
+        "redis-sentinel://:hidden@a", "redis://app:hid@hidden@h/x", "redis://h:1?password=hidden",
+        "redis://h:1,password=hidden", "redis://app:1hidden"})
     void aPasswordIsInNoMessage(String uri) {
         assertThatThrownBy(() -> RedisAddress.parse(uri)).isInstanceOf(IllegalArgumentException.class)
                 .message().doesNotContain("hid");
