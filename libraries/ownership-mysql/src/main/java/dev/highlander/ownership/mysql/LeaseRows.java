@@ -33,7 +33,7 @@ final class LeaseRows {
                 unique key by_epoch (name, epoch)
             ) engine = InnoDB""";
 
-    private static final int NO_SUCH_TABLE = 1146;
+    static final int NO_SUCH_TABLE = 1146;
     private static final int DUPLICATE_KEY = 1062;
 
     /**

@@ -56,11 +56,13 @@ public final class MySqlLeaseStore implements JdbcLeaseStore {
     private final TimeSource time;
     private final LeaseQueue queue;
     private final EphemeralLeases ephemeral;
+    private final PrimaryRecord primary = new PrimaryRecord();
     private final LeaseListeners listeners = new LeaseListeners();
     /** One element for each subscription, which its identity tells apart. */
     private final Set<Watch> watches = ConcurrentHashMap.newKeySet();
     /** Known once the table is there. */
     private volatile @Nullable String database;
+    private volatile boolean tableExists;
     private volatile long calledAt;
     private volatile boolean connected;
     private volatile boolean closed;
@@ -118,12 +120,24 @@ public final class MySqlLeaseStore implements JdbcLeaseStore {
                             + " for jdbc:mariadb:, or com.mysql:mysql-connector-j for jdbc:mysql:",
                     e);
         }
+        requireValid(driver, url);
         return new MySqlLeaseStore(null, new StoreConnections(() -> {
             Properties defaults = new Properties();
             defaults.putAll(login);
             defaults.setProperty("connectTimeout", Long.toString(TIMEOUT.toMillis()));
             return driver.connect(url, defaults);
         }, CONNECTIONS, TIMEOUT, ISOLATION), time);
+    }
+
+    /** A driver's error quotes what it could not parse, so it is passed on only if the URL has no password. */
+    private static void requireValid(Driver driver, String url) {
+        try {
+            var ignored = driver.getPropertyInfo(url, new Properties());
+        } catch (SQLException | IllegalArgumentException e) {
+            throw new IllegalArgumentException("url: the JDBC driver cannot parse it"
+                    + (url.matches("(?is).*(@|password).*") ? "" : " (" + e.getMessage() + ")")
+                    + ", expected the form jdbc:mariadb://host:3306/name?user=…&password=… with valid parameters");
+        }
     }
 
     /** The statement that creates the table, for your own migrations if the application's user may not. */
@@ -192,6 +206,9 @@ public final class MySqlLeaseStore implements JdbcLeaseStore {
             }
         } catch (SQLException e) {
             connected = false;
+            if (e.getErrorCode() == LeaseRows.NO_SUCH_TABLE) {
+                tableExists = false;
+            }
             throw new LeaseStoreException("MySQL lease store: " + e.getMessage() + (e.getErrorCode() == ACCESS_DENIED
                     ? "; create the table with MySqlLeaseStore.tableDefinition(), and grant SELECT, INSERT and UPDATE on it"
                     : ""), e);
@@ -199,15 +216,16 @@ public final class MySqlLeaseStore implements JdbcLeaseStore {
     }
 
     private List<LeaseAnswer> apply(Connection connection, List<LeaseRequest> requests) throws SQLException {
-        if (database == null) {
+        if (!tableExists) {
             LeaseRows.ensureTable(connection);
             ServerAdvice.warn(connection);
             database = connection.getCatalog();
+            tableExists = true;
         }
         if (ephemeral.claimSweep(requests)) {
             sweep(connection);
         }
-        List<LeaseAnswer> responses = OptimisticBatch.apply(connection, requests);
+        List<LeaseAnswer> responses = OptimisticBatch.apply(connection, primary, requests);
         connected = true;
         return responses;
     }

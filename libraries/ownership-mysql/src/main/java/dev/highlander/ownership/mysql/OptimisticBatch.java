@@ -32,14 +32,15 @@ final class OptimisticBatch {
 
     private OptimisticBatch() {}
 
-    static List<LeaseAnswer> apply(Connection connection, List<LeaseRequest> requests) throws SQLException {
+    static List<LeaseAnswer> apply(Connection connection, PrimaryRecord primary, List<LeaseRequest> requests)
+            throws SQLException {
         LeaseAnswer[] responses = new LeaseAnswer[requests.size()];
         Set<LeaseName> open = new HashSet<>();
         requests.forEach(request -> open.add(request.lease()));
         for (int round = 0; round < ROUNDS; round++) {
             LeaseRows.Snapshot snapshot = LeaseRows.read(connection,
                     Stream.concat(open.stream(), Stream.of(PrimaryRecord.NAME)).toList());
-            FailoverWait wait = PrimaryRecord.update(connection, snapshot);
+            FailoverWait wait = primary.update(connection, snapshot);
             List<LeaseRequest> allowed = wait.restrict(requests);
             LeaseTable table = new LeaseTable();
             allowed.stream().filter(request -> EphemeralLeases.acquires(request) && open.contains(request.lease()))

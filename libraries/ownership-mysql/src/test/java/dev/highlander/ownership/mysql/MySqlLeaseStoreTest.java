@@ -26,6 +26,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import javax.sql.DataSource;
@@ -172,6 +173,25 @@ class MySqlLeaseStoreTest extends JdbcLeaseStoreContract {
     }
 
     @Test
+    void aReplicaThatLacksTheTableGetsOneAndGrantsNothingForOneTtl() {
+        LeaseName lease = LeaseName.of("forgotten");
+        server.execute("create database lagging");
+        try (MySqlLeaseStore own = MySqlLeaseStore.open(server.url().replace("shop", "lagging"), time)) {
+            own.acquire(lease, ANN, ttl()).toCompletableFuture().join();
+            server.execute("drop table lagging.highlander_leases");
+            server.execute("set global server_id = @@server_id + 100");
+
+            assertThat(await().ignoreExceptions()
+                    .until(() -> own.acquire(lease, BOB, ttl()).toCompletableFuture().join(), Objects::nonNull))
+                    .isInstanceOf(LeaseAnswer.Held.class);
+        } finally {
+            // The other tests' store has to get past this failover too.
+            store.read(lease).toCompletableFuture().join();
+            pass(FailoverWait.LONGEST);
+        }
+    }
+
+    @Test
     void anUnusedEphemeralRowIsDeletedAndItsEpochStillGrows() throws InterruptedException {
         Epoch first = lock("order/1.ephemeral");
         pass(EphemeralLeases.RETENTION.plusMinutes(1));
@@ -208,6 +228,11 @@ class MySqlLeaseStoreTest extends JdbcLeaseStoreContract {
     void failuresDoNotShowThePassword() {
         assertThatThrownBy(() -> MySqlLeaseStore.open("jdbc:mysql://127.0.0.1/shop?password=secret", time))
                 .hasMessageContaining("mysql-connector-j").hasMessageNotContaining("secret");
+        for (String malformed : List.of("jdbc:mariadb://app:secret@127.0.0.1/shop",
+                "jdbc:mariadb:/127.0.0.1/shop?password=secret")) {
+            assertThatThrownBy(() -> MySqlLeaseStore.open(malformed, time)).hasMessageContaining("cannot parse")
+                    .hasMessageNotContaining("secret").hasNoCause();
+        }
         try (MySqlLeaseStore missing = MySqlLeaseStore.open(server.url().replace("shop", "absent") + "&password=secret",
                 time)) {
             assertThatThrownBy(() -> missing.read(LeaseName.of("any")).toCompletableFuture().join()).cause()
