@@ -110,7 +110,8 @@ public final class HighlanderLockProvider implements ExtensibleLockProvider {
         LeaseRequest advance = new LeaseRequest.Advance(lease, before.epoch());
         LeaseRequest acquire = new LeaseRequest.Acquire(lease, claim,
                 forgotten.isPositive() ? forgotten : ttl(configuration));
-        // Repeated, the acquisition does not end with this process.
+        // PostgreSQL ends a first grant when its process dies, but lets a repeated one last for its TTL (see LeaseRequest.Acquire). The
+        // forgotten holder may outlive this process, so the acquisition is sent twice, in one transaction. Other stores just grant it again.
         LeaseAnswer response = submit(List.of(release, advance, acquire, acquire)).getLast();
         if (forgotten.isPositive() && response instanceof LeaseAnswer.Granted(Epoch blocking)) {
             remember(configuration, lease, blocking, before.lockedUntil());

@@ -67,8 +67,8 @@ final class LeaseCall {
                 ? List.of()
                 : steps.stream().filter(LeaseRequest.Acquire.class::isInstance).map(LeaseRequest.Acquire.class::cast)
                         .toList();
-        String untie = tied.isEmpty() ? "" : SeenEpochs.untie(database);
-        try (PreparedStatement statement = connection.prepareStatement(start + seed + call + untie)) {
+        String clearSession = tied.isEmpty() ? "" : SeenEpochs.clearSessionSql(database);
+        try (PreparedStatement statement = connection.prepareStatement(start + seed + call + clearSession)) {
             int index = 1;
             statement.setString(index++, statementTimeout(longest));
             if (!seed.isEmpty()) {

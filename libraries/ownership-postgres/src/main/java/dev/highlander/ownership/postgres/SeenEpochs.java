@@ -20,15 +20,18 @@ final class SeenEpochs {
 
     private final LruMap<LeaseName, Epoch> highest = new LruMap<>(CAPACITY);
 
-    /** A statement to follow the acquisitions, which unties those grants from the session. Only a new epoch writes {@code created_at}. */
-    static String untie(Database database) {
+    /**
+     * A statement to follow the acquisitions. It clears the session of each grant that is repeated or has a known epoch, so that only time
+     * ends it. A repeated grant is one that has left {@code created_at} alone.
+     */
+    static String clearSessionSql(Database database) {
         return ";update " + database.qualified("leader_locks") + " l set session = null, session_marks = null"
                 + " from unnest(?, ?, ?) as a(key, claim, seen)"
                 + " where l.key = a.key and l.holder || '#' || l.token = a.claim and l.session is not null"
                 + " and (l.epoch <= a.seen or l.created_at <> l.updated_at)";
     }
 
-    /** Sets the parameters of {@link #untie}, from {@code index} on. */
+    /** Sets the parameters of {@link #clearSessionSql}, from {@code index} on. */
     void bind(PreparedStatement statement, int index, List<LeaseRequest.Acquire> steps) throws SQLException {
         Connection connection = statement.getConnection();
         statement.setArray(index, connection.createArrayOf("text",
