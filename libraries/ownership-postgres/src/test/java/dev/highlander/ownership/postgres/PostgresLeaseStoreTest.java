@@ -18,7 +18,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What every store must do, on the real server. */
+/** What every store must do, on the real server. Time passes by moving the rows' expiry back, except for the shortest lease. */
 @Tag("integration")
 class PostgresLeaseStoreTest extends LeaseStoreContract {
     private static final String database = Server.shared().database();
@@ -35,13 +35,10 @@ class PostgresLeaseStoreTest extends LeaseStoreContract {
     }
 
     @Override
-    protected Duration ttl() {
-        return Duration.ofSeconds(3);
-    }
-
-    @Override
     protected void pass(Duration duration) {
-        Server.pass(duration);
+        String back = " - interval '" + duration.toMillis() + " milliseconds'";
+        Server.shared().execute(database,
+                "update leader_locks set expires_at = expires_at" + back + ", own_expires_at = own_expires_at" + back);
     }
 
     @Test
@@ -61,7 +58,7 @@ class PostgresLeaseStoreTest extends LeaseStoreContract {
             heard.clear();
             Server.call(other.acquire(lease, HolderId.of("ann", "2"), ttl()));
             Server.call(other.release(lease, HolderId.of("ann", "2"), new Epoch(2)));
-            pass(Duration.ofMillis(300));
+            Server.pass(Duration.ofMillis(300));
             assertThat(heard).isEmpty();
         }
     }
@@ -74,7 +71,7 @@ class PostgresLeaseStoreTest extends LeaseStoreContract {
         await().atMost(Duration.ofSeconds(20)).ignoreException(LeaseStoreException.class).untilAsserted(
                 () -> assertThat(Server.call(store.acquire(lease, ann, shortest)))
                         .isEqualTo(new LeaseAnswer.Granted(new Epoch(1))));
-        pass(shortest);
+        Server.pass(shortest);
         assertThat(Server.call(store.acquire(lease, HolderId.of("bob", "1"), ttl())))
                 .isEqualTo(new LeaseAnswer.Granted(new Epoch(2)));
     }

@@ -58,6 +58,7 @@ class RedisClusterTest extends LeaseStoreContract {
             int[] slots = IntStream.range(first, SLOTS * (i + 1) / 3).toArray();
             nodes.get(i).raw(raw -> raw.clusterAddSlots(slots));
         }
+        nodes.get(2).raw(raw -> raw.configSet("repl-diskless-sync-delay", "0"));
         nodes.forEach(node -> node.raw(raw -> raw.clusterMeet("127.0.0.1", nodes.getFirst().port())));
         await().atMost(LONG).ignoreExceptions().untilAsserted(() -> {
             String primary = nodes.get(2).raw(raw -> raw.clusterMyId());
@@ -91,14 +92,16 @@ class RedisClusterTest extends LeaseStoreContract {
         return store;
     }
 
+    /** Moves the expiry of the contract's leases back. {@link RedisLeaseStoreTest} runs the same script on the real clock. */
     @Override
     protected void pass(Duration duration) {
-        Waiting.pass(duration);
-    }
-
-    @Override
-    protected Duration ttl() {
-        return Duration.ofMillis(1500);
+        // A lease is still held in the millisecond of its expiry.
+        long millis = duration.toMillis() + 1;
+        nodes.subList(0, 3).forEach(node -> node.raw(raw -> {
+            raw.keys("{test/*}:epoch").forEach(companion -> raw.hincrby(companion, "until", -millis));
+            raw.keys("test/*").forEach(key -> raw.pexpire(key, raw.pttl(key) - millis));
+            return true;
+        }));
     }
 
     @Test

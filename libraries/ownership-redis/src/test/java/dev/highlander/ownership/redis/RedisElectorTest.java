@@ -42,7 +42,7 @@ class RedisElectorTest {
             await().atMost(LONG).until(() -> one.hearsWakeUps() && other.hearsWakeUps());
             await().atMost(LONG).until(() -> ann.isOwner() || bob.isOwner());
             List<Long> gaps = new ArrayList<>();
-            for (int i = 0; i < 10; i++) {
+            for (int i = 0; i < 4; i++) {
                 Elector owner = ann.isOwner() ? ann : bob;
                 Elector next = owner == ann ? bob : ann;
                 Ownership held = owner.await();

@@ -55,7 +55,7 @@ class RedisFailoverTest {
 
     @Test
     void sentinelsNameTheNewPrimaryAndLeaseEpochAndWakeUpsAreThere() {
-        RedisServer primary = started(RedisServer.start(folder));
+        RedisServer primary = started(RedisServer.start(folder, "--repl-diskless-sync-delay", "0"));
         RedisServer replica = started(
                 RedisServer.start(folder, "--replicaof", "127.0.0.1", Integer.toString(primary.port())));
         RedisServer sentinel = started(RedisServer.startSentinel(folder, primary.port()));
@@ -83,6 +83,7 @@ class RedisFailoverTest {
         }
         nodes.forEach(node -> node.raw(raw -> raw.clusterMeet("127.0.0.1", nodes.getFirst().port())));
         int owner = SlotHash.getSlot(lease.value()) * 3 / 16384;
+        nodes.get(owner).raw(raw -> raw.configSet("repl-diskless-sync-delay", "0"));
         await().atMost(LONG).ignoreExceptions().untilAsserted(() -> {
             String primary = nodes.get(owner).raw(raw -> raw.clusterMyId());
             nodes.get(3).raw(raw -> raw.clusterReplicate(primary));
