@@ -747,6 +747,22 @@
       </build>
     </profile>
     <profile>
+      <!-- For build/preload-linters/options, which resolves the linters of the profile above. -->
+      <id>linters-class-path</id>
+      <dependencies>
+        <dependency>
+          <groupId>com.google.errorprone</groupId>
+          <artifactId>error_prone_core</artifactId>
+          <version>${errorprone.version}</version>
+        </dependency>
+        <dependency>
+          <groupId>com.uber.nullaway</groupId>
+          <artifactId>nullaway</artifactId>
+          <version>${nullaway.version}</version>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
       <!-- The tests with real servers, tools and deadlines. build/test-tiers runs them when everything is compiled. -->
       <id>integration</id>
       <modules>
