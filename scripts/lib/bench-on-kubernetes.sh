@@ -1,7 +1,6 @@
 # Sourced by scripts/failover and scripts/soak: runs `highlander bench $bench` with their arguments on a real Kubernetes with three kubelets.
 home=$(dirname "$(dirname "$(realpath "$0")")")
-version=1.34.3
-tools=${HIGHLANDER_E2E_TOOLS:-${XDG_CACHE_HOME:-$HOME/.cache}/highlander/kubernetes-$version}
+. "$home/scripts/lib/kubernetes-tools.sh"
 kubernetes() { "$home/scripts/kubernetes" "$@"; }
 
 image= cluster= options=()
@@ -17,7 +16,7 @@ while [ $# -gt 0 ]; do
     *) options+=("$1"); shift ;;
   esac
 done
-kubernetes install "$tools" "$version"
+kubernetes install "$tools" "$kubernetes_version"
 # Builds here, because the cluster's network namespace has no route to a repository.
 "$home/highlander" bench "$bench" --help >/dev/null
 
