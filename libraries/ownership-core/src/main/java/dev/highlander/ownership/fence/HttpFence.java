@@ -6,13 +6,18 @@ import dev.highlander.ownership.HolderId;
 import dev.highlander.ownership.LeaseName;
 import dev.highlander.ownership.Ownership;
 import dev.highlander.ownership.StaleEpochException;
+import dev.highlander.ownership.internal.LibraryThreads;
+import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 
 /**
  * The client side of a fence over HTTP. Each request carries the lease and the epoch in headers.
@@ -43,6 +48,7 @@ public final class HttpFence implements Fence {
     private final HttpClient client;
     private final URI address;
     private final Duration longest;
+    private final Executor threads = LibraryThreads.bounded("http-fence", 32);
 
     /**
      * A fence behind an address.
@@ -90,8 +96,19 @@ public final class HttpFence implements Fence {
                 .timeout(longest)
                 .POST(HttpRequest.BodyPublishers.noBody())
                 .build();
-        return client.sendAsync(request, HttpResponse.BodyHandlers.discarding())
-                .thenApply(response -> answer(response, epoch));
+        // Not sendAsync, whose result waits for a thread of the common pool.
+        return CompletableFuture.supplyAsync(() -> answer(send(request), epoch), threads);
+    }
+
+    private HttpResponse<Void> send(HttpRequest request) {
+        try {
+            return client.send(request, HttpResponse.BodyHandlers.discarding());
+        } catch (IOException e) {
+            throw new CompletionException(e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new CompletionException(e);
+        }
     }
 
     private Answer answer(HttpResponse<?> response, Epoch asked) {

@@ -87,6 +87,12 @@ class HttpFenceTest extends FenceContract {
     }
 
     @Test
+    void raisingDoesNotWaitForTheCommonPool() {
+        assertThat(fence().raise(LEASE, holder("ann"), new Epoch(1)).thenApply(answer -> Thread.currentThread())
+                .toCompletableFuture().join().getName()).doesNotContain("commonPool");
+    }
+
+    @Test
     void another412IsNoRefusalOfAnEpoch() throws Exception {
         try (Owners owners = new Owners()) {
             Ownership ann = owners.next("ann", fence());
