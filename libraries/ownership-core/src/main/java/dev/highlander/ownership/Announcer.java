@@ -1,6 +1,5 @@
 package dev.highlander.ownership;
 
-import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.event.Level;
 
@@ -13,12 +12,13 @@ final class Announcer {
     /** The level of what happens as planned. */
     private final Level routine;
 
-    Announcer(ElectorConfig config, OwnershipListener listener, Logger log, Executor executor, Level routine) {
+    Announcer(ElectorConfig config, OwnershipListener listener, ElectorContext context, Level routine) {
         this.routine = routine;
         this.config = config;
         this.listener = listener;
-        this.log = log;
-        this.queue = new SerialQueue(executor);
+        this.log = context.log();
+        this.queue = new SerialQueue(context.listenerExecutor(), context.time(), failure -> context.log()
+                .error("lease={} holder={} event=no-thread-for-listener", config.lease(), config.holder(), failure));
     }
 
     void started() {
@@ -35,6 +35,10 @@ final class Announcer {
         log.atLevel(routine).log("lease={} holder={} epoch={} event=gained", config.lease(), gained.holder(),
                 gained.epoch());
         announce("gained", () -> listener.gained(gained));
+        if (queue.isStalled()) {
+            // No work can start here, so another process is to try.
+            gained.resign();
+        }
     }
 
     /** Tells of a loss and then, when the listener has returned, the elector. */
@@ -43,6 +47,10 @@ final class Announcer {
                 config.lease(), lost.holder(), lost.epoch(), loss);
         announce("lost", () -> listener.lost(lost, loss));
         announce("lost-told", afterwards);
+        if (queue.isStalled()) {
+            // Only as a last resort: interrupting a thread in file I/O blocks until that I/O has ended.
+            lost.interruptTask();
+        }
     }
 
     void degraded(Ownership held, String reason) {

@@ -61,7 +61,7 @@ public final class Elector implements AutoCloseable {
         this.config = rules.config();
         this.context = context;
         this.log = context.log();
-        this.announcer = new Announcer(config, listener, context.log(), context.listenerExecutor(),
+        this.announcer = new Announcer(config, listener, context,
                 rules.triesOnce() ? Level.DEBUG : Level.INFO);
         this.origin = context.time().nanos();
         this.core = new ElectorCore(rules);
@@ -86,7 +86,7 @@ public final class Elector implements AutoCloseable {
     /**
      * Runs a task on its own thread whenever this process holds the lease, and interrupts it when the lease is lost. When the task
      * returns while it holds the lease, the elector stops. If it ends in any other way, the lease is handed over and this process stays a
-     * candidate.
+     * candidate. The context's listener executor is not used, so the interrupt does not wait for it.
      *
      * @param config the lease, the holder's name and the timing
      * @param context the store, clock and fence, which must outlive the elector
@@ -94,7 +94,7 @@ public final class Elector implements AutoCloseable {
      */
     public static Elector runWhileOwner(ElectorConfig config, ElectorContext context, OwnedTask task) {
         TaskRunner runner = new TaskRunner(task, context.log());
-        Elector elector = start(config, context, runner);
+        Elector elector = start(config, context.withListenerExecutor(ElectorContext.LISTENER_THREADS), runner);
         runner.attach(elector);
         return elector;
     }

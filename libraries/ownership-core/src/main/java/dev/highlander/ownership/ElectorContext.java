@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 public record ElectorContext(LeaseStore store, TimeSource time, Fence fence, RandomGenerator random,
         Executor listenerExecutor,
         Logger log) {
-    private static final Executor LISTENER_THREADS = LibraryThreads.unbounded("ownership-listener");
+    static final Executor LISTENER_THREADS = LibraryThreads.unbounded("ownership-listener");
 
     /** No fence to raise, a secure random seed, platform threads for the listeners, and the elector's own log. */
     public static ElectorContext of(LeaseStore store, TimeSource time) {

@@ -52,6 +52,7 @@ public final class LeaseLock implements AutoCloseable {
     /** Releases the lease and waits for the store's response, as {@link Elector#close} does. Idempotent. */
     @Override
     public void close() {
+        worker.done.complete(null);
         elector.close();
     }
 
@@ -111,10 +112,11 @@ public final class LeaseLock implements AutoCloseable {
                         : reason));
     }
 
-    /** Runs a task on this thread, and interrupts it if the ownership ends first. */
+    /** Runs a task on this thread, and interrupts it if the ownership ends first. A hand-over then waits for {@link #close}. */
     <E extends Exception> void run(ExclusiveTask<E> task) throws E {
         Ownership ownership = ownership();
         worker.enter();
+        ownership.setInterrupt(worker::interrupt);
         try {
             ownership.require(Duration.ZERO);
             task.run(ownership);
@@ -165,35 +167,38 @@ public final class LeaseLock implements AutoCloseable {
 
     /** The caller's thread while it runs a task. */
     private static final class Worker {
+        /** Later than the task's end, which the caller may still have to record. */
         private final CompletableFuture<Void> done = new CompletableFuture<>();
+        private volatile boolean entered;
         // Guarded by this.
         private @Nullable Thread thread;
         private boolean interrupted;
 
         synchronized void enter() {
             thread = Thread.currentThread();
+            entered = true;
         }
 
         /** Our interrupt was meant for the task, not for what the thread does next. */
-        void exit() {
-            synchronized (this) {
-                thread = null;
-                if (interrupted) {
-                    Thread.interrupted();
-                }
+        synchronized void exit() {
+            thread = null;
+            if (interrupted) {
+                Thread.interrupted();
             }
-            done.complete(null);
         }
 
-        void interruptAndAwait() {
-            synchronized (this) {
-                if (thread == null) {
-                    return;
-                }
+        synchronized void interrupt() {
+            if (thread != null) {
                 interrupted = true;
                 thread.interrupt();
             }
-            done.join();
+        }
+
+        void interruptAndAwait() {
+            if (entered) {
+                interrupt();
+                done.join();
+            }
         }
     }
 }

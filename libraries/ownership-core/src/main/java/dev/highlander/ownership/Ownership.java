@@ -24,6 +24,7 @@ public final class Ownership {
     private final Consumer<Epoch> refusalHeard;
     private final Runnable handOver;
     private volatile boolean resigned;
+    private volatile Runnable interrupt = () -> {};
 
     private volatile Phase phase = Phase.OPEN;
     /** By {@link #time}, in nanoseconds; only ever moves forward. */
@@ -232,6 +233,15 @@ public final class Ownership {
 
     boolean hasResigned() {
         return resigned;
+    }
+
+    /** Says how to interrupt the task that runs under this ownership. */
+    void setInterrupt(Runnable how) {
+        interrupt = how;
+    }
+
+    void interruptTask() {
+        interrupt.run();
     }
 
     void prolong(long until) {

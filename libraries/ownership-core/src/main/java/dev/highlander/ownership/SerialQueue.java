@@ -1,17 +1,31 @@
 package dev.highlander.ownership;
 
+import dev.highlander.ownership.time.TimeSource;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Consumer;
 
-/** Runs tasks one after the other, in order, on another executor. At most one of that executor's threads is busy with it. */
+/**
+ * Runs tasks one after the other, in order, on another executor. At most one of that executor's threads is busy with it. While the executor
+ * has no thread for it, the queue is stalled and keeps trying.
+ */
 final class SerialQueue {
+    private static final Duration RETRY = Duration.ofMillis(250);
+
     private final Executor executor;
+    private final TimeSource time;
+    private final Consumer<Throwable> onStall;
+    private volatile boolean stalled;
     // Guarded by tasks itself.
     private final ArrayDeque<Runnable> tasks = new ArrayDeque<>(4);
     private boolean running;
 
-    SerialQueue(Executor executor) {
+    SerialQueue(Executor executor, TimeSource time, Consumer<Throwable> onStall) {
         this.executor = executor;
+        this.time = time;
+        this.onStall = onStall;
     }
 
     void add(Runnable task) {
@@ -22,10 +36,27 @@ final class SerialQueue {
             }
             running = true;
         }
-        executor.execute(this::run);
+        start();
+    }
+
+    boolean isStalled() {
+        return stalled;
+    }
+
+    private void start() {
+        try {
+            executor.execute(this::run);
+        } catch (RejectedExecutionException | OutOfMemoryError e) {
+            if (!stalled) {
+                stalled = true;
+                onStall.accept(e);
+            }
+            time.after(RETRY, this::start);
+        }
     }
 
     private void run() {
+        stalled = false;
         while (true) {
             Runnable task;
             synchronized (tasks) {

@@ -1,6 +1,7 @@
 package dev.highlander.ownership;
 
-import dev.highlander.ownership.internal.LibraryThreads;
+import dev.highlander.ownership.internal.LeaderThread;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -11,7 +12,7 @@ final class TaskRunner implements OwnershipListener {
     private final Logger log;
     private final CompletableFuture<Elector> elector = new CompletableFuture<>();
     /** Only touched by the announcer, one call at a time. */
-    private @Nullable Thread thread;
+    private @Nullable LeaderThread thread;
 
     TaskRunner(OwnedTask task, Logger log) {
         this.task = task;
@@ -24,32 +25,23 @@ final class TaskRunner implements OwnershipListener {
 
     @Override
     public void gained(Ownership ownership) {
-        try {
-            thread = LibraryThreads.named("owner-of-" + ownership.lease()).start(() -> run(ownership));
-        } catch (OutOfMemoryError e) {
-            ownership.resign();
-            throw e;
-        }
+        thread = LeaderThread.start(ownership, () -> run(ownership));
     }
 
     @Override
     public void lost(Ownership ownership, Loss loss) {
-        Thread running = thread;
-        if (running == null) {
-            return;
+        if (thread != null) {
+            thread.stop(log);
+            thread = null;
         }
-        running.interrupt();
-        try {
-            running.join();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-        thread = null;
     }
 
     /** The top of the task's thread. */
     private void run(Ownership ownership) {
+        ownership.setInterrupt(Thread.currentThread()::interrupt);
         try {
+            // The gain may have been announced late.
+            ownership.require(Duration.ZERO);
             task.run(ownership);
             // A task that returns because it was told to stop has not finished its work.
             if (ownership.isHeld() && !Thread.currentThread().isInterrupted()) {

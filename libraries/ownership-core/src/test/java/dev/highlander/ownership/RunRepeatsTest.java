@@ -2,11 +2,18 @@ package dev.highlander.ownership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import java.sql.SQLException;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
@@ -37,6 +44,47 @@ class RunRepeatsTest {
                 throw failure;
             })).isSameAs(failure);
         }
+        assertThat(leases.runAtLeastOnce("job", NOON, 1, ownership -> {})).isEqualTo(RunOutcome.RAN);
+    }
+
+    @Test
+    void aRunThatACloseInterruptsRecordsItsSurvivalBeforeTheStoreIsClosed() throws Exception {
+        LeaseStore shared = new LeaseStore() {
+            @Override
+            public CompletionStage<List<LeaseAnswer>> submit(List<LeaseRequest> batch) {
+                return highlander.store().submit(batch);
+            }
+
+            @Override
+            public Subscription changes(Collection<LeaseName> names, Consumer<LeaseName> listener) {
+                return () -> {};
+            }
+
+            @Override
+            public void close() {}
+        };
+        Highlander leaving = Highlander.builder().open(time -> shared);
+        Thread closing = Thread.ofPlatform().unstarted(leaving::close);
+        // Its cause is read after the task has ended, which gives the release a head start.
+        Exception slow = new Exception() {
+            private static final long serialVersionUID = 1;
+
+            @Override
+            public synchronized @Nullable Throwable getCause() {
+                await().pollDelay(Duration.ofMillis(50)).until(() -> true);
+                return null;
+            }
+        };
+
+        assertThatThrownBy(() -> leaving.leases().runAtLeastOnce("job", NOON, 1, ownership -> {
+            closing.start();
+            while (!Thread.interrupted()) {
+                LockSupport.park();
+            }
+            throw slow;
+        })).isSameAs(slow);
+        closing.join();
+
         assertThat(leases.runAtLeastOnce("job", NOON, 1, ownership -> {})).isEqualTo(RunOutcome.RAN);
     }
 

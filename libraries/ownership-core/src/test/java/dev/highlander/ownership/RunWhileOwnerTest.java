@@ -155,6 +155,14 @@ class RunWhileOwnerTest {
         assertThat(did).containsOnly("false");
     }
 
+    @Test
+    void aTaskDoesNotDependOnTheListenersExecutor() {
+        ElectorContext busy = ElectorContext.of(store, time).withListenerExecutor(neverRun -> {});
+        try (Elector ignored = Elector.runWhileOwner(config("ann"), busy, ownership -> did.add("ran"))) {
+            await().until(() -> !did.isEmpty());
+        }
+    }
+
     private void assertRunsAgainAfter(OwnedTask first) {
         try (Elector ignored = run("ann", ownership -> {
             did.add("epoch " + ownership.epoch());

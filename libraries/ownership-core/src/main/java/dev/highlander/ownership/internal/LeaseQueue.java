@@ -146,7 +146,15 @@ public final class LeaseQueue {
         }
 
         void start() {
-            threads.execute(this::run);
+            try {
+                threads.execute(this::run);
+            } catch (OutOfMemoryError e) {
+                // Taking everything makes this worker idle again.
+                LeaseStoreException failure = new LeaseStoreException(store + ": " + e.getMessage(), e);
+                for (List<Pending> taken = take(this); !taken.isEmpty(); taken = take(this)) {
+                    taken.forEach(pending -> pending.answers.completeExceptionally(failure));
+                }
+            }
         }
 
         private void run() {

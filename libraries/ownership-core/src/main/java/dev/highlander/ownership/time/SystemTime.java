@@ -26,6 +26,7 @@ public final class SystemTime implements TimeSource, AutoCloseable {
         timer = new ScheduledThreadPoolExecutor(1, Thread.ofPlatform().name(name).daemon().factory());
         timer.setRemoveOnCancelPolicy(true);
         timer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+        timer.prestartCoreThread();
     }
 
     @Override
