@@ -5,12 +5,14 @@ import dev.highlander.ownership.LeaseStore;
 import dev.highlander.ownership.LeaseStoreException;
 import dev.highlander.ownership.Ownership;
 import dev.highlander.ownership.OwnershipLostException;
+import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLRecoverableException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import javax.sql.DataSource;
@@ -20,9 +22,12 @@ import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
+import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
+import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 import org.springframework.transaction.ConfigurableTransactionManager;
 import org.springframework.transaction.TransactionExecution;
@@ -31,6 +36,7 @@ import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.support.ResourceTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
 
 /**
  * Rolls back each transaction that a {@link RunOnce} run tries to commit after losing its lease. It adds itself to every transaction
@@ -45,32 +51,27 @@ final class CommitGuard implements BeanPostProcessor, SmartInitializingSingleton
 
     private final ObjectProvider<LeaseStore> store;
     private final ObjectProvider<Jobs> jobs;
+    private final ConfigurableListableBeanFactory beans;
     private final Map<String, Object> jtaManagers = new ConcurrentHashMap<>();
 
-    CommitGuard(ObjectProvider<LeaseStore> store, ObjectProvider<Jobs> jobs) {
+    CommitGuard(ObjectProvider<LeaseStore> store, ObjectProvider<Jobs> jobs, ConfigurableListableBeanFactory beans) {
+        this.beans = beans;
         this.store = store;
         this.jobs = jobs;
     }
 
     @Override
     public Object postProcessBeforeInitialization(Object bean, String beanName) {
-        if (bean instanceof ConfigurableTransactionManager manager) {
-            // A copy, since the application may have set an immutable collection.
-            var listeners = new ArrayList<>(manager.getTransactionExecutionListeners());
-            Listener listener = new Listener(this, manager);
-            if (!listeners.contains(listener)) {
-                listeners.add(listener);
-                manager.setTransactionExecutionListeners(listeners);
-            }
-            if (listener.isJta()) {
-                jtaManagers.put(beanName, bean);
-            }
-        }
+        listenTo(beanName, bean);
         return bean;
     }
 
     @Override
     public void afterSingletonsInstantiated() {
+        // A bean that another post-processor needs is made before this one is in place.
+        for (String name : beans.getSingletonNames()) {
+            listenTo(name, beans.getSingleton(name));
+        }
         jtaManagers.forEach((name, manager) -> {
             if (!JtaCommits.takesChecks(manager) && !jobs.getObject().all().isEmpty()) {
                 throw new IllegalStateException("@RunOnce: the JtaTransactionManager '" + name
@@ -78,6 +79,20 @@ final class CommitGuard implements BeanPostProcessor, SmartInitializingSingleton
                         + " give it the TransactionManager or the TransactionSynchronizationRegistry");
             }
         });
+    }
+
+    private void listenTo(String name, @Nullable Object bean) {
+        if (bean instanceof ConfigurableTransactionManager manager && manager.getTransactionExecutionListeners()
+                .stream().noneMatch(each -> each instanceof Listener other && other.guard().equals(this))) {
+            // A copy, since the application may have set an immutable collection.
+            var listeners = new ArrayList<>(manager.getTransactionExecutionListeners());
+            Listener listener = new Listener(this, manager);
+            listeners.add(listener);
+            manager.setTransactionExecutionListeners(listeners);
+            if (listener.isJta()) {
+                jtaManagers.put(name, bean);
+            }
+        }
     }
 
     private static boolean isPresent(String type) {
@@ -90,7 +105,8 @@ final class CommitGuard implements BeanPostProcessor, SmartInitializingSingleton
         public void afterBegin(TransactionExecution transaction, @Nullable Throwable failure) {
             if (failure == null && isJta()) {
                 ScheduledRun.find()
-                        .ifPresent(run -> JtaCommits.add(manager, () -> guard.check(run, transaction.isReadOnly())));
+                        .ifPresent(run -> JtaCommits.add(manager,
+                                () -> guard.check(manager, run, transaction.isReadOnly())));
             }
         }
 
@@ -103,7 +119,7 @@ final class CommitGuard implements BeanPostProcessor, SmartInitializingSingleton
             if (run.get().ownership().remaining().isZero()) {
                 throw lost(run.get());
             }
-            Runnable check = () -> guard.check(run.get(), transaction.isReadOnly());
+            Runnable check = () -> guard.check(manager, run.get(), transaction.isReadOnly());
             if (isJta()) {
                 JtaCommits.add(manager, check);
             } else if (!(HIBERNATE && HibernateCommits.add(manager, check))) {
@@ -140,9 +156,9 @@ final class CommitGuard implements BeanPostProcessor, SmartInitializingSingleton
     }
 
     /** Read-only is a hint that not every driver enforces, but such a transaction may be unable to lock the epoch. */
-    private void check(ScheduledRun run, boolean readOnly) {
+    private void check(Object manager, ScheduledRun run, boolean readOnly) {
         Ownership ownership = run.ownership();
-        boolean locked = !ownership.remaining().isZero() && (readOnly || lockEpoch(ownership));
+        boolean locked = !ownership.remaining().isZero() && (readOnly || lockEpoch(manager, ownership));
         // The lock may have waited.
         if (!locked || ownership.remaining().isZero()) {
             throw lost(run);
@@ -161,12 +177,12 @@ final class CommitGuard implements BeanPostProcessor, SmartInitializingSingleton
         Thread.interrupted();
     }
 
-    /** True also if the transaction has no connection to the store's database. */
-    private boolean lockEpoch(Ownership ownership) {
+    /** True also if the manager's transaction has no connection to the store's database. */
+    private boolean lockEpoch(Object manager, Ownership ownership) {
         if (!JDBC || !(store.getObject() instanceof JdbcLeaseStore leases)) {
             return true;
         }
-        Optional<Connection> connection = Jdbc.connectionTo(leases);
+        Optional<Connection> connection = Jdbc.connectionTo(leases, manager, beans.getBeanProvider(DataSource.class));
         try {
             if (connection.isEmpty() || leases.lockEpoch(connection.get(), ownership)) {
                 return true;
@@ -181,20 +197,39 @@ final class CommitGuard implements BeanPostProcessor, SmartInitializingSingleton
 
     /** Loaded only with spring-jdbc. */
     private static final class Jdbc {
-        /** A routing data source is left out: this transaction may have been routed to another database. */
-        static Optional<Connection> connectionTo(JdbcLeaseStore leases) {
-            for (Map.Entry<Object, Object> resource : TransactionSynchronizationManager.getResourceMap().entrySet()) {
-                if (resource.getKey() instanceof DataSource source
-                        && resource.getValue() instanceof ConnectionHolder holder
-                        && leases.uses(source) && !routes(source)) {
-                    return Optional.of(holder.getConnection());
-                }
+        /**
+         * The manager's own connection, never that of an enclosing transaction. Spring's managers share a getter of their data source, but
+         * no interface. A routing data source is left out: this transaction may have been routed to another database.
+         */
+        static Optional<Connection> connectionTo(JdbcLeaseStore leases, Object manager,
+                ObjectProvider<DataSource> primary) {
+            Method getter = ClassUtils.getMethodIfAvailable(manager.getClass(), "getDataSource");
+            if (getter == null) {
+                return Optional.empty();
+            }
+            ReflectionUtils.makeAccessible(getter);
+            if (ReflectionUtils.invokeMethod(getter, manager) instanceof DataSource source && !routes(source)
+                    && TransactionSynchronizationManager.getResource(source) instanceof ConnectionHolder holder
+                    && (leases.uses(source) || sharesPool(leases, pool(source), primary.getIfUnique()))) {
+                return Optional.of(holder.getConnection());
             }
             return Optional.empty();
         }
 
         static boolean isPlain(Object manager) {
             return manager instanceof DataSourceTransactionManager;
+        }
+
+        private static boolean sharesPool(JdbcLeaseStore leases, DataSource pool, @Nullable DataSource primary) {
+            return leases.uses(pool) || (primary != null && leases.uses(primary) && pool(primary).equals(pool));
+        }
+
+        /** Looks through the proxies that change neither the database nor the user. */
+        private static DataSource pool(DataSource source) {
+            if (source instanceof LazyConnectionDataSourceProxy || source instanceof TransactionAwareDataSourceProxy) {
+                return pool(Objects.requireNonNull(((DelegatingDataSource) source).getTargetDataSource()));
+            }
+            return source;
         }
 
         private static boolean routes(DataSource source) {

@@ -3,6 +3,7 @@ package dev.highlander.spring;
 import dev.highlander.ownership.LeaseStore;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -18,7 +19,8 @@ final class TransactionConfiguration {
 
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-    static CommitGuard highlanderCommitGuard(ObjectProvider<LeaseStore> store, ObjectProvider<Jobs> jobs) {
-        return new CommitGuard(store, jobs);
+    static CommitGuard highlanderCommitGuard(ObjectProvider<LeaseStore> store, ObjectProvider<Jobs> jobs,
+            ConfigurableListableBeanFactory beans) {
+        return new CommitGuard(store, jobs, beans);
     }
 }

@@ -5,21 +5,29 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
+import dev.highlander.ownership.LeaseManager;
 import dev.highlander.ownership.LeaseStore;
 import dev.highlander.ownership.Ownership;
 import dev.highlander.ownership.OwnershipLostException;
 import dev.highlander.testsupport.server.PostgresServer;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.function.BiConsumer;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Primary;
+import org.springframework.core.Ordered;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
+import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.transaction.TransactionDefinition;
@@ -29,6 +37,7 @@ import org.springframework.transaction.support.AbstractPlatformTransactionManage
 import org.springframework.transaction.support.DefaultTransactionStatus;
 import org.springframework.transaction.support.ResourceTransactionManager;
 import org.springframework.transaction.support.SmartTransactionObject;
+import org.springframework.transaction.support.TransactionTemplate;
 
 /** A transactional job on a real PostgreSQL, with a pool of one connection. */
 @Tag("integration")
@@ -83,6 +92,45 @@ class CommitGuardTest {
         assertThat(manager.committed).isFalse();
     }
 
+    @Test
+    void aManagerThatWasMadeForAnEarlierPostProcessorIsCheckedToo() {
+        assertRolledBack(application("memory", (store, ownership) -> ownership.markFenced(ownership.epoch().next()))
+                .withUserConfiguration(EarlyPostProcessor.class));
+    }
+
+    @Test
+    void theEpochIsLockedThroughSpringsProxiesOfTheDataSource() {
+        assertRolledBack(application("postgres", (store, ownership) -> store
+                .advance(ownership.lease(), ownership.epoch().next()).toCompletableFuture().join())
+                .withUserConfiguration(Proxies.class));
+    }
+
+    @Test
+    void aCommitToAnotherDatabaseLeavesTheEnclosingTransactionAlone() {
+        String other = server.emptyDatabase();
+        server.execute(other, "create table copies (epoch bigint)");
+        DataSource target = new DriverManagerDataSource(url(other));
+        application("postgres", (store, ownership) -> {})
+                .withBean("second", JdbcTransactionManager.class, () -> new JdbcTransactionManager(target))
+                .run(context -> {
+                    TransactionTemplate reading = new TransactionTemplate(
+                            context.getBean("transactionManager", JdbcTransactionManager.class));
+                    reading.setReadOnly(true);
+                    TransactionTemplate writing = new TransactionTemplate(
+                            context.getBean("second", JdbcTransactionManager.class));
+                    context.getBean(LeaseManager.class).tryRun("copy", ownership -> {
+                        ScheduledRun.replace(new ScheduledRun("copy", Instant.EPOCH, ownership));
+                        try {
+                            reading.executeWithoutResult(outer -> writing.executeWithoutResult(
+                                    inner -> new JdbcTemplate(target).update("insert into copies values (1)")));
+                        } finally {
+                            ScheduledRun.replace(null);
+                        }
+                    });
+                });
+        assertThat(server.query(other, "select epoch from copies")).containsExactly("1");
+    }
+
     private void assertRolledBack(ApplicationContextRunner application) {
         SimpleMeterRegistry meters = new SimpleMeterRegistry();
         application.run(context -> {
@@ -106,11 +154,15 @@ class CommitGuardTest {
                 .withPropertyValues("spring.application.name=shop", "highlander.ttl=10m", "highlander.store=" + store)
                 .withBean(HikariDataSource.class, () -> {
                     HikariDataSource pool = new HikariDataSource();
-                    pool.setJdbcUrl("jdbc:postgresql://127.0.0.1:" + server.port() + "/" + database + "?user=postgres");
+                    pool.setJdbcUrl(url(database));
                     pool.setMaximumPoolSize(1);
                     return pool;
                 }).withBean(Hook.class, () -> new Hook(beforeCommit))
                 .withUserConfiguration(Transactions.class, Report.class);
+    }
+
+    private String url(String name) {
+        return "jdbc:postgresql://127.0.0.1:" + server.port() + "/" + name + "?user=postgres";
     }
 
     record Hook(BiConsumer<LeaseStore, Ownership> beforeCommit) {}
@@ -155,6 +207,23 @@ class CommitGuardTest {
         @Bean
         JdbcTransactionManager transactionManager(DataSource source) {
             return new JdbcTransactionManager(source);
+        }
+    }
+
+    /** Like those of security frameworks, it needs beans that need the transaction manager. */
+    record EarlyPostProcessor(JdbcTransactionManager manager) implements BeanPostProcessor, Ordered {
+        @Override
+        public int getOrder() {
+            return 0;
+        }
+    }
+
+    /** The leases get one proxy of the pool, and the transactions another. */
+    static class Proxies {
+        @Bean
+        @Primary
+        DataSource lazy(HikariDataSource pool) {
+            return new TransactionAwareDataSourceProxy(new LazyConnectionDataSourceProxy(pool));
         }
     }
 
