@@ -37,6 +37,7 @@ final class CatchUp implements SmartLifecycle {
     public void start() {
         CountDownLatch stop = new CountDownLatch(1);
         stopping = stop;
+        runner.setStopping(false);
         // Without @EnableScheduling no job is meant to run by itself.
         if (beans.getBeanNamesForType(ScheduledAnnotationBeanPostProcessor.class).length > 0) {
             threads = jobs.all().stream().filter(each -> each.job().atLeastOnce()).map(each -> Thread.ofPlatform()
@@ -44,9 +45,10 @@ final class CatchUp implements SmartLifecycle {
         }
     }
 
-    /** A run that is interrupted here counts as abandoned, so another replica makes it up. */
+    /** Comes before the scheduler and the application's clients stop. A run that is interrupted here is made up by another replica. */
     @Override
     public void stop() {
+        runner.setStopping(true);
         CountDownLatch stop = stopping;
         if (stop != null) {
             stop.countDown();

@@ -39,6 +39,11 @@ final class Job {
         return atLeastOnce;
     }
 
+    /** Whether each of its schedules is {@code -}. */
+    boolean isDisabled() {
+        return timetables.isEmpty();
+    }
+
     RunLimits limits() {
         return limits;
     }

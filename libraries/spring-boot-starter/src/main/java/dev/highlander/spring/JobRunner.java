@@ -42,6 +42,7 @@ final class JobRunner {
     private final InstantSource clock;
     /** The job that this thread is catching up. */
     private final ThreadLocal<Job> catchingUp;
+    private volatile boolean stopping;
 
     JobRunner(Backlog backlog, RunWatch watch, boolean alwaysRunDirectCalls, List<RunListener> listeners,
             TimeSource time,
@@ -84,7 +85,8 @@ final class JobRunner {
 
     /** Makes up what an at-least-once job owes, if anything. */
     void catchUp(Job job, ProxyCall call) throws InterruptedException, ReflectiveOperationException {
-        if (backlog.of(job, clock.instant()).times().isEmpty()) {
+        // The backlog is read for a disabled job too, which records that as a change of its schedule.
+        if (backlog.of(job, clock.instant()).times().isEmpty() || job.isDisabled()) {
             return;
         }
         catchingUp.set(job);
@@ -93,6 +95,11 @@ final class JobRunner {
         } finally {
             catchingUp.remove();
         }
+    }
+
+    /** While the application is stopping, an at-least-once run that fails or is interrupted counts as abandoned. */
+    void setStopping(boolean value) {
+        stopping = value;
     }
 
     /** Spring does not tell a method who calls it. */
@@ -193,7 +200,14 @@ final class JobRunner {
             try (watched) {
                 invocation.invocableClone().proceed();
                 inMethod = false;
+                if (stopping && catchingUp.get() != null) {
+                    // The method may have swallowed the interrupt that stops its thread.
+                    Thread.currentThread().interrupt();
+                }
             } catch (Exception | Error e) {
+                if (stopping && job.atLeastOnce()) {
+                    e.addSuppressed(new InterruptedException("the application is stopping"));
+                }
                 throw e;
             } catch (Throwable e) {
                 throw new UndeclaredThrowableException(e);

@@ -5,9 +5,12 @@ import dev.highlander.ownership.LeaseManager;
 import dev.highlander.ownership.Loss;
 import dev.highlander.ownership.Ownership;
 import dev.highlander.ownership.OwnershipListener;
+import dev.highlander.ownership.internal.LeaderThread;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.SmartLifecycle;
 
@@ -16,6 +19,8 @@ import org.springframework.context.SmartLifecycle;
  * {@link LeadershipLostEvent}. Independent of {@link RunOnce}, which runs on any replica. Thread-safe.
  */
 public final class Leadership implements SmartLifecycle {
+    private static final Logger log = LoggerFactory.getLogger(Leadership.class);
+
     private final LeaseManager leases;
     private final String lease;
     private final ApplicationEventPublisher events;
@@ -50,19 +55,19 @@ public final class Leadership implements SmartLifecycle {
     @Override
     public void start() {
         elector = leases.campaign(lease, new OwnershipListener() {
+            private @Nullable LeaderThread announcing;
+
             @Override
             public void gained(Ownership ownership) {
-                try {
-                    events.publishEvent(new LeadershipAcquiredEvent(ownership));
-                } catch (RuntimeException | Error e) {
-                    // The leader's work has not started, so another replica is to try.
-                    ownership.resign();
-                    throw e;
-                }
+                announcing = LeaderThread.start(ownership, () -> announce(ownership));
             }
 
             @Override
             public void lost(Ownership ownership, Loss loss) {
+                if (announcing != null) {
+                    announcing.stop(log);
+                    announcing = null;
+                }
                 events.publishEvent(new LeadershipLostEvent(ownership, loss));
             }
         });
@@ -80,5 +85,15 @@ public final class Leadership implements SmartLifecycle {
     @Override
     public boolean isRunning() {
         return elector != null;
+    }
+
+    private void announce(Ownership ownership) {
+        try {
+            events.publishEvent(new LeadershipAcquiredEvent(ownership));
+        } catch (RuntimeException | Error e) {
+            log.error("lease={} epoch={} event=gained-failed", lease, ownership.epoch(), e);
+            // The leader's work has not started, so another replica is to try.
+            ownership.resign();
+        }
     }
 }

@@ -25,8 +25,8 @@ public @interface RunOnce {
     String value();
 
     /**
-     * Whether missed times are made up, oldest first and under a higher epoch: a run that crashed, lost its lease or its database or was
-     * interrupted, and times of a {@code cron} or {@code fixedRate} that no replica started.
+     * Whether missed times are made up, oldest first and under a higher epoch: a run that crashed, lost its lease or its database, was
+     * interrupted or threw during a shutdown, and times of a {@code cron} or {@code fixedRate} that no replica started.
      * The method must then be idempotent for a {@linkplain ScheduledRun#scheduledTime scheduled time}. A run
      * that throws anything else is not repeated.
      */

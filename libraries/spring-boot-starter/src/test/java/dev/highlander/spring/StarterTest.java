@@ -6,7 +6,9 @@ import static org.awaitility.Awaitility.await;
 
 import dev.highlander.ownership.Epoch;
 import dev.highlander.ownership.InProcessLeaseStore;
+import dev.highlander.ownership.LastRun;
 import dev.highlander.ownership.LeaseAnswer;
+import dev.highlander.ownership.LeaseManager;
 import dev.highlander.ownership.LeaseName;
 import dev.highlander.ownership.LeaseRequest;
 import dev.highlander.ownership.LeaseStore;
@@ -301,6 +303,16 @@ class StarterTest {
     }
 
     @Test
+    void aListenerThatStillHandlesTheGainIsInterruptedByTheLoss() {
+        replica.withBean(BlockingLeader.class).run(context -> {
+            List<Object> seen = context.getBean(BlockingLeader.class).seen;
+            await().atMost(BOUND).until(() -> !seen.isEmpty());
+            context.getBean(Leadership.class).resign();
+            await().untilAsserted(() -> assertThat(seen).startsWith(new Epoch(1), Loss.HANDED_OVER));
+        });
+    }
+
+    @Test
     void anOverdueRunShowsInHealthAndMetricsUntilItEnds() {
         SimpleMeterRegistry meters = new SimpleMeterRegistry();
         replica.withPropertyValues("job.warn=1ms").withBean(Hanging.class).run(context -> {
@@ -340,6 +352,49 @@ class StarterTest {
             context.getBean(Polling.class).poll();
         });
         assertThat(meters.get("highlander.job.skips").tag("reason", "delay").counter().count()).isOne();
+    }
+
+    @Test
+    void aRunThatFailsDuringAShutdownIsMadeUp() {
+        replica.withBean(Yearly.class, () -> new Yearly(run -> {
+            throw new IllegalStateException("the client has been stopped");
+        })).run(context -> {
+            context.stop();
+            assertThatThrownBy(context.getBean(Yearly.class)::write).hasMessage("the client has been stopped");
+        });
+        assertThat(lastYearlyRun().status()).isEqualTo(LastRun.Status.ABANDONED);
+    }
+
+    @Test
+    void aCatchUpThatSwallowsTheShutdownsInterruptIsMadeUpAndStartsNoOther() {
+        abandon(newYear(1));
+        replica.withUserConfiguration(Scheduling.class).withBean(Yearly.class, () -> new Yearly(run -> {
+            runs.add(run);
+            while (!Thread.interrupted()) {
+                LockSupport.park();
+            }
+        })).run(context -> await().atMost(BOUND).until(() -> !runs.isEmpty()));
+
+        assertThat(runs).extracting(ScheduledRun::scheduledTime).containsExactly(newYear(1));
+        assertThat(lastYearlyRun().status()).isEqualTo(LastRun.Status.ABANDONED);
+    }
+
+    @Test
+    void aDisabledJobRepeatsNoAbandonedRun() {
+        abandon(newYear(1));
+        yearly().withPropertyValues("job.cron=-").run(context -> context.getBean(JobRunner.class)
+                .catchUp(context.getBean(Jobs.class).all().getFirst().job(), () -> {
+                    throw new AssertionError("the job is disabled");
+                }));
+        assertThat(runs).isEmpty();
+    }
+
+    private LastRun lastYearlyRun() {
+        try (LeaseManager leases = LeaseManager.over(new SharedStore(), time).as("reader").open()) {
+            return leases.lastRun("shop/jobs/yearly").orElseThrow();
+        } catch (InterruptedException e) {
+            throw new AssertionError(e);
+        }
     }
 
     private ApplicationContextRunner yearly() {
@@ -403,7 +458,7 @@ class StarterTest {
             this.runs = runs;
         }
 
-        @Scheduled(cron = "@yearly", zone = "UTC")
+        @Scheduled(cron = "${job.cron:@yearly}", zone = "UTC")
         @RunOnce(value = "yearly", atLeastOnce = true)
         void write() {
             runs.accept(ScheduledRun.current());
@@ -496,6 +551,17 @@ class StarterTest {
         @EventListener
         void lost(LeadershipLostEvent event) {
             seen.add(event.reason());
+        }
+    }
+
+    static class BlockingLeader extends Events {
+        @Override
+        @EventListener
+        void acquired(LeadershipAcquiredEvent event) {
+            super.acquired(event);
+            while (!Thread.currentThread().isInterrupted()) {
+                LockSupport.park();
+            }
         }
     }
 
