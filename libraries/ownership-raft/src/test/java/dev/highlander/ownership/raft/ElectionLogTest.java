@@ -14,10 +14,12 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.slf4j.LoggerFactory;
 
 /** What real nodes tell of their elections. */
 @Tag("integration")
+@Isolated("reads the log of all nodes in this JVM")
 class ElectionLogTest {
     @TempDir
     @SuppressWarnings("NullAway.Init") // filled by JUnit

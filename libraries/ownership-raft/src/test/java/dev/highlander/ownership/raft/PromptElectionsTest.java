@@ -16,11 +16,13 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.LoggerFactory;
 
 @Tag("integration")
+@Isolated("reads the log of all nodes in this JVM")
 class PromptElectionsTest {
     /** Ends of logs are written as term:index; {@code others} as name=term:index. */
     @ParameterizedTest

@@ -25,9 +25,12 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Who comes, goes, forgets and comes back. */
 @Tag("integration")
+@Execution(ExecutionMode.CONCURRENT)
 class RaftMembershipTest {
     @TempDir
     @SuppressWarnings("NullAway.Init") // filled by JUnit

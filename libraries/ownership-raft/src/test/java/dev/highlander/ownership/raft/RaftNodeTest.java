@@ -21,8 +21,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -32,12 +32,16 @@ import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 @Tag("integration")
+@Execution(ExecutionMode.CONCURRENT)
 class RaftNodeTest {
     private static final LeaseName LEASE = LeaseName.of("lease");
     private static final Duration TTL = Duration.ofMinutes(5);
@@ -145,17 +149,14 @@ class RaftNodeTest {
             String away = group.follower().status().node();
             group.stop(away);
             get(leader.leases().acquire(LEASE, HolderId.of("ann", "1"), TTL));
-            List<CompletionStage<MapEntry>> writes = new ArrayList<>();
-            for (int i = 0; i < 5_000; i++) {
-                writes.add(leader.map().put("key/" + i % 100, Integer.toString(i)));
-                if (writes.size() == 500) {
-                    for (CompletionStage<MapEntry> write : writes) {
-                        get(write);
-                    }
-                    writes.clear();
-                }
+            long missed = leader.status().committed();
+            // Several segments, since the log is trimmed by whole ones.
+            for (int i = 0; i < 100; i++) {
+                get(leader.map().put("key/" + i, "x".repeat(8_000)));
             }
             long kept = get(leader.snapshot());
+            RaftLog log = Objects.requireNonNull(leader.division()).getRaftLog();
+            TestGroup.await("the log is trimmed", () -> log.getStartIndex() > missed ? true : null);
             group.start(away);
             RaftReplica back = group.replica(away);
             TestGroup.await(away + " has caught up", () -> back.status().applied() >= kept ? kept : null);

@@ -17,9 +17,12 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Nodes that read version 1, and nodes that also read batches. */
 @Tag("integration")
+@Execution(ExecutionMode.CONCURRENT)
 class RollingUpgradeTest {
     private static final int OLD = CommandCodec.OLDEST;
     private static final int NEW = CommandCodec.BATCHES;

@@ -5,6 +5,7 @@ import dev.highlander.ownership.raft.state.CommandCodec;
 import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.testsupport.Ports;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -157,10 +158,16 @@ final class TestGroup implements AutoCloseable {
                 .pollInterval(LOOK_EVERY).atMost(PATIENCE).until(look, Objects::nonNull);
     }
 
-    /** All at once: one after the other, each would first look for somebody to hand over to. */
+    /** All at once, and Ratis first: a leader would wait for a successor that is closing too. */
     @Override
     public void close() {
-        List<Thread> closing = nodes.values().stream().map(node -> Thread.ofVirtual().start(node::close)).toList();
+        List<Thread> closing = nodes.values().stream().map(node -> Thread.ofVirtual().start(() -> {
+            try (node) {
+                node.server().close();
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        })).toList();
         for (Thread each : closing) {
             try {
                 each.join();

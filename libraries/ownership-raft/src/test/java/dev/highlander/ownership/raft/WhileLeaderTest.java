@@ -12,9 +12,12 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** A task that runs where the leader is, on real nodes. */
 @Tag("integration")
+@Execution(ExecutionMode.CONCURRENT)
 class WhileLeaderTest {
     @TempDir
     @SuppressWarnings("NullAway.Init") // filled by JUnit
