@@ -31,6 +31,7 @@ final class Machine implements TimeSource {
     private long standsStillUntil;
     /** By how much the clock will be behind when the machine goes on. */
     private long clockLoses;
+    private long slowness;
 
     /**
      * A machine that is up.
@@ -87,6 +88,16 @@ final class Machine implements TimeSource {
         standStill(duration);
     }
 
+    /** From now on each timer and disk write takes from half of this to all of it longer, as on an overloaded host. */
+    void slowDown(long delay) {
+        slowness = delay;
+    }
+
+    /** By how much one timer or disk write is late because the machine is slow. */
+    long lateness() {
+        return slowness == 0 ? 0 : world.between(slowness / 2, slowness);
+    }
+
     /** Whether the clock of this incarnation ever stood still. */
     boolean clockStoodStill() {
         return clockStoodStill;
@@ -137,7 +148,8 @@ final class Machine implements TimeSource {
     @Override
     public Cancellable after(Duration delay, Runnable action) {
         long due = trueTime(nanos() + Math.max(0, delay.toNanos()));
-        EventQueue.Event event = world.schedule(due + world.between(0, TIMER_LATENESS), this, incarnation, action);
+        EventQueue.Event event = world.schedule(due + world.between(0, TIMER_LATENESS) + lateness(), this,
+                incarnation, action);
         return event::cancel;
     }
 

@@ -3,6 +3,7 @@ package dev.highlander.ownership.simulator;
 import dev.highlander.ownership.Epoch;
 import dev.highlander.ownership.LeaseName;
 import dev.highlander.ownership.LeaseRequest;
+import dev.highlander.ownership.raft.RaftConfig;
 import dev.highlander.ownership.raft.RaftMember;
 import dev.highlander.ownership.raft.membership.MembershipRules;
 import dev.highlander.ownership.raft.state.Command;
@@ -35,6 +36,7 @@ final class RaftGroup implements StoreModel {
     private final long electionMin;
     private final long electionMax;
     private final long patience;
+    private final boolean backsOff;
     private final boolean onDisk;
     private final boolean forgets;
     private final int snapshotEvery;
@@ -43,16 +45,23 @@ final class RaftGroup implements StoreModel {
     private final double brittle;
     private List<Node> nodes = List.of();
 
+    /** A group whose timeouts are drawn from the seed. */
     RaftGroup(Stage stage) {
+        this(stage, null);
+    }
+
+    /** A group on disk whose timeouts are those of this configuration, and back off. */
+    RaftGroup(Stage stage, @Nullable RaftConfig config) {
         this.stage = stage;
         this.world = stage.world();
         this.rules = stage.candidates().raft();
         this.agreement = new RaftAgreement(stage);
         long ttl = stage.scenario().topics().stream().mapToLong(topic -> topic.ttl().toNanos()).min().orElseThrow();
-        this.electionMin = world.skewed(ttl / 12, ttl / 5);
-        this.electionMax = electionMin * world.between(12, 20) / 10;
-        this.patience = world.skewed(electionMin, ttl);
-        this.onDisk = world.chance(0.5);
+        this.electionMin = config == null ? world.skewed(ttl / 12, ttl / 5) : config.electionMin().toNanos();
+        this.electionMax = config == null ? electionMin * world.between(12, 20) / 10 : config.electionMax().toNanos();
+        this.patience = config == null ? world.skewed(electionMin, ttl) : config.requestTimeout().toNanos();
+        this.backsOff = config != null;
+        this.onDisk = config != null || world.chance(0.5);
         this.forgets = world.chance(0.4);
         this.snapshotEvery = (int) world.skewed(4, 400);
         this.batch = (int) world.skewed(1, 40);
@@ -101,7 +110,7 @@ final class RaftGroup implements StoreModel {
             }
             return world.now() < writesSlowUntil
                     ? world.skewed(1_000_000, electionMax)
-                    : world.skewed(50_000, 3_000_000);
+                    : world.skewed(50_000, 3_000_000) + machine.lateness();
         }
 
         void leaderChanged(RaftPeer peer, String leader) {
@@ -153,6 +162,10 @@ final class RaftGroup implements StoreModel {
 
     long patience() {
         return patience;
+    }
+
+    boolean backsOff() {
+        return backsOff;
     }
 
     /** After how many entries a node keeps its state and trims its log. */

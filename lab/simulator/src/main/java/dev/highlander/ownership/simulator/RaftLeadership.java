@@ -112,7 +112,13 @@ final class RaftLeadership {
     }
 
     private boolean isHeard(String other) {
-        return other.equals(id) || machine.nanos() - progressOf(other).heard < group.electionMax();
+        return other.equals(id) || machine.nanos() - progressOf(other).heard < peer.timeouts().longest().toNanos();
+    }
+
+    /** How long it has not heard half of its followers. */
+    long silenceOfQuorum() {
+        return progress.values().stream().mapToLong(its -> machine.nanos() - its.heard).sorted()
+                .limit((progress.size() + 1) / 2).max().orElse(0);
     }
 
     private Progress progressOf(String other) {

@@ -3,6 +3,9 @@ package dev.highlander.ownership.simulator;
 import dev.highlander.ownership.Lease;
 import dev.highlander.ownership.LeaseListeners;
 import dev.highlander.ownership.LeaseName;
+import dev.highlander.ownership.raft.internal.ElectionBackoff;
+import dev.highlander.ownership.raft.internal.ElectionBackoff.Observation;
+import dev.highlander.ownership.raft.internal.ElectionBackoff.Timeouts;
 import dev.highlander.ownership.raft.membership.GroupReport;
 import dev.highlander.ownership.raft.state.Command;
 import dev.highlander.ownership.raft.state.CommandCodec;
@@ -23,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 
 /** One process's part in a group: follows, stands for election, leads; and carries out with the real state and clock what is agreed upon. */
 final class RaftPeer {
+    /** As in {@code RaftNode}. */
+    private static final Duration BETWEEN_ADJUSTMENTS = Duration.ofMillis(500);
+
     private final RaftGroup group;
     private final RaftGroup.Host host;
     private final World world;
@@ -36,6 +42,7 @@ final class RaftPeer {
     private final LeaseListeners listeners = new LeaseListeners();
     private final GroupClock clock;
     private final Set<String> granted = new HashSet<>();
+    private final ElectionBackoff backoff;
 
     private GroupState state = new GroupState();
     private long applied;
@@ -49,6 +56,8 @@ final class RaftPeer {
     private long heardAt;
     private long electionDue;
     private boolean watching;
+    private Timeouts timeouts;
+    private long voteRequests;
 
     private enum Role {
         FOLLOWER,
@@ -75,6 +84,11 @@ final class RaftPeer {
         this.id = machine.name();
         this.incarnation = machine.incarnation();
         this.clock = new GroupClock(machine.nanos());
+        this.timeouts = new Timeouts(Duration.ofNanos(group.electionMin()), Duration.ofNanos(group.electionMax()));
+        this.backoff = new ElectionBackoff(timeouts);
+        if (group.backsOff()) {
+            machine.after(BETWEEN_ADJUSTMENTS, this::adjustTimeouts);
+        }
     }
 
     String id() {
@@ -179,6 +193,17 @@ final class RaftPeer {
 
     // ---- Elections
 
+    Timeouts timeouts() {
+        return timeouts;
+    }
+
+    private void adjustTimeouts() {
+        long silence = leadership == null ? machine.nanos() - heardAt : leadership.silenceOfQuorum();
+        timeouts = backoff.observe(new Observation(leadership != null, leader != null, log.term(), voteRequests,
+                Duration.ofNanos(silence)), machine.nanos());
+        machine.after(BETWEEN_ADJUSTMENTS, this::adjustTimeouts);
+    }
+
     private void watch() {
         if (watching) {
             return;
@@ -203,7 +228,7 @@ final class RaftPeer {
     }
 
     private void waitAnElection() {
-        wait(group.electionMin(), group.electionMax());
+        wait(timeouts.shortest().toNanos(), timeouts.longest().toNanos());
     }
 
     /** Its leader's port refuses: the process has gone. */
@@ -262,6 +287,7 @@ final class RaftPeer {
         if (!log.isOpen()) {
             return;
         }
+        voteRequests++;
         String candidate = from.id;
         RaftConf conf = log.conf();
         boolean asGood = !rules.comparesLogs() || lastTerm > log.lastTerm()
@@ -291,7 +317,7 @@ final class RaftPeer {
     }
 
     private boolean hearsLeader() {
-        return role == Role.LEADER || (leader != null && machine.nanos() - heardAt < group.electionMin());
+        return role == Role.LEADER || (leader != null && machine.nanos() - heardAt < timeouts.shortest().toNanos());
     }
 
     private void onVote(String from, int itsRound, boolean yes, long term) {

@@ -1,12 +1,18 @@
 package dev.highlander.ownership.raft;
 
+import dev.highlander.ownership.raft.internal.ElectionBackoff;
+import dev.highlander.ownership.raft.internal.ElectionBackoff.Observation;
+import dev.highlander.ownership.raft.internal.ElectionBackoff.Timeouts;
 import java.lang.reflect.Field;
 import java.lang.reflect.InaccessibleObjectException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
+import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
 import org.apache.ratis.server.DivisionProperties;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
@@ -15,18 +21,18 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Gives Ratis the timeouts that each group's {@link ElectionBackoff} asks for. Ratis 3.3.0 has no call for that: it reads the timeout of a node's
- * first election from its properties, and later ones from a private field, which is set by reflection.
+ * first election from its properties, and later ones from private fields, which are set by reflection.
  */
 final class ElectionTimeouts {
     private static final Logger LOG = LoggerFactory.getLogger(ElectionTimeouts.class);
 
     private final RaftProperties properties;
-    private final Duration configured;
+    private final Timeouts configured;
     // Guarded by this.
     private final Map<RaftReplica, ElectionBackoff> groups = new LinkedHashMap<>();
     private boolean unsupported;
 
-    ElectionTimeouts(RaftProperties properties, Collection<RaftReplica> replicas, Duration configured) {
+    ElectionTimeouts(RaftProperties properties, Collection<RaftReplica> replicas, Timeouts configured) {
         this.properties = properties;
         this.configured = configured;
         replicas.forEach(replica -> groups.put(replica, new ElectionBackoff(configured)));
@@ -34,34 +40,62 @@ final class ElectionTimeouts {
 
     /** Looks at each group; to be called a few times a second. */
     synchronized void adjust(long now) {
-        Duration longest = configured;
+        Timeouts first = configured;
         for (Map.Entry<RaftReplica, ElectionBackoff> group : groups.entrySet()) {
             RaftReplica replica = group.getKey();
             RaftServer.Division division = replica.division();
             if (division == null) {
                 continue;
             }
-            Duration timeout = group.getValue().observe(replica.leader() != null, replica.term(),
-                    replica.voteRequests(), now);
-            if (!unsupported && division.properties().maxRpcTimeoutMs() != timeout.toMillis()) {
-                set(replica.group(), division.properties(), timeout);
+            Timeouts timeouts = group.getValue().observe(observe(replica, division), now);
+            if (!unsupported) {
+                set(replica.group(), division.properties(), timeouts);
             }
-            longest = timeout.compareTo(longest) > 0 ? timeout : longest;
+            first = timeouts.longest().compareTo(first.longest()) > 0 ? timeouts : first;
         }
-        RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, RatisSettings.duration(longest));
+        RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, RatisSettings.duration(first.longest()));
     }
 
-    private void set(String group, DivisionProperties division, Duration timeout) {
+    private static Observation observe(RaftReplica replica, RaftServer.Division division) {
+        RoleInfoProto role = division.getInfo().getRoleInfoProto();
+        long silentMillis = role.hasLeaderInfo()
+                ? silenceOfQuorum(role.getLeaderInfo().getFollowerInfoList())
+                : role.getFollowerInfo().getLeaderInfo().getLastRpcElapsedTimeMs();
+        return new Observation(role.hasLeaderInfo(), replica.leader() != null, replica.term(), replica.voteRequests(),
+                Duration.ofMillis(silentMillis));
+    }
+
+    /** The leader and half of its followers, rounded up, are a quorum. */
+    private static long silenceOfQuorum(List<ServerRpcProto> followers) {
+        return followers.stream().mapToLong(ServerRpcProto::getLastRpcElapsedTimeMs).sorted()
+                .limit((followers.size() + 1) / 2).max().orElse(0);
+    }
+
+    private void set(String group, DivisionProperties division, Timeouts timeouts) {
+        long before = division.maxRpcTimeoutMs();
+        if (before == timeouts.longest().toMillis() && division.minRpcTimeoutMs() == timeouts.shortest().toMillis()) {
+            return;
+        }
         try {
-            Field field = division.getClass().getDeclaredField("rpcTimeoutMax");
-            field.setAccessible(true);
-            field.set(division, RatisSettings.duration(timeout));
-            LOG.info("group={} event=raft-election-timeout longest={}ms configured={}ms", group, timeout.toMillis(),
-                    configured.toMillis());
+            // Ratis reads both without a lock, and its timer ends if the longest is below the shortest.
+            set(division, "rpcTimeoutMin", configured.shortest());
+            set(division, "rpcTimeoutMax", timeouts.longest());
+            set(division, "rpcTimeoutMin", timeouts.shortest());
+            if (before != timeouts.longest().toMillis()) {
+                LOG.info("group={} event=raft-election-timeout longest={}ms configured={}ms", group,
+                        timeouts.longest().toMillis(), configured.longest().toMillis());
+            }
         } catch (ReflectiveOperationException | InaccessibleObjectException | IllegalArgumentException e) {
             unsupported = true;
             LOG.warn("group={} event=raft-election-timeout-fixed reason=\"this Ratis or JVM does not let it back off\"",
                     group, e);
         }
+    }
+
+    private static void set(DivisionProperties division, String name, Duration timeout)
+            throws ReflectiveOperationException {
+        Field field = division.getClass().getDeclaredField(name);
+        field.setAccessible(true);
+        field.set(division, RatisSettings.duration(timeout));
     }
 }

@@ -50,7 +50,12 @@ final class EnvironmentSettings {
         span(REMOVAL_GRACE, SHORTEST_GRACE).ifPresent(builder::removalGrace);
         Optional<Duration> ttl = span(LEASE_TTL, ElectorConfig.SHORTEST_TTL);
         ttl.ifPresent(builder::leaseTtl);
-        span(ELECTION_TIMEOUT, RaftConfig.SHORTEST_ELECTION).or(() -> ttl.map(EnvironmentSettings::electionTimeout))
+        Optional<Duration> election = span(ELECTION_TIMEOUT, RaftConfig.SHORTEST_ELECTION);
+        if (ttl.isPresent() && election.isPresent() && election.get().multipliedBy(2).compareTo(ttl.get()) > 0) {
+            throw wrong(ELECTION_TIMEOUT, value(ELECTION_TIMEOUT).orElseThrow(), "at most half of " + LEASE_TTL + " ("
+                    + ttl.get().toMillis() + "ms), so that the lease outlasts an election; a bare number is in seconds");
+        }
+        election.or(() -> ttl.map(EnvironmentSettings::electionTimeout))
                 .ifPresent(shortest -> builder.electionTimeout(shortest, shortest.multipliedBy(2)));
         return builder;
     }

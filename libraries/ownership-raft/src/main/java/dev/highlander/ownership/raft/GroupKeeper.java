@@ -1,6 +1,7 @@
 package dev.highlander.ownership.raft;
 
 import dev.highlander.ownership.internal.LibraryThreads;
+import dev.highlander.ownership.raft.internal.ElectionBackoff;
 import dev.highlander.ownership.raft.membership.Absences;
 import dev.highlander.ownership.raft.membership.Admission;
 import dev.highlander.ownership.raft.membership.GroupReport;

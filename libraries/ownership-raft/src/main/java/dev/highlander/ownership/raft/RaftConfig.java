@@ -1,5 +1,6 @@
 package dev.highlander.ownership.raft;
 
+import dev.highlander.ownership.raft.internal.ElectionBackoff;
 import dev.highlander.ownership.raft.membership.Discovery;
 import dev.highlander.ownership.raft.tls.TlsFiles;
 import java.nio.file.Path;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param dataDir the log's directory; null for memory, which survives the process but not the machine or pod
  * @param tls the mTLS files; null for plain text, which requires {@link Builder#insecure}
  * @param electionMin the shortest election timeout
- * @param electionMax the longest election timeout; it backs off to 5 s while elections fail
+ * @param electionMax the longest election timeout; both back off while elections fail, this one to 5 s
  * @param patience see {@link #requestTimeout}
  * @param leaseTtl the TTL of the leader's lease; longer than an election, so that a re-elected leader stays the owner
  * @param removalGrace how long a member must be unreachable and missing from a watched discovery before it is removed
@@ -32,6 +33,7 @@ public record RaftConfig(RaftMember self, @Nullable String bind, Discovery disco
     static final Duration SHORTEST_ELECTION = Duration.ofMillis(50);
     /** A pod whose processor is taken from it for a moment stays owner. */
     private static final Duration USUAL_TTL = Duration.ofSeconds(1);
+    private static final Duration SHORTEST_USUAL_REQUEST = Duration.ofSeconds(1);
     /** Below that, a pod that is moved is a pod that has gone. */
     private static final Duration SHORTEST_GRACE = Duration.ofSeconds(1);
 
@@ -121,8 +123,8 @@ public record RaftConfig(RaftMember self, @Nullable String bind, Discovery disco
      * <li>{@code HIGHLANDER_RAFT_REMOVAL_GRACE}: how long a pod that DNS names no more stays a member, from 1 s to 1 h: {@code 90},
      * {@code 90s}, {@code 1500ms}, {@code 2m}; 1 minute
      * <li>{@code HIGHLANDER_LEADER_LOCK_TTL}: the leader's lease, which a successor waits out, from 500 ms; 1 s
-     * <li>{@code HIGHLANDER_RAFT_ELECTION_TIMEOUT}: the shortest election timeout, from 50 ms, and half the longest; 15 % of the lease, from 150
-     * to 1500 ms
+     * <li>{@code HIGHLANDER_RAFT_ELECTION_TIMEOUT}: the shortest election timeout, from 50 ms to half the lease, and half the longest; 15 % of
+     * the lease, from 150 to 1500 ms
      * </ul>
      *
      * @throws IllegalArgumentException as {@link #fromEnvironment}
@@ -142,7 +144,7 @@ public record RaftConfig(RaftMember self, @Nullable String bind, Discovery disco
         private boolean insecure;
         private Duration electionMin = Duration.ofMillis(150);
         private Duration electionMax = Duration.ofMillis(300);
-        private Duration patience = Duration.ofSeconds(1);
+        private @Nullable Duration patience;
         private @Nullable Duration leaseTtl;
         private Duration removalGrace = Duration.ofMinutes(1);
 
@@ -188,7 +190,7 @@ public record RaftConfig(RaftMember self, @Nullable String bind, Discovery disco
             return this;
         }
 
-        /** The timeout of a request. Default: 1 s. */
+        /** The timeout of a request. Default: half the lease, from 1 s to 5 s or the longest election timeout. */
         public Builder requestTimeout(Duration longest) {
             patience = longest;
             return this;
@@ -230,8 +232,15 @@ public record RaftConfig(RaftMember self, @Nullable String bind, Discovery disco
             if (tls != null && insecure) {
                 throw new IllegalArgumentException("raft: certificates and raft.insecure given; expected one of them");
             }
-            return new RaftConfig(self, bind, discovery, groups, dataDir, tls, electionMin, electionMax, patience,
-                    leaseTtl == null ? usualTtl() : leaseTtl, removalGrace);
+            Duration ttl = leaseTtl == null ? usualTtl() : leaseTtl;
+            return new RaftConfig(self, bind, discovery, groups, dataDir, tls, electionMin, electionMax,
+                    patience == null ? usualRequestTimeout(ttl) : patience, ttl, removalGrace);
+        }
+
+        /** A commit may be as slow as the lease and the Raft leader can bear: a grant that comes after the timeout is lost. */
+        private Duration usualRequestTimeout(Duration ttl) {
+            return Duration.ofMillis(Math.clamp(ttl.toMillis() / 2, SHORTEST_USUAL_REQUEST.toMillis(),
+                    ElectionBackoff.limit(electionMax).toMillis()));
         }
 
         private Duration usualTtl() {

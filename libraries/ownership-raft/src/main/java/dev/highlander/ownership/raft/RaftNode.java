@@ -11,6 +11,7 @@ import dev.highlander.ownership.raft.election.LeadershipSigns;
 import dev.highlander.ownership.raft.election.PromptChannels;
 import dev.highlander.ownership.raft.election.PromptElections;
 import dev.highlander.ownership.raft.election.SignsFromOthers;
+import dev.highlander.ownership.raft.internal.ElectionBackoff;
 import dev.highlander.ownership.raft.state.CommandCodec;
 import dev.highlander.ownership.raft.tls.NodeTls;
 import dev.highlander.ownership.time.TimeSource;
@@ -126,6 +127,7 @@ public final class RaftNode implements AutoCloseable {
                 .setProperties(properties).setParameters(parameters).setOption(RaftStorage.StartupOption.RECOVER)
                 .setStateMachineRegistry(id -> machine(machines, id)).build();
         RaftServerConfigKeys.setStorageDir(properties, List.of(folder.toFile()));
+        RatisSettings.forGroups(properties, config);
         PromptElections elections = new PromptElections(server, machines.keySet(), time,
                 config.electionMin().dividedBy(2), config.electionMax());
         PromptChannels channels = new PromptChannels(server, elections::disconnected);
@@ -138,8 +140,9 @@ public final class RaftNode implements AutoCloseable {
             replicas.put(name, replica);
             keepers.add(new GroupKeeper(replica, config, server, folder, parameters));
         }
-        RaftNode node = new RaftNode(config, time, server, replicas, keepers, elections,
-                new ElectionTimeouts(server.getProperties(), replicas.values(), config.electionMax()), channels, route);
+        ElectionTimeouts timeouts = new ElectionTimeouts(server.getProperties(), replicas.values(),
+                new ElectionBackoff.Timeouts(config.electionMin(), config.electionMax()));
+        RaftNode node = new RaftNode(config, time, server, replicas, keepers, elections, timeouts, channels, route);
         try {
             for (GroupKeeper keeper : keepers) {
                 keeper.resume();

@@ -44,6 +44,7 @@ final class RatisSettings {
      * things to do; and later one that comes back waits for the end of the pause, in Ratis up to 7 s.
      */
     private static final String TURNS_TO_FOLLOWER = "1ms,3, 100ms,10, 250ms,1000000";
+    private static final TimeDuration NEVER = TimeDuration.valueOf(365, TimeUnit.DAYS);
 
     private RatisSettings() {}
 
@@ -57,15 +58,15 @@ final class RatisSettings {
         // One connection to each peer, which votes keep open: who becomes leader has no handshake to wait for.
         GrpcConfigKeys.Server.setHeartbeatChannel(properties, false);
         // A process that stood still for long comes back as a follower; it does not end itself.
-        RaftServerConfigKeys.setCloseThreshold(properties, TimeDuration.valueOf(365, TimeUnit.DAYS));
+        RaftServerConfigKeys.setCloseThreshold(properties, NEVER);
         RaftServerConfigKeys.Rpc.setTimeoutMin(properties, duration(config.electionMin()));
         RaftServerConfigKeys.Rpc.setTimeoutMax(properties, duration(config.electionMax()));
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(properties, duration(config.electionMin()));
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, duration(config.electionMax()));
         RaftServerConfigKeys.Rpc.setRequestTimeout(properties, duration(config.requestTimeout()));
         RaftServerConfigKeys.LeaderElection.setPreVote(properties, true);
-        // Who led and heard of no majority for a moment stands again soon: it may be the only one whose log is good enough. Ratis waits 10 s.
-        RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, duration(config.electionMax()));
+        // The server takes this for the pause of the JVM after which a leader steps down, and that could not back off. Its quorum decides instead.
+        RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, NEVER);
         // Answers are remembered for clients that ask again, and for what they had sent before and comes late. Ours ask within their patience, and
         // what is under way longer than the least of these is lost with its connection; a minute's answers are tens of megabytes.
         Duration patient = config.requestTimeout().multipliedBy(ANSWERS_KEPT);
@@ -93,6 +94,14 @@ final class RatisSettings {
         RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(properties, Long.MAX_VALUE);
         RaftServerConfigKeys.Snapshot.setRetentionFileNum(properties, SNAPSHOTS);
         return properties;
+    }
+
+    /** Changes what the server has read when it was built, and each group reads again for another purpose. */
+    static void forGroups(RaftProperties properties, RaftConfig config) {
+        // Who led and heard of no majority for a moment stands again soon: it may be the only one whose log is good enough. Ratis waits 10 s.
+        RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, duration(config.electionMax()));
+        // Ratis ignores an election timer that is 300 ms late, so on a machine where each one is, nobody stands. The pre-vote protects a leader.
+        RaftServerConfigKeys.setSleepDeviationThreshold(properties, NEVER);
     }
 
     /** For who only asks. */

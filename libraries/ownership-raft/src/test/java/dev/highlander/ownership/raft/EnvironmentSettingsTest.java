@@ -112,4 +112,21 @@ class EnvironmentSettingsTest {
         assertThat(config.electionMin()).hasMillis(electionMillis);
         assertThat(config.electionMax()).hasMillis(2 * electionMillis);
     }
+
+    @ParameterizedTest
+    @CsvSource({"100", "251ms"})
+    void anElectionThatOutlastsTheLeaseIsRefused(String election) {
+        environment.put("HIGHLANDER_LEADER_LOCK_TTL", "500ms");
+        environment.put("HIGHLANDER_RAFT_ELECTION_TIMEOUT", election);
+        assertThatThrownBy(() -> RaftConfig.fromEnvironment(environment)).hasMessageContaining(
+                "HIGHLANDER_RAFT_ELECTION_TIMEOUT='" + election + "': expected at most half of HIGHLANDER_LEADER_LOCK_TTL");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'','',1000", "500ms,'',1000", "5s,'',2500", "1h,'',5000", "2m,30s,60000"})
+    void theRequestTimeoutFollowsTheLease(String ttl, String election, long millis) {
+        environment.put("HIGHLANDER_LEADER_LOCK_TTL", ttl);
+        environment.put("HIGHLANDER_RAFT_ELECTION_TIMEOUT", election);
+        assertThat(RaftConfig.fromEnvironment(environment).requestTimeout()).hasMillis(millis);
+    }
 }

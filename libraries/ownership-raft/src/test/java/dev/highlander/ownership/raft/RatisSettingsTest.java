@@ -36,6 +36,16 @@ class RatisSettingsTest {
     }
 
     @Test
+    void aPauseNeitherEndsALeadershipNorPreventsAnElection() {
+        assertThat(RaftServerConfigKeys.LeaderElection.leaderStepDownWaitTime(properties).toLong(TimeUnit.DAYS))
+                .isPositive();
+        RatisSettings.forGroups(properties, config);
+        assertThat(RaftServerConfigKeys.sleepDeviationThreshold(properties).toLong(TimeUnit.DAYS)).isPositive();
+        assertThat(RaftServerConfigKeys.LeaderElection.leaderStepDownWaitTime(properties).toLong(TimeUnit.MILLISECONDS))
+                .isEqualTo(300);
+    }
+
+    @Test
     void whoHasLostItsLeaderAsksBeforeItStands() {
         assertThat(RaftServerConfigKeys.LeaderElection.preVote(properties)).isTrue();
         assertThat(RaftServerConfigKeys.Read.option(properties))

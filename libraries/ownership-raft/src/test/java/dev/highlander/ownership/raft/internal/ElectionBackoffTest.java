@@ -1,7 +1,9 @@
-package dev.highlander.ownership.raft;
+package dev.highlander.ownership.raft.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.ownership.raft.internal.ElectionBackoff.Observation;
+import dev.highlander.ownership.raft.internal.ElectionBackoff.Timeouts;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -9,17 +11,18 @@ class ElectionBackoffTest {
     private static final Duration CONFIGURED = Duration.ofMillis(300);
     private static final Duration STEP = Duration.ofMillis(100);
 
-    private final ElectionBackoff backoff = new ElectionBackoff(CONFIGURED);
+    private final ElectionBackoff backoff = new ElectionBackoff(new Timeouts(Duration.ofMillis(150), CONFIGURED));
     private long now;
     private long term;
     private long requests;
+    private Duration silence = Duration.ofMillis(75);
 
     private Duration pass(int millis, boolean hasLeader, boolean asked) {
         Duration timeout = Duration.ZERO;
         for (long left = millis; left > 0; left -= STEP.toMillis()) {
             now += STEP.toNanos();
             requests += asked ? 1 : 0;
-            timeout = backoff.observe(hasLeader, term, requests, now);
+            timeout = backoff.observe(new Observation(false, hasLeader, term, requests, silence), now).longest();
         }
         return timeout;
     }
@@ -39,6 +42,22 @@ class ElectionBackoffTest {
             pass(1_000, true, false);
         }
         assertThat(pass(100, true, false)).isGreaterThan(CONFIGURED);
+    }
+
+    @Test
+    void timeoutsStayLongWhileHeartbeatsAreIrregular() {
+        assertThat(pass(60_000, false, true)).hasSeconds(5);
+        silence = Duration.ofMillis(400);
+        assertThat(pass(600_000, true, false)).hasMillis(2_500);
+    }
+
+    @Test
+    void theShortestTimeoutBacksOffTooButNotOnTheLeader() {
+        assertThat(pass(60_000, false, true)).hasSeconds(5);
+        assertThat(backoff.observe(new Observation(false, true, term, requests, silence), now).shortest())
+                .hasMillis(2_500);
+        assertThat(backoff.observe(new Observation(true, true, term, requests, silence), now).shortest())
+                .hasMillis(150);
     }
 
     @Test
