@@ -275,7 +275,8 @@ final class GroupMachine extends BaseStateMachine {
             commitListeners.forEach(listener -> listener.accept(took));
         }
         outcomes.forEach(outcome -> outcome.freed().forEach(listeners::wake));
-        List<Reply> replies = outcomes.stream().map(GroupState.Outcome::reply).toList();
+        List<Reply> replies = ShortReplies.shorten(entry.getStateMachineLogEntry().getClientId(), logged.commands(),
+                outcomes.stream().map(GroupState.Outcome::reply).toList());
         if (replies.size() == 1
                 && logged.commands().getFirst() instanceof Command.Adopt(int version, Set<String> members)
                 && replies.getFirst() instanceof Reply.Wrote(boolean done, var ignored) && done) {

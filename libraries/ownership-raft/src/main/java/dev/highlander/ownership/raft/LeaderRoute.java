@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.apache.ratis.client.impl.ClientProtoUtils;
 import org.apache.ratis.grpc.GrpcUtil;
 import org.apache.ratis.proto.RaftProtos.RaftClientReplyProto;
@@ -71,11 +72,12 @@ final class LeaderRoute implements AutoCloseable {
      * @return the last answer, which may be a refusal; fails if a node can't be reached or does not answer in time
      */
     CompletableFuture<RaftClientReply> ask(RaftClientRequest request) {
+        long deadline = time.nanos() + timeout.toNanos();
         return send(request).thenCompose(reply -> {
             RaftPeerId leader = named(reply);
             return leader == null || request.isReadOnly()
                     ? CompletableFuture.completedFuture(reply)
-                    : follow(addressed(request, leader), HOPS);
+                    : follow(addressed(request, leader), HOPS, deadline);
         });
     }
 
@@ -85,7 +87,11 @@ final class LeaderRoute implements AutoCloseable {
         calls.close();
     }
 
-    private CompletableFuture<RaftClientReply> follow(RaftClientRequest request, int hops) {
+    private CompletableFuture<RaftClientReply> follow(RaftClientRequest request, int hops, long deadline) {
+        if (time.nanos() - deadline >= 0) {
+            // Nobody waits for it any more, and the leader may have forgotten that it was carried out.
+            return CompletableFuture.failedFuture(new TimeoutException("not sent on to " + request.getServerId()));
+        }
         return send(request).thenCompose(reply -> {
             boolean changing = reply.getNotLeaderException() != null || reply.getLeaderNotReadyException() != null
                     || reply.getLeaderSteppingDownException() != null;
@@ -95,7 +101,7 @@ final class LeaderRoute implements AutoCloseable {
             RaftPeerId next = Objects.requireNonNullElse(named(reply), request.getServerId());
             CompletableFuture<RaftClientRequest> due = new CompletableFuture<>();
             time.after(BETWEEN_HOPS, () -> due.complete(addressed(request, next)));
-            return due.thenComposeAsync(again -> follow(again, hops - 1));
+            return due.thenComposeAsync(again -> follow(again, hops - 1, deadline));
         });
     }
 

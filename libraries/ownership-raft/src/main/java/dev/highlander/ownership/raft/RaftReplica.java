@@ -67,7 +67,7 @@ public final class RaftReplica {
     private final Duration timeout;
     private final LeaderRoute route;
     private final WriteBatcher batcher;
-    private final ClientId self = ClientId.randomId();
+    private final ClientId self = ShortReplies.clientId();
 
     private volatile boolean closed;
 
@@ -211,7 +211,8 @@ public final class RaftReplica {
         Message message = Message.valueOf(ByteString.copyFrom(CommandCodec.encodeAll(commands, version())));
         return ask(message, RaftClientRequest.writeRequestType())
                 .thenApply(
-                        reply -> ReplyCodec.decodeAll(reply.getMessage().getContent().toByteArray(), commands.size()));
+                        reply -> ReplyCodec.decodeAll(reply.getMessage().getContent().toByteArray(), commands.size()))
+                .thenApply(replies -> ShortReplies.restore(commands, replies));
     }
 
     /**

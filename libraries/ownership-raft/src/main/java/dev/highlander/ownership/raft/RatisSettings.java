@@ -35,8 +35,8 @@ final class RatisSettings {
     /** Left by a snapshot on request, for followers that are a moment behind. Ratis counts entries, so few: each may be a whole message. */
     private static final long KEPT_BEHIND = 16;
     static final int SNAPSHOTS = 2;
-    /** How long answers are remembered for commands that are sent again, in times of the patience, and at least. */
-    private static final int ANSWERS_KEPT = 5;
+    /** How long answers are remembered for commands that are sent again, in request timeouts: one to send it, and one to arrive. And at least. */
+    private static final int ANSWERS_KEPT = 2;
     private static final Duration ANSWERS_KEPT_AT_LEAST = Duration.ofSeconds(10);
     /**
      * Pauses of a leader before it turns to a follower again, in pairs of a length and how often. One that lives and lacks entries says so once or

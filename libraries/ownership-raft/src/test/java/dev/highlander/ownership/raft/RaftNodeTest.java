@@ -81,6 +81,14 @@ class RaftNodeTest {
 
                 assertThatThrownBy(() -> get(cutOff.map().put("key", "value"))).hasMessageContaining("is gone");
             }
+            try (LeaderRoute late = new LeaderRoute(node.server(), leader -> {
+                throw new IOException("it was sent");
+            }, Duration.ZERO, time)) {
+                RaftReplica paused = new RaftReplica("default", node.server(), machine, TTL, late, time);
+
+                assertThatThrownBy(() -> get(paused.map().put("key", "value"))).as("after its timeout")
+                        .hasMessageContaining("not sent on");
+            }
         }
     }
 
@@ -210,6 +218,25 @@ class RaftNodeTest {
             assertThat(TestGroup.await(to + " leads", () -> group.replica(to).leads() ? to : null)).isEqualTo(to);
             assertThat(get(group.replica(to).map().put("key", "1", Command.Condition.ABSENT)).done()).isTrue();
         }
+    }
+
+    @Test
+    void onlyAWriterOfAnEarlierReleaseGetsItsValueBackFromTheLeader() throws Exception {
+        try (SystemTime time = new SystemTime("test-time"); TestGroup group = new TestGroup(folder, time, 1)) {
+            RaftReplica leader = group.leader();
+            assertThat(get(leader.map().put("key", "value")).value()).isEqualTo("value");
+            assertThat(replyToAWrite(group.node("n0"), ShortReplies.clientId())).doesNotContain("value");
+            assertThat(replyToAWrite(group.node("n0"), ClientId.randomId())).contains("value");
+        }
+    }
+
+    private static String replyToAWrite(RaftNode node, ClientId client) throws Exception {
+        byte[] command = CommandCodec.encode(new Command.Put("key", "value", Command.Condition.NONE),
+                CommandCodec.OLDEST);
+        return get(node.server().submitClientRequestAsync(RaftClientRequest.newBuilder().setClientId(client).setCallId(1)
+                .setServerId(node.server().getId()).setGroupId(RatisSettings.groupId("default"))
+                .setType(RaftClientRequest.writeRequestType()).setMessage(Message.valueOf(ByteString.copyFrom(command)))
+                .build())).getMessage().getContent().toStringUtf8();
     }
 
     /** An entry that follows each commit would also follow the last one before a transfer, and cost the successor its election. */
