@@ -8,12 +8,17 @@ import io.javaoperatorsdk.operator.api.monitoring.Metrics;
 import io.javaoperatorsdk.operator.api.monitoring.Metrics.ControllerExecution;
 import io.javaoperatorsdk.operator.api.reconciler.DeleteControl;
 import io.javaoperatorsdk.operator.api.reconciler.UpdateControl;
+import io.javaoperatorsdk.operator.processing.event.ResourceID;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,16 +36,21 @@ final class OwnedWork implements InvocationHandler {
     private final SdkApi sdk;
     private final ShardAssignment assignment;
     private final Metrics others;
+    /** By controller and resource. The SDK can begin the next reconciliation before it has announced the end of the last. */
+    private final Map<List<Object>, CompletableFuture<Void>> ends = new ConcurrentHashMap<>();
 
     /** What a thread does: with leave, or without it. */
     private static final class Work {
         final HasMetadata resource;
-        final Optional<Permit> permit;
+        final List<Object> key;
+        final CompletableFuture<Void> end = new CompletableFuture<>();
+        Optional<Permit> permit = Optional.empty();
         boolean failed;
 
-        Work(HasMetadata resource, Optional<Permit> permit) {
+        /** The metadata of the metrics name the controller. */
+        Work(HasMetadata resource, Object metadata) {
             this.resource = resource;
-            this.permit = permit;
+            this.key = List.of(metadata, ResourceID.fromResource(resource));
         }
     }
 
@@ -65,8 +75,7 @@ final class OwnedWork implements InvocationHandler {
         Work work = CURRENT.get();
         return switch (hook.get()) {
             case STARTED -> {
-                HasMetadata resource = (HasMetadata) arguments[0];
-                CURRENT.set(new Work(resource, assignment.tryAcquire(resource)));
+                begin(new Work((HasMetadata) arguments[0], arguments[arguments.length - 1]));
                 yield forward(method, arguments);
             }
             case EXECUTE -> {
@@ -91,11 +100,30 @@ final class OwnedWork implements InvocationHandler {
                     yield forward(method, arguments);
                 } finally {
                     if (work != null) {
-                        work.permit.ifPresent(permit -> assignment.release(permit, !work.failed));
+                        end(work);
                     }
                 }
             }
         };
+    }
+
+    /** A resource that is still claimed would be left out, which the SDK takes for a success that ends its retries. */
+    private void begin(Work work) {
+        CURRENT.set(work);
+        CompletableFuture<Void> previous = ends.put(work.key, work.end);
+        if (previous != null) {
+            previous.join();
+        }
+        work.permit = assignment.tryAcquire(work.resource);
+    }
+
+    private void end(Work work) {
+        try {
+            work.permit.ifPresent(permit -> assignment.release(permit, !work.failed));
+        } finally {
+            ends.remove(work.key, work.end);
+            work.end.complete(null);
+        }
     }
 
     private @Nullable Object forward(Method method, Object[] arguments) throws Throwable {

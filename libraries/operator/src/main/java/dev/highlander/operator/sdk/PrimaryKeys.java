@@ -1,26 +1,81 @@
 package dev.highlander.operator.sdk;
 
 import dev.highlander.operator.Keys;
+import dev.highlander.operator.ShardAssignment;
 import io.fabric8.kubernetes.api.model.HasMetadata;
-import io.javaoperatorsdk.operator.api.config.informer.InformerConfiguration;
 import io.javaoperatorsdk.operator.processing.Controller;
+import io.javaoperatorsdk.operator.processing.event.Event;
+import io.javaoperatorsdk.operator.processing.event.ResourceID;
+import io.javaoperatorsdk.operator.processing.event.source.AbstractEventSource;
+import io.javaoperatorsdk.operator.processing.event.source.ResourceEventAware;
+import io.javaoperatorsdk.operator.processing.event.source.controller.ResourceDeleteEvent;
+import io.javaoperatorsdk.operator.processing.event.source.controller.ResourceEvent;
 import io.javaoperatorsdk.operator.processing.event.source.filter.GenericFilter;
-import io.javaoperatorsdk.operator.processing.event.source.filter.OnAddFilter;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The primary resources of a controller, from its own cache.
+ * The primary resources of a controller. It stands behind the SDK's filters, so the controller's configuration stays as it is.
  *
- * @param filters the reconciler's own
+ * <ol>
+ * <li>An event that the filters have accepted is passed on if its object is this replica's.
+ * <li>The object is remembered in any case, and reconciled when it comes to this replica.
+ * </ol>
+ *
+ * <p>It is an event source because those hear of every update, and a key can change by one that the filters drop.
  */
-record PrimaryKeys<P extends HasMetadata>(Controller<P> controller, InformerConfiguration<P> filters,
-        SdkApi sdk) implements Keys {
+final class PrimaryKeys<P extends HasMetadata> extends AbstractEventSource<Void, P>
+        implements
+            Keys,
+            ResourceEventAware<P> {
+    private final Controller<P> controller;
+    private final ShardAssignment assignment;
+    private final SdkApi sdk;
+    private final Set<ResourceID> accepted = ConcurrentHashMap.newKeySet();
+
+    private PrimaryKeys(Controller<P> controller, ShardAssignment assignment, SdkApi sdk) {
+        super(Void.class, "highlander-shards");
+        this.controller = controller;
+        this.assignment = assignment;
+        this.sdk = sdk;
+    }
+
+    /** Confines a controller that has not started to this replica's objects. */
+    static <P extends HasMetadata> void install(Controller<P> controller, ShardAssignment assignment, SdkApi sdk) {
+        PrimaryKeys<P> keys = new PrimaryKeys<>(controller, assignment, sdk);
+        controller.getEventSourceManager().registerEventSource(keys);
+        controller.getEventSourceManager().getControllerEventSource().setEventHandler(keys::onAccepted);
+        assignment.follow(keys);
+    }
+
+    private void onAccepted(Event event) {
+        // A deletion always passes: it clears what the SDK remembers of an object that was this replica's once.
+        if (event instanceof ResourceEvent change && !(event instanceof ResourceDeleteEvent)) {
+            accepted.add(event.getRelatedCustomResourceID());
+            if (!assignment.isMine(change.getResource().orElseThrow())) {
+                return;
+            }
+        }
+        getEventHandler().handleEvent(event);
+    }
+
+    @Override
+    public void onResourceUpdated(P object, P before) {
+        if (assignment.isMine(object) && !assignment.isMine(before) && isAccepted(object)) {
+            offer(object);
+        }
+    }
+
+    @Override
+    public void onResourceDeleted(P object) {
+        accepted.remove(ResourceID.fromResource(object));
+    }
+
     @Override
     public Stream<P> all() {
-        GenericFilter<? super P> generic = filters.getGenericFilter();
-        return controller.getEventSourceManager().getControllerEventSource()
-                .list(object -> generic == null || generic.accept(object));
+        return controller.getEventSourceManager().getControllerEventSource().list(this::isAccepted);
     }
 
     @Override
@@ -28,11 +83,18 @@ record PrimaryKeys<P extends HasMetadata>(Controller<P> controller, InformerConf
         all().filter(gained).forEach(this::offer);
     }
 
+    private boolean isAccepted(P object) {
+        GenericFilter<? super P> generic = controller.getConfiguration().getInformerConfig().getGenericFilter();
+        return accepted.contains(ResourceID.fromResource(object)) && (generic == null || generic.accept(object));
+    }
+
     /** Announces an object as the SDK does at its start: other events are dropped for resources that the controller has not yet worked on. */
-    void offer(P object) {
-        OnAddFilter<? super P> add = filters.getOnAddFilter();
-        if (add == null || add.accept(object)) {
-            controller.getEventProcessor().handleEvent(sdk.added(object));
-        }
+    private void offer(P object) {
+        getEventHandler().handleEvent(sdk.added(object));
+    }
+
+    @Override
+    public Set<Void> getSecondaryResources(P primary) {
+        return Set.of();
     }
 }

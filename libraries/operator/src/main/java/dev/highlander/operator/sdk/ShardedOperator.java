@@ -1,7 +1,6 @@
 package dev.highlander.operator.sdk;
 
 import dev.highlander.operator.Replica;
-import dev.highlander.operator.ShardAssignment;
 import dev.highlander.operator.Shards;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.javaoperatorsdk.operator.Operator;
@@ -9,16 +8,9 @@ import io.javaoperatorsdk.operator.RegisteredController;
 import io.javaoperatorsdk.operator.api.config.ConfigurationService;
 import io.javaoperatorsdk.operator.api.config.ConfigurationServiceOverrider;
 import io.javaoperatorsdk.operator.api.config.ControllerConfiguration;
-import io.javaoperatorsdk.operator.api.config.ControllerConfigurationOverrider;
-import io.javaoperatorsdk.operator.api.config.informer.InformerConfiguration;
 import io.javaoperatorsdk.operator.api.reconciler.Reconciler;
 import io.javaoperatorsdk.operator.processing.Controller;
-import io.javaoperatorsdk.operator.processing.event.source.filter.OnAddFilter;
-import io.javaoperatorsdk.operator.processing.event.source.filter.OnUpdateFilter;
-import java.util.Objects;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * An {@link Operator} of which all replicas act, each primary resource with exactly one of them. Instead of {@code new Operator()}:
@@ -64,18 +56,17 @@ public final class ShardedOperator extends Operator {
     private static ConfigurationService configuration(SdkApi sdk, Shards shards,
             Consumer<ConfigurationServiceOverrider> settings) {
         try {
-            Consumer<ConfigurationServiceOverrider> connected = ours -> ours.withKubernetesClient(shards.client())
-                    .withCloseClientOnStop(false);
-            ConfigurationService theirs = ConfigurationService
-                    .newOverriddenConfigurationService(settings.andThen(connected));
-            if (theirs.getLeaderElectionConfiguration().isPresent()) {
-                throw new IllegalArgumentException(
-                        "a leader election is configured; expected none, for all replicas of a sharded operator act");
-            }
-            // What a second layer does not name it takes from the first, but for the client and the cloner.
-            return ConfigurationService.newOverriddenConfigurationService(theirs,
-                    connected.andThen(ours -> ours.withResourceCloner(theirs.getResourceCloner())
-                            .withMetrics(OwnedWork.around(theirs.getMetrics(), sdk, shards.assignment()))));
+            // One layer of overrides: a second would not take the executors from the first.
+            return ConfigurationService.newOverriddenConfigurationService(overrider -> {
+                settings.accept(overrider);
+                ConfigurationService theirs = overrider.withKubernetesClient(shards.client())
+                        .withCloseClientOnStop(false).build();
+                if (theirs.getLeaderElectionConfiguration().isPresent()) {
+                    throw new IllegalArgumentException(
+                            "a leader election is configured; expected none, for all replicas of a sharded operator act");
+                }
+                overrider.withMetrics(OwnedWork.around(theirs.getMetrics(), sdk, shards.assignment()));
+            });
         } catch (RuntimeException e) {
             shards.close();
             throw e;
@@ -83,29 +74,16 @@ public final class ShardedOperator extends Operator {
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality") // the metrics are a proxy that forwards equals
     public <P extends HasMetadata> RegisteredController<P> register(Reconciler<P> reconciler,
             ControllerConfiguration<P> configuration) {
-        ShardAssignment assignment = shards.assignment();
-        InformerConfiguration<P> informer = configuration.getInformerConfig();
-        OnAddFilter<? super P> add = informer.getOnAddFilter();
-        OnUpdateFilter<? super P> update = informer.getOnUpdateFilter();
-        AtomicReference<@Nullable PrimaryKeys<P>> keys = new AtomicReference<>();
-        // Not deletions: they clear what is remembered of an object that was this replica's once.
-        ControllerConfiguration<P> ours = ControllerConfigurationOverrider.override(configuration)
-                .withOnAddFilter(object -> assignment.isMine(object) && (add == null || add.accept(object)))
-                .withOnUpdateFilter((object, before) -> {
-                    boolean mine = assignment.isMine(object);
-                    if (mine && !assignment.isMine(before)) {
-                        // Its key has changed. A label raises no generation, so the SDK's own filter would drop the update.
-                        Objects.requireNonNull(keys.get()).offer(object);
-                    }
-                    return mine && (update == null || update.accept(object, before));
-                })
-                .build();
-        RegisteredController<P> registered = super.register(reconciler, ours);
-        PrimaryKeys<P> primaries = new PrimaryKeys<>((Controller<P>) registered, informer, sdk);
-        keys.set(primaries);
-        assignment.follow(primaries);
+        if (configuration.getConfigurationService().getMetrics() != getConfigurationService().getMetrics()) {
+            throw new IllegalArgumentException("controller " + configuration.getName()
+                    + " is configured by another ConfigurationService, and would run without permits; "
+                    + "expected a configuration from this operator's getConfigurationService()");
+        }
+        RegisteredController<P> registered = super.register(reconciler, configuration);
+        PrimaryKeys.install((Controller<P>) registered, shards.assignment(), sdk);
         return registered;
     }
 

@@ -3,6 +3,7 @@ package dev.highlander.operator.sdk;
 import static dev.highlander.operator.Holding.object;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.highlander.operator.Holding;
 import dev.highlander.operator.sdk.SdkApi.Hook;
@@ -12,10 +13,12 @@ import io.javaoperatorsdk.operator.api.reconciler.DeleteControl;
 import io.javaoperatorsdk.operator.api.reconciler.UpdateControl;
 import io.javaoperatorsdk.operator.processing.event.ResourceID;
 import java.lang.reflect.Method;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -67,6 +70,7 @@ class OwnedWorkTest {
                 .findFirst().orElseThrow();
         Object[] arguments = new Object[method.getParameterCount()];
         arguments[0] = object;
+        arguments[arguments.length - 1] = Map.of();
         method.invoke(work, arguments);
     }
 
@@ -85,6 +89,22 @@ class OwnedWorkTest {
         call(Hook.FINISHED, object);
         assertThat(holding.hasLetGo()).isTrue();
         assertThat(done).containsExactly("a");
+    }
+
+    @Test
+    void aRetryWaitsUntilTheFailedReconciliationHasGivenUpItsPermit() throws Exception {
+        holding.renew().owns(List.of("a"));
+        ConfigMap object = object("a");
+        call(Hook.STARTED, object);
+        FutureTask<UpdateControl<?>> retry = new FutureTask<>(() -> {
+            call(Hook.STARTED, object);
+            return reconcile(object);
+        });
+        Thread thread = Thread.ofPlatform().daemon().start(retry);
+        await().pollInterval(Duration.ofMillis(5)).until(() -> thread.getState() == Thread.State.WAITING);
+        assertThat(done).isEmpty();
+        call(Hook.FINISHED, object);
+        assertThat(retry.get().isPatchStatus()).isTrue();
     }
 
     @Test

@@ -1,32 +1,19 @@
 package dev.highlander.operator.sdk;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.highlander.operator.Replica;
-import dev.highlander.ownership.time.SystemTime;
-import dev.highlander.resources.custom.CustomResources;
-import dev.highlander.resources.shard.ShardConfig;
-import dev.highlander.resources.shard.ShardInstance;
-import dev.highlander.resources.shard.ShardNames;
-import dev.highlander.sharding.manager.ManagerListener;
-import dev.highlander.sharding.manager.ManagerSettings;
-import dev.highlander.sharding.manager.ShardManager;
 import dev.highlander.testkit.TestCluster;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
-import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.fabric8.kubernetes.client.utils.Serialization;
-import io.javaoperatorsdk.operator.Operator;
-import io.javaoperatorsdk.operator.api.config.Version;
+import io.javaoperatorsdk.operator.api.config.BaseConfigurationService;
 import io.javaoperatorsdk.operator.api.reconciler.Context;
 import io.javaoperatorsdk.operator.api.reconciler.ControllerConfiguration;
 import io.javaoperatorsdk.operator.api.reconciler.Reconciler;
 import io.javaoperatorsdk.operator.api.reconciler.UpdateControl;
 import java.time.Duration;
-import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -35,7 +22,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -48,11 +34,9 @@ class ShardedOperatorSdkTest {
 
     private final TestCluster cluster = TestCluster.start();
     private final KubernetesClient person = cluster.client();
-    private final SystemTime time = new SystemTime("test-time");
-    private final List<Operator> replicas = new ArrayList<>();
+    private final Replicas replicas = new Replicas(cluster);
     private final Queue<Run> runs = new ConcurrentLinkedQueue<>();
     private volatile CountDownLatch gate = new CountDownLatch(0);
-    private ShardManager manager;
 
     private record Run(String object, String replica) {}
 
@@ -74,32 +58,11 @@ class ShardedOperatorSdkTest {
         }
     }
 
-    @BeforeEach
-    void begin() {
-        assertThat(Version.UNKNOWN.getSdkVersion()).startsWith(System.getProperty("sdk.version", "5.2."));
-        CustomResources.definitions().stream()
-                .filter(definition -> definition.getMetadata().getName().endsWith(ShardNames.GROUP))
-                .forEach(definition -> person.resource(definition).create());
-        manager = ShardManager.start(person, new ManagerSettings("none", List.of(), Duration.ofMillis(200)),
-                ManagerListener.NONE, time, InstantSource.system());
-    }
-
     @AfterEach
     void end() {
         gate.countDown();
-        replicas.forEach(Operator::stop);
-        manager.close();
-        time.close();
+        replicas.close();
         cluster.close();
-    }
-
-    private void config(String keyBy) {
-        person.resource(Serialization.unmarshal("""
-                apiVersion: shard.io/v1
-                kind: ShardConfig
-                metadata: {name: maps, namespace: default}
-                spec: {keyBy: "%s", healthCheckInterval: 15s, workers: {managed: false}}
-                """.formatted(keyBy), ShardConfig.class)).create();
     }
 
     private void create(String name) {
@@ -108,18 +71,11 @@ class ShardedOperatorSdkTest {
     }
 
     private void start(String name) throws Exception {
-        Operator operator = new ShardedOperator(
-                Replica.of("maps", Config.fromKubeconfig(cluster.kubeconfig().toFile())).named(name), _ -> {});
-        operator.register(new Maps(name), settings -> settings.withLabelSelector("app=test")
-                .withGenericFilter(map -> !map.getMetadata().getName().equals("foreign"))
-                .withOnUpdateFilter((_, _) -> false)
-                .withOnAddFilter(map -> !map.getMetadata().getName().equals("not-at-creation")));
-        replicas.add(operator);
-        operator.start();
-        until(() -> person.resources(ShardInstance.class).inNamespace("default").list().getItems().stream()
-                .map(ShardInstance::getSpec)
-                .filter(spec -> !spec.hashRanges().isEmpty() && spec.leaving().isEmpty() && spec.arriving().isEmpty())
-                .count() == replicas.size());
+        replicas.start(name, _ -> {},
+                operator -> operator.register(new Maps(name), settings -> settings.withLabelSelector("app=test")
+                        .withGenericFilter(map -> !map.getMetadata().getName().equals("foreign"))
+                        .withOnUpdateFilter((_, _) -> false)
+                        .withOnAddFilter(map -> !map.getMetadata().getName().equals("not-at-creation"))));
     }
 
     private static void until(Callable<Boolean> condition) {
@@ -136,7 +92,7 @@ class ShardedOperatorSdkTest {
 
     @Test
     void eachObjectThatTheFiltersAcceptHasOneReplica() throws Exception {
-        config("name");
+        replicas.keyBy("name");
         create("foreign");
         create("not-at-creation");
         for (int i = 0; i < OBJECTS; i++) {
@@ -151,8 +107,16 @@ class ShardedOperatorSdkTest {
     }
 
     @Test
+    void aConfigurationThatWouldBypassThePermitsIsRefused() {
+        Maps maps = new Maps("a");
+        assertThatThrownBy(() -> replicas.start("a", _ -> {},
+                operator -> operator.register(maps, new BaseConfigurationService().getConfigurationFor(maps))))
+                .hasMessageContaining("another ConfigurationService");
+    }
+
+    @Test
     void anObjectWhoseKeyChangesMovesWhenItsReconciliationHasEnded() throws Exception {
-        config("label:team");
+        replicas.keyBy("label:team");
         start("a");
         start("b");
         gate = new CountDownLatch(1);
