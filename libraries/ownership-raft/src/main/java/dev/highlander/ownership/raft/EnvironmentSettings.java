@@ -53,7 +53,8 @@ final class EnvironmentSettings {
         Optional<Duration> election = span(ELECTION_TIMEOUT, RaftConfig.SHORTEST_ELECTION);
         if (ttl.isPresent() && election.isPresent() && election.get().multipliedBy(2).compareTo(ttl.get()) > 0) {
             throw wrong(ELECTION_TIMEOUT, value(ELECTION_TIMEOUT).orElseThrow(), "at most half of " + LEASE_TTL + " ("
-                    + ttl.get().toMillis() + "ms), so that the lease outlasts an election; a bare number is in seconds");
+                    + ttl.get().toMillis()
+                    + "ms), so that the lease outlasts an election; a bare number is in seconds");
         }
         election.or(() -> ttl.map(EnvironmentSettings::electionTimeout))
                 .ifPresent(shortest -> builder.electionTimeout(shortest, shortest.multipliedBy(2)));

@@ -28,7 +28,8 @@ final class ShortReplies {
     static ClientId clientId() {
         UUID random = UUID.randomUUID();
         return ClientId.valueOf(
-                new UUID((random.getMostSignificantBits() & ~0xF000L) | (VERSION << 12), random.getLeastSignificantBits()));
+                new UUID((random.getMostSignificantBits() & ~0xF000L) | (VERSION << 12),
+                        random.getLeastSignificantBits()));
     }
 
     /** The replies as this client gets them. */
@@ -48,7 +49,8 @@ final class ShortReplies {
                 .mapToObj(i -> commands.get(i) instanceof Command.Put put
                         && replies.get(i) instanceof Reply.Wrote(boolean done, MapEntry written) && done
                         && written != null
-                                ? new Reply.Wrote(true, new MapEntry(written.key(), value.apply(put), written.revision()))
+                                ? new Reply.Wrote(true,
+                                        new MapEntry(written.key(), value.apply(put), written.revision()))
                                 : replies.get(i))
                 .toList();
     }

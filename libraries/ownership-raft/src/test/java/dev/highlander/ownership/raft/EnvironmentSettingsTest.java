@@ -119,7 +119,8 @@ class EnvironmentSettingsTest {
         environment.put("HIGHLANDER_LEADER_LOCK_TTL", "500ms");
         environment.put("HIGHLANDER_RAFT_ELECTION_TIMEOUT", election);
         assertThatThrownBy(() -> RaftConfig.fromEnvironment(environment)).hasMessageContaining(
-                "HIGHLANDER_RAFT_ELECTION_TIMEOUT='" + election + "': expected at most half of HIGHLANDER_LEADER_LOCK_TTL");
+                "HIGHLANDER_RAFT_ELECTION_TIMEOUT='" + election
+                        + "': expected at most half of HIGHLANDER_LEADER_LOCK_TTL");
     }
 
     @ParameterizedTest

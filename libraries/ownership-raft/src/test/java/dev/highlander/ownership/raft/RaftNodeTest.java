@@ -233,10 +233,13 @@ class RaftNodeTest {
     private static String replyToAWrite(RaftNode node, ClientId client) throws Exception {
         byte[] command = CommandCodec.encode(new Command.Put("key", "value", Command.Condition.NONE),
                 CommandCodec.OLDEST);
-        return get(node.server().submitClientRequestAsync(RaftClientRequest.newBuilder().setClientId(client).setCallId(1)
-                .setServerId(node.server().getId()).setGroupId(RatisSettings.groupId("default"))
-                .setType(RaftClientRequest.writeRequestType()).setMessage(Message.valueOf(ByteString.copyFrom(command)))
-                .build())).getMessage().getContent().toStringUtf8();
+        return get(node.server()
+                .submitClientRequestAsync(RaftClientRequest.newBuilder().setClientId(client).setCallId(1)
+                        .setServerId(node.server().getId()).setGroupId(RatisSettings.groupId("default"))
+                        .setType(RaftClientRequest.writeRequestType())
+                        .setMessage(Message.valueOf(ByteString.copyFrom(command)))
+                        .build()))
+                .getMessage().getContent().toStringUtf8();
     }
 
     /** An entry that follows each commit would also follow the last one before a transfer, and cost the successor its election. */

@@ -29,7 +29,8 @@ class StalledGroupTest {
         for (RaftMember member : group.members()) {
             RaftConfig config = RaftConfig.builder(member.id(), group.members()).bind("127.0.0.1").insecure()
                     .dataDir(Path.of(arguments[0], member.id())).leaseTtl(Duration.ofSeconds(15)).build();
-            RaftNode.start(config, time, InstantSource.system()).whileLeader("default", ignored -> new CountDownLatch(1).await());
+            RaftNode.start(config, time, InstantSource.system()).whileLeader("default",
+                    ignored -> new CountDownLatch(1).await());
         }
         new CountDownLatch(1).await();
     }
