@@ -21,8 +21,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -32,12 +32,16 @@ import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 @Tag("integration")
+@Execution(ExecutionMode.CONCURRENT)
 class RaftNodeTest {
     private static final LeaseName LEASE = LeaseName.of("lease");
     private static final Duration TTL = Duration.ofMinutes(5);
@@ -76,6 +80,14 @@ class RaftNodeTest {
                 RaftReplica cutOff = new RaftReplica("default", node.server(), machine, TTL, route, time);
 
                 assertThatThrownBy(() -> get(cutOff.map().put("key", "value"))).hasMessageContaining("is gone");
+            }
+            try (LeaderRoute late = new LeaderRoute(node.server(), leader -> {
+                throw new IOException("it was sent");
+            }, Duration.ZERO, time)) {
+                RaftReplica paused = new RaftReplica("default", node.server(), machine, TTL, late, time);
+
+                assertThatThrownBy(() -> get(paused.map().put("key", "value"))).as("after its timeout")
+                        .hasMessageContaining("not sent on");
             }
         }
     }
@@ -145,17 +157,14 @@ class RaftNodeTest {
             String away = group.follower().status().node();
             group.stop(away);
             get(leader.leases().acquire(LEASE, HolderId.of("ann", "1"), TTL));
-            List<CompletionStage<MapEntry>> writes = new ArrayList<>();
-            for (int i = 0; i < 5_000; i++) {
-                writes.add(leader.map().put("key/" + i % 100, Integer.toString(i)));
-                if (writes.size() == 500) {
-                    for (CompletionStage<MapEntry> write : writes) {
-                        get(write);
-                    }
-                    writes.clear();
-                }
+            long missed = leader.status().committed();
+            // Several segments, since the log is trimmed by whole ones.
+            for (int i = 0; i < 100; i++) {
+                get(leader.map().put("key/" + i, "x".repeat(8_000)));
             }
             long kept = get(leader.snapshot());
+            RaftLog log = Objects.requireNonNull(leader.division()).getRaftLog();
+            TestGroup.await("the log is trimmed", () -> log.getStartIndex() > missed ? true : null);
             group.start(away);
             RaftReplica back = group.replica(away);
             TestGroup.await(away + " has caught up", () -> back.status().applied() >= kept ? kept : null);
@@ -209,6 +218,28 @@ class RaftNodeTest {
             assertThat(TestGroup.await(to + " leads", () -> group.replica(to).leads() ? to : null)).isEqualTo(to);
             assertThat(get(group.replica(to).map().put("key", "1", Command.Condition.ABSENT)).done()).isTrue();
         }
+    }
+
+    @Test
+    void onlyAWriterOfAnEarlierReleaseGetsItsValueBackFromTheLeader() throws Exception {
+        try (SystemTime time = new SystemTime("test-time"); TestGroup group = new TestGroup(folder, time, 1)) {
+            RaftReplica leader = group.leader();
+            assertThat(get(leader.map().put("key", "value")).value()).isEqualTo("value");
+            assertThat(replyToAWrite(group.node("n0"), ShortReplies.clientId())).doesNotContain("value");
+            assertThat(replyToAWrite(group.node("n0"), ClientId.randomId())).contains("value");
+        }
+    }
+
+    private static String replyToAWrite(RaftNode node, ClientId client) throws Exception {
+        byte[] command = CommandCodec.encode(new Command.Put("key", "value", Command.Condition.NONE),
+                CommandCodec.OLDEST);
+        return get(node.server()
+                .submitClientRequestAsync(RaftClientRequest.newBuilder().setClientId(client).setCallId(1)
+                        .setServerId(node.server().getId()).setGroupId(RatisSettings.groupId("default"))
+                        .setType(RaftClientRequest.writeRequestType())
+                        .setMessage(Message.valueOf(ByteString.copyFrom(command)))
+                        .build()))
+                .getMessage().getContent().toStringUtf8();
     }
 
     /** An entry that follows each commit would also follow the last one before a transfer, and cost the successor its election. */
