@@ -10,6 +10,7 @@ import dev.highlander.resources.document.Problems;
 import dev.highlander.resources.shard.HashRange;
 import dev.highlander.resources.shard.ShardConfig;
 import dev.highlander.resources.shard.ShardInstance;
+import dev.highlander.resources.shard.ShardInstanceSpec;
 import dev.highlander.resources.shard.ShardNames;
 import dev.highlander.sharding.manager.ManagerListener;
 import dev.highlander.sharding.manager.ManagerSettings;
@@ -22,6 +23,7 @@ import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.NamespaceBuilder;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
+import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.PodSpec;
@@ -108,6 +110,21 @@ class ShardConfigStatusTest {
             assertThat(worker.isLive()).isTrue();
             assertThat(manager.isLive()).isTrue();
         }
+    }
+
+    @Test
+    void aNewInstanceIsKeptForOneLeaseUntilItsWorkerReports() {
+        ShardConfig config = config("joining", Map.of(), "healthCheckInterval: 5m, workers: {managed: false}");
+        ShardInstance joining = createInstance(config, "a-joining");
+        ShardInstance left = createInstance(config, "b-left");
+        client.resource(left).subresource("status").patch(PatchContext.of(PatchType.JSON_MERGE),
+                "{\"status\":{\"heartbeat\":1}}");
+
+        await().until(() -> client.resource(left).get() == null);
+        assertThat(client.resource(joining).get()).isNotNull();
+
+        patch(config, "{\"healthCheckInterval\":\"1s\"}");
+        await().until(() -> client.resource(joining).get() == null);
     }
 
     @Test
@@ -271,6 +288,15 @@ class ShardConfigStatusTest {
                         config,
                         config.read(new Problems()).orElseThrow(), Duration.ofSeconds(1)),
                 _ -> {}, time, InstantSource.system());
+    }
+
+    private ShardInstance createInstance(ShardConfig config, String name) {
+        ShardInstance shard = new ShardInstance();
+        shard.setMetadata(new ObjectMetaBuilder().withName(name).withNamespace(config.getMetadata().getNamespace())
+                .addToLabels(ShardNames.CONFIG, "work").build());
+        shard.addOwnerReference(config);
+        shard.setSpec(ShardInstanceSpec.joining(name, "work"));
+        return client.resource(shard).create();
     }
 
     private Optional<ShardInstance> instance(ShardConfig config) {

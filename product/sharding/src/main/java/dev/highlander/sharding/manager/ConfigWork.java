@@ -194,7 +194,8 @@ final class ConfigWork {
     private void removeTheEmpty(List<Shard> shards, boolean managed) {
         for (Shard shard : shards) {
             boolean expected = managed && WorkerSet.ordinal(name, shard.name()) >= 0 && !shard.unwanted();
-            if (!expected && shard.isVacant() && shard.isEmpty() && shard.status().candidate() == null) {
+            if (!expected && !shard.isJoining() && shard.isVacant() && shard.isEmpty()
+                    && shard.status().candidate() == null) {
                 term.remove(shard.name());
             }
         }

@@ -62,6 +62,11 @@ public record Shard(ShardInstanceSpec spec, ShardInstanceStatus status, Health h
         return health == Health.LAPSED || health == Health.GONE;
     }
 
+    /** Whether it has no status, for less than a lease. A worker creates it, and needs a second write to name itself as the candidate. */
+    boolean isJoining() {
+        return status.equals(ShardInstanceStatus.SILENT) && !isSilent();
+    }
+
     /** Whether the process that may act does so no more, for certain. */
     boolean isOver() {
         Optional<WorkerProcess> worker = worker();
