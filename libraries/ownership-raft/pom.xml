@@ -17,6 +17,14 @@
 
   <properties>
     <java.release>${java.library.release}</java.release>
+    <!-- Tests of real nodes mostly wait for timeouts, so those marked CONCURRENT run side by side. -->
+    <test.jvm.arguments>
+      -Djunit.jupiter.execution.parallel.enabled=true
+      -Djunit.jupiter.execution.parallel.config.executor-service=worker_thread_pool
+      -Djunit.jupiter.execution.parallel.config.strategy=fixed
+      -Djunit.jupiter.execution.parallel.config.fixed.parallelism=3
+      -Djunit.jupiter.execution.parallel.config.fixed.max-pool-size=3
+    </test.jvm.arguments>
   </properties>
 
   <dependencies>
@@ -67,22 +75,6 @@
 
   <build>
     <plugins>
-      <!-- Tests of real nodes mostly wait for timeouts, so those marked CONCURRENT run side by side. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <properties>
-            <configurationParameters>
-              junit.jupiter.execution.parallel.enabled = true
-              junit.jupiter.execution.parallel.config.executor-service = worker_thread_pool
-              junit.jupiter.execution.parallel.config.strategy = fixed
-              junit.jupiter.execution.parallel.config.fixed.parallelism = 3
-              junit.jupiter.execution.parallel.config.fixed.max-pool-size = 3
-            </configurationParameters>
-          </properties>
-        </configuration>
-      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>

@@ -132,7 +132,8 @@ class PagesTest {
     void aGuardedWorkloadShowsItsLastAndItsExpectedOutage() {
         open(GUARDED);
         shows("#status .facts", "Last outage", "24 s 10 min ago, expired, gap 15 s");
-        shows("#outage-panel", "6 min 15 s, plus an unknown time", "6 min or more", "controller's guard.fencingDrivers");
+        shows("#outage-panel", "6 min 15 s, plus an unknown time", "6 min or more",
+                "controller's guard.fencingDrivers");
         assertThat(browser.texts("#outage code")).containsExactly("guard.fencingDrivers");
         audit();
     }
