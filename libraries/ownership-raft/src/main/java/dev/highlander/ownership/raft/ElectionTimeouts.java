@@ -13,6 +13,7 @@ import java.util.Map;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
+import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.DivisionProperties;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
@@ -57,12 +58,21 @@ final class ElectionTimeouts {
     }
 
     private static Observation observe(RaftReplica replica, RaftServer.Division division) {
-        RoleInfoProto role = division.getInfo().getRoleInfoProto();
-        long silentMillis = role.hasLeaderInfo()
+        DivisionInfo info = division.getInfo();
+        return new Observation(info.isLeader(), replica.leader() != null, replica.term(), replica.voteRequests(),
+                silence(info));
+    }
+
+    /** As {@link Observation#silence}. */
+    static Duration silence(DivisionInfo info) {
+        // Ratis cannot describe a group that it has added but not yet started.
+        if (info.getCurrentRole() == null) {
+            return Duration.ZERO;
+        }
+        RoleInfoProto role = info.getRoleInfoProto();
+        return Duration.ofMillis(role.hasLeaderInfo()
                 ? silenceOfQuorum(role.getLeaderInfo().getFollowerInfoList())
-                : role.getFollowerInfo().getLeaderInfo().getLastRpcElapsedTimeMs();
-        return new Observation(role.hasLeaderInfo(), replica.leader() != null, replica.term(), replica.voteRequests(),
-                Duration.ofMillis(silentMillis));
+                : role.getFollowerInfo().getLeaderInfo().getLastRpcElapsedTimeMs());
     }
 
     /** The leader and half of its followers, rounded up, are a quorum. */

@@ -298,8 +298,13 @@ public final class RaftNode implements AutoCloseable {
         if (closed) {
             return;
         }
-        timeouts.adjust(time.nanos());
-        boolean open = connect();
+        boolean open = true;
+        try {
+            timeouts.adjust(time.nanos());
+            open = connect();
+        } catch (RuntimeException e) {
+            LOG.warn("event=raft-maintenance-failed node={}", config.id(), e);
+        }
         time.after(open ? WHILE_CONNECTED : config.electionMin().dividedBy(2),
                 () -> THREADS.execute(this::keepPrompt));
     }

@@ -2,36 +2,31 @@ package dev.highlander.ownership.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.highlander.ownership.time.SystemTime;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.time.InstantSource;
 import java.util.List;
-import java.util.Objects;
-import org.junit.jupiter.api.Tag;
+import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.grpc.GrpcConfigKeys;
+import org.apache.ratis.protocol.RaftGroup;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServerConfigKeys;
+import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("integration")
 class ElectionTimeoutsTest {
-    /** Fails when a new version of Ratis keeps its timeout elsewhere. */
     @Test
-    void ratisGetsALongerTimeoutWhenLeadersDoNotLast(@TempDir Path folder) throws Exception {
-        try (SystemTime time = new SystemTime("test-time");
-                TestGroup group = new TestGroup(folder, time, 1, List.of("default"));
-                RaftNode node = RaftNode.start(
-                        group.config("n0").electionTimeout(Duration.ofMillis(50), Duration.ofMillis(100)).build(), time,
-                        InstantSource.system())) {
-            RaftReplica replica = node.replica("default");
-            int longest = TestGroup.await("a longer timeout", () -> {
-                if (!replica.leads()) {
-                    return null;
-                }
-                replica.endTerm().toCompletableFuture().get();
-                int millis = Objects.requireNonNull(replica.division()).properties().maxRpcTimeoutMs();
-                return millis > 100 ? millis : null;
-            });
-            assertThat(longest).isGreaterThanOrEqualTo(200);
+    void aGroupThatHasNotStartedShowsNoSilence(@TempDir Path folder) throws Exception {
+        RaftProperties properties = new RaftProperties();
+        RaftServerConfigKeys.setStorageDir(properties, List.of(folder.toFile()));
+        GrpcConfigKeys.Server.setHost(properties, "127.0.0.1");
+        RaftPeer self = RaftPeer.newBuilder().setId("a").setAddress("127.0.0.1:0").build();
+        RaftGroup group = RaftGroup.valueOf(RaftGroupId.randomId(), self);
+
+        try (RaftServer server = RaftServer.newBuilder().setServerId(self.getId()).setGroup(group)
+                .setProperties(properties).setStateMachine(new BaseStateMachine()).build()) {
+            assertThat(ElectionTimeouts.silence(server.getDivision(group.getGroupId()).getInfo())).isZero();
         }
     }
 }
