@@ -47,10 +47,15 @@ final class Metrics implements MeterBinder, RunListener {
 
     @Override
     public void overdue(String job, int runs) {
-        AtomicInteger count = overdue.computeIfAbsent(job, ignored -> new AtomicInteger());
-        count.set(runs);
+        overdue.computeIfAbsent(job, this::registerOverdue).set(runs);
+    }
+
+    /** Micrometer warns of a gauge that is registered twice. */
+    private AtomicInteger registerOverdue(String job) {
+        AtomicInteger count = new AtomicInteger();
         Gauge.builder("highlander.job.overdue", count, AtomicInteger::get)
                 .description("Runs on this replica that are taking too long").tags("name", job).register(registries);
+        return count;
     }
 
     private long epoch() {
