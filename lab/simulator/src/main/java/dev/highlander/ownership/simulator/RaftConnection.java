@@ -140,7 +140,7 @@ final class RaftConnection implements StoreModel.Connection {
 
     private CompletableFuture<Reply> propose(Command command) {
         CompletableFuture<Reply> reply = new CompletableFuture<>();
-        machine.after(Duration.ofNanos(group.patience()),
+        machine.after(Duration.ofNanos(group.requestTimeout()),
                 () -> reply.completeExceptionally(new LeaseStoreException("no answer in time")));
         peer.propose(command, answer -> heard(command, answer, FORWARDS, reply));
         return reply;

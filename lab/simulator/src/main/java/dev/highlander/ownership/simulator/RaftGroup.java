@@ -35,7 +35,7 @@ final class RaftGroup implements StoreModel {
     private final Map<String, Network.Link> links = new TreeMap<>();
     private final long electionMin;
     private final long electionMax;
-    private final long patience;
+    private final long requestTimeout;
     private final boolean backsOff;
     private final boolean onDisk;
     private final boolean forgets;
@@ -59,7 +59,7 @@ final class RaftGroup implements StoreModel {
         long ttl = stage.scenario().topics().stream().mapToLong(topic -> topic.ttl().toNanos()).min().orElseThrow();
         this.electionMin = config == null ? world.skewed(ttl / 12, ttl / 5) : config.electionMin().toNanos();
         this.electionMax = config == null ? electionMin * world.between(12, 20) / 10 : config.electionMax().toNanos();
-        this.patience = config == null ? world.skewed(electionMin, ttl) : config.requestTimeout().toNanos();
+        this.requestTimeout = config == null ? world.skewed(electionMin, ttl) : config.requestTimeout().toNanos();
         this.backsOff = config != null;
         this.onDisk = config != null || world.chance(0.5);
         this.forgets = world.chance(0.4);
@@ -71,7 +71,7 @@ final class RaftGroup implements StoreModel {
             members.add(new RaftMember("node-" + i, "node-" + i, NAMED_PORT));
         }
         world.note(() -> "group    of " + members.size() + ", elections after " + electionMin / 1_000_000 + " to "
-                + electionMax / 1_000_000 + " ms, patience " + patience / 1_000_000 + " ms, "
+                + electionMax / 1_000_000 + " ms, patience " + requestTimeout / 1_000_000 + " ms, "
                 + (onDisk ? "on disk" : "in memory") + (forgets ? ", forgets" : ""));
     }
 
@@ -160,8 +160,8 @@ final class RaftGroup implements StoreModel {
         return electionMax;
     }
 
-    long patience() {
-        return patience;
+    long requestTimeout() {
+        return requestTimeout;
     }
 
     boolean backsOff() {
@@ -343,7 +343,7 @@ final class RaftGroup implements StoreModel {
 
     @Override
     public long overhang() {
-        return 30 * electionMax + 4 * patience;
+        return 30 * electionMax + 4 * requestTimeout;
     }
 
     @Override

@@ -111,7 +111,7 @@ final class RaftKeeper {
                 });
             });
         }
-        machine.after(Duration.ofNanos(group.patience()), finish);
+        machine.after(Duration.ofNanos(group.requestTimeout()), finish);
     }
 
     private Admission.Step decide(Map<String, GroupReport> reports) {

@@ -144,7 +144,7 @@ public record RaftConfig(RaftMember self, @Nullable String bind, Discovery disco
         private boolean insecure;
         private Duration electionMin = Duration.ofMillis(150);
         private Duration electionMax = Duration.ofMillis(300);
-        private @Nullable Duration patience;
+        private @Nullable Duration requestTimeout;
         private @Nullable Duration leaseTtl;
         private Duration removalGrace = Duration.ofMinutes(1);
 
@@ -192,7 +192,7 @@ public record RaftConfig(RaftMember self, @Nullable String bind, Discovery disco
 
         /** The timeout of a request. Default: half the lease, from 1 s to 5 s or the longest election timeout. */
         public Builder requestTimeout(Duration longest) {
-            patience = longest;
+            requestTimeout = longest;
             return this;
         }
 
@@ -234,7 +234,7 @@ public record RaftConfig(RaftMember self, @Nullable String bind, Discovery disco
             }
             Duration ttl = leaseTtl == null ? usualTtl() : leaseTtl;
             return new RaftConfig(self, bind, discovery, groups, dataDir, tls, electionMin, electionMax,
-                    patience == null ? usualRequestTimeout(ttl) : patience, ttl, removalGrace);
+                    requestTimeout == null ? usualRequestTimeout(ttl) : requestTimeout, ttl, removalGrace);
         }
 
         /** A commit may be as slow as the lease and the Raft leader can bear: a grant that comes after the timeout is lost. */
