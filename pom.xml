@@ -220,6 +220,13 @@
         <groupId>dev.highlander</groupId>
         <artifactId>highlander-ownership-kubernetes</artifactId>
         <version>${project.version}</version>
+        <!-- The modules of this build choose their transport themselves. -->
+        <exclusions>
+          <exclusion>
+            <groupId>io.fabric8</groupId>
+            <artifactId>kubernetes-httpclient-vertx</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>dev.highlander</groupId>
@@ -300,6 +307,13 @@
         <groupId>dev.highlander</groupId>
         <artifactId>highlander-operator</artifactId>
         <version>${project.version}</version>
+        <!-- The modules of this build choose their transport themselves. -->
+        <exclusions>
+          <exclusion>
+            <groupId>io.fabric8</groupId>
+            <artifactId>kubernetes-httpclient-vertx</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>dev.highlander</groupId>
@@ -445,6 +459,11 @@
       <dependency>
         <groupId>io.fabric8</groupId>
         <artifactId>kubernetes-httpclient-jdk</artifactId>
+        <version>${fabric8.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.fabric8</groupId>
+        <artifactId>kubernetes-httpclient-vertx</artifactId>
         <version>${fabric8.version}</version>
       </dependency>
       <dependency>

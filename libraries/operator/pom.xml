@@ -56,10 +56,10 @@
       <artifactId>highlander-testkit</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- The fabric8 client needs an HTTP transport. -->
+    <!-- fabric8's default transport. It has the lowest priority, so any other that the application adds is used instead. -->
     <dependency>
       <groupId>io.fabric8</groupId>
-      <artifactId>kubernetes-httpclient-jdk</artifactId>
+      <artifactId>kubernetes-httpclient-vertx</artifactId>
       <scope>runtime</scope>
     </dependency>
     <dependency>

@@ -26,6 +26,8 @@ public enum Tier {
     public void enter() {
         running = this;
         Waits.useDefaultsOf(this);
+        // Every test's server has just started. The tests of this wait turn it on in their store's settings.
+        System.setProperty("highlander.restart-wait", "false");
     }
 
     /**

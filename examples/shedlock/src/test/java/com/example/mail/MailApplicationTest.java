@@ -18,7 +18,8 @@ class MailApplicationTest {
         RedisServer server = RedisServer.newRedisServer().bind("127.0.0.1").port(port).setting("requirepass sesame")
                 .setting("save \"\"").build();
         server.start();
-        String[] settings = {"--spring.data.redis.url=redis://:sesame@127.0.0.1:" + port + "/2", "--newsletter.cron=-"};
+        String[] settings = {"--spring.data.redis.url=redis://:sesame@127.0.0.1:" + port + "/2", "--newsletter.cron=-",
+            "--highlander.restart-wait=false"};
         try (ConfigurableApplicationContext one = SpringApplication.run(MailApplication.class, settings);
                 ConfigurableApplicationContext other = SpringApplication.run(MailApplication.class, settings)) {
             one.getBean(Newsletter.class).send();

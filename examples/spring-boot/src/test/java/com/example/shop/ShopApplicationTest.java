@@ -23,6 +23,7 @@ class ShopApplicationTest {
         try (EmbeddedPostgres postgres = EmbeddedPostgres.builder().setPGStartupWait(BOUND).start();
                 ConfigurableApplicationContext shop = SpringApplication.run(ShopApplication.class,
                         "--spring.datasource.url=" + postgres.getJdbcUrl("postgres", "postgres"),
+                        "--highlander.restart-wait=false",
                         "--spring.jmx.enabled=true", "--management.endpoints.jmx.exposure.include=highlander")) {
             JdbcTemplate jdbc = shop.getBean(JdbcTemplate.class);
             MeterRegistry meters = shop.getBean(MeterRegistry.class);

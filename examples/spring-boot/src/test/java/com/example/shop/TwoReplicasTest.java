@@ -58,7 +58,8 @@ class TwoReplicasTest {
     private Process start(String name, EmbeddedPostgres postgres) throws IOException {
         Process replica = new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path"), ShopApplication.class.getName(),
-                "--spring.datasource.url=" + postgres.getJdbcUrl("postgres", "postgres"), "--highlander.ttl=5s")
+                "--spring.datasource.url=" + postgres.getJdbcUrl("postgres", "postgres"), "--highlander.ttl=5s",
+                "--highlander.restart-wait=false")
                 .redirectErrorStream(true).redirectOutput(log(name).toFile()).start();
         replicas.add(replica);
         return replica;

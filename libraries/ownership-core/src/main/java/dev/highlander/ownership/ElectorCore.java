@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * <li>After a loss don't ask again before everything begun has ended.
  * <li>A target that refuses the owner has seen a higher epoch, which the store has forgotten: the ownership is over. Give the lease up,
  * and act under no epoch that is not above what the target has seen.
- * <li>A grant that is not above a known epoch shows that the store has lost data, and an owner that it forgot may still be acting. Keep
- * the lease without acting for one time to live, so that nobody else acts either; then raise the store's epoch and ask again.
+ * <li>A grant that is not above a known epoch shows that the store has lost data, and an owner that it forgot may still be acting. Go
+ * through the {@link DataLossRecovery}, and then ask again.
  * </ol>
  *
  * <p>Instants are nanoseconds since the elector's start by its own monotonic clock. Not thread-safe.
@@ -34,6 +34,7 @@ final class ElectorCore {
     private final Calls calls = new Calls();
     private final Agenda agenda = new Agenda();
     private final Claims claims;
+    private final DataLossRecovery recovery;
     private final Findings findings = new Findings();
 
     private List<Effect> effects = new ArrayList<>();
@@ -52,13 +53,11 @@ final class ElectorCore {
     private boolean wokenMeanwhile;
     private long asideUntil;
 
-    /** While regressed: when the deadline of any owner that the store forgot has passed. */
-    private long forgottenUntil;
-
     ElectorCore(ElectorRules rules) {
         this.rules = rules;
         this.config = rules.config();
         this.claims = new Claims(rules);
+        this.recovery = new DataLossRecovery(rules, claims);
     }
 
     /** Takes one input. The instants of successive inputs never go back. */
@@ -89,7 +88,7 @@ final class ElectorCore {
 
     /** When the next {@link Input.Tick} is due. */
     long wakeAt() {
-        return agenda.next(state, releaseSent, calls);
+        return agenda.next(state, releaseSent, calls, recovery);
     }
 
     ElectorState state() {
@@ -160,8 +159,8 @@ final class ElectorCore {
             // A second try of the same claim: its arrival has prolonged the lease.
             prolong(call, now);
         } else if (state == ElectorState.REGRESSED) {
-            // The claim had ended. A grant that shows another loss of data is left to expire, so that nobody acts meanwhile.
-            if (granted.isAfter(claims.known())) {
+            // The claim had ended.
+            if (recovery.mayRelease(granted)) {
                 letGo(holder, granted, now);
             }
             resume(now + rules.wakeDelay());
@@ -182,11 +181,11 @@ final class ElectorCore {
         agenda.deadline = deadline;
         agenda.renew = Math.max(now, rules.renewAt(call.sent()));
         if (!claims.grant(granted)) {
-            regress(granted, claims.known(), now);
+            regress(claims.known(), now);
             return;
         }
         move(ElectorState.RAISING);
-        agenda.giveUp = now + rules.raiseTime();
+        agenda.giveWay = now + rules.raiseTime();
         if (rules.raisesFence()) {
             raise(now);
         } else {
@@ -239,7 +238,7 @@ final class ElectorCore {
             own();
         } else {
             // Before our deadline nobody else can have been granted a higher epoch, unless the store forgot.
-            regress(claims.epoch(), answer.highest(), now);
+            regress(answer.highest(), now);
         }
     }
 
@@ -273,7 +272,11 @@ final class ElectorCore {
 
     private void prolong(Calls.Call call, long now) {
         switch (state) {
-            case RAISING, OWNING, DEGRADED, RELEASING, REGRESSED -> {
+            case REGRESSED -> {
+                agenda.deadline = Math.max(agenda.deadline, rules.deadline(call.sent(), now));
+                recovery.prolonged(call.sent(), now);
+            }
+            case RAISING, OWNING, DEGRADED, RELEASING -> {
                 agenda.deadline = Math.max(agenda.deadline, rules.deadline(call.sent(), now));
                 agenda.renew = Math.max(now, rules.renewAt(call.sent()));
             }
@@ -310,10 +313,7 @@ final class ElectorCore {
         long again = now + rules.retryDelay(++failures);
         switch (state) {
             case WAITING -> agenda.ask = again;
-            case REGRESSED -> {
-                agenda.renew = again;
-                agenda.ask = Math.max(again, forgottenUntil);
-            }
+            case REGRESSED -> recovery.retryAt(again);
             case RAISING, DEGRADED -> agenda.renew = again;
             case OWNING -> {
                 agenda.renew = again;
@@ -322,7 +322,7 @@ final class ElectorCore {
             }
             case RELEASING -> {
                 agenda.renew = again;
-                agenda.ask = again;
+                agenda.release = again;
             }
             case LOST, STOPPED -> {
             }
@@ -348,7 +348,7 @@ final class ElectorCore {
     private void lose(Loss loss) {
         calls.giveUp();
         move(ElectorState.LOST);
-        agenda.giveUp = Agenda.NEVER;
+        agenda.endDrain = Agenda.NEVER;
         // Nothing begins that could not end before the deadline. Who says that the lease is another's may be a server that has been replaced.
         begunUntil = agenda.deadline;
         effects.add(new Effect.Lose(loss));
@@ -363,7 +363,7 @@ final class ElectorCore {
                 releaseSent = false;
                 // "Wait for what is in flight or its bound", however short a time the listener is given.
                 begunUntil = busyUntil;
-                agenda.giveUp = longestDrain(now);
+                agenda.endDrain = longestDrain(now);
                 move(ElectorState.RELEASING);
                 effects.add(new Effect.Lose(stopping ? Loss.STOPPED : Loss.HANDED_OVER));
             }
@@ -395,7 +395,7 @@ final class ElectorCore {
     private void release(long now) {
         calls.giveUp();
         releaseSent = true;
-        agenda.ask = Agenda.NEVER;
+        agenda.release = Agenda.NEVER;
         Duration courtesy = successor == null ? Duration.ZERO : config.successorGracePeriod();
         await(new LeaseRequest.Release(config.lease(), claims.holder(), claims.epoch(), successor, courtesy), now);
     }
@@ -415,7 +415,7 @@ final class ElectorCore {
             resume(asideUntil);
         } else {
             move(ElectorState.LOST);
-            agenda.giveUp = told ? longestDrain(now) : Agenda.NEVER;
+            agenda.endDrain = told ? longestDrain(now) : Agenda.NEVER;
         }
     }
 
@@ -426,7 +426,7 @@ final class ElectorCore {
             told = true;
             if (state == ElectorState.LOST) {
                 // An action that overruns its bound must not keep this process from ever being a candidate again.
-                agenda.giveUp = longestDrain(now);
+                agenda.endDrain = longestDrain(now);
             }
         }
     }
@@ -493,9 +493,8 @@ final class ElectorCore {
                 }
             }
             case REGRESSED -> {
-                EpochRegression before = findings.regression;
-                if (news && before != null) {
-                    report(new EpochRegression(config.lease(), before.granted(), seen));
+                if (news) {
+                    report(recovery.regression());
                 }
             }
             // Not owned yet: the target says so when it is asked. Or owned no more: what is under way goes on, to the release.
@@ -506,16 +505,12 @@ final class ElectorCore {
 
     // ---- 9. The store has lost data
 
-    private void regress(Epoch granted, Epoch known, long now) {
-        report(new EpochRegression(config.lease(), granted, known));
+    private void regress(Epoch known, long now) {
+        recovery.begin(known, now);
+        report(recovery.regression());
         calls.giveUp();
         move(ElectorState.REGRESSED);
-        claims.learn(known);
         findings.lease = null;
-        forgottenUntil = now + rules.forgottenLeaseTime();
-        agenda.ask = forgottenUntil;
-        // The store may have tied the grant to this process, whose death must not end the wait.
-        agenda.renew = now;
     }
 
     private void report(EpochRegression found) {
@@ -540,11 +535,12 @@ final class ElectorCore {
         switch (state) {
             case WAITING -> askIfDue(now);
             case REGRESSED -> {
-                advanceIfDue(now);
-                renewIfDue(now);
+                if (!calls.isAwaiting() && now >= recovery.dueAt()) {
+                    await(recovery.request(now), now);
+                }
             }
             case RAISING -> {
-                if (now >= agenda.giveUp) {
+                if (now >= agenda.giveWay) {
                     // The target is out of our reach; perhaps it is within another's.
                     giveWay(now);
                 } else {
@@ -556,14 +552,14 @@ final class ElectorCore {
             }
             case OWNING, DEGRADED -> renewIfDue(now);
             case RELEASING -> {
-                if (releaseSent ? !calls.isAwaiting() && now >= agenda.ask : now >= agenda.giveUp) {
+                if (releaseSent ? !calls.isAwaiting() && now >= agenda.release : now >= agenda.endDrain) {
                     release(now);
                 } else if (!releaseSent) {
                     renewIfDue(now);
                 }
             }
             case LOST -> {
-                if (now >= agenda.giveUp) {
+                if (now >= agenda.endDrain) {
                     askAgain(now);
                 }
             }
@@ -580,19 +576,9 @@ final class ElectorCore {
         }
     }
 
-    /** Only while the lease is still this claim's: advancing takes it from whoever holds it. */
-    private void advanceIfDue(long now) {
-        if (!calls.isAwaiting() && now >= agenda.ask) {
-            await(new LeaseRequest.Advance(config.lease(), claims.known()), now);
-        }
-    }
-
     private void renewIfDue(long now) {
         if (!calls.isAwaiting() && now >= agenda.renew) {
-            // A renewal would tie the wait to this process. A repeated acquisition lasts for its TTL in any case.
-            await(state == ElectorState.REGRESSED
-                    ? new LeaseRequest.Acquire(config.lease(), claims.holder(), config.ttl())
-                    : new LeaseRequest.Renew(config.lease(), claims.holder(), claims.epoch(), config.ttl()), now);
+            await(new LeaseRequest.Renew(config.lease(), claims.holder(), claims.epoch(), config.ttl()), now);
         }
     }
 

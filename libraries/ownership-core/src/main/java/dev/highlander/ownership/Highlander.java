@@ -1,5 +1,6 @@
 package dev.highlander.ownership;
 
+import dev.highlander.ownership.internal.FailoverWait;
 import dev.highlander.ownership.internal.PrefixedLeaseStore;
 import dev.highlander.ownership.internal.StoreProbe;
 import dev.highlander.ownership.time.SystemTime;
@@ -146,6 +147,7 @@ public final class Highlander implements AutoCloseable {
         private Duration ttl = ElectorConfig.DEFAULT_TTL;
         private Fence fence = Fence.none();
         private String keyPrefix = "";
+        private boolean restartWait = FailoverWait.restartWaitByDefault();
         private Duration connectTimeout = Duration.ofSeconds(15);
 
         private Builder() {}
@@ -190,14 +192,24 @@ public final class Highlander implements AutoCloseable {
             return this;
         }
 
+        /**
+         * Whether {@code connect}'s store waits after its server has started without its data. It then grants a lease only once the server
+         * has been up for that lease's TTL, or for five minutes, since a holder from before may still be working. Turn it off in tests
+         * that start a server. True by default, unless the system property {@code highlander.restart-wait} is {@code false}.
+         */
+        public Builder restartWait(boolean value) {
+            restartWait = value;
+            return this;
+        }
+
         /** As {@link Highlander#connect(String)}, with these settings. */
         public Highlander connect(String url) {
-            return probed(open(time -> StoreLocator.open(url, keyPrefix, time)));
+            return probed(open(time -> StoreLocator.open(url, keyPrefix, restartWait, time)));
         }
 
         /** As {@link Highlander#connect(DataSource)}, with these settings. */
         public Highlander connect(DataSource dataSource) {
-            return probed(open(time -> PrefixedLeaseStore.of(StoreLocator.open(dataSource, time), keyPrefix)));
+            return probed(open(time -> PrefixedLeaseStore.of(StoreLocator.open(dataSource, restartWait, time), keyPrefix)));
         }
 
         /**

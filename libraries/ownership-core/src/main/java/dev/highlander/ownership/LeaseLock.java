@@ -1,5 +1,6 @@
 package dev.highlander.ownership;
 
+import dev.highlander.ownership.internal.FailoverWait;
 import java.time.Duration;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -86,6 +87,12 @@ public final class LeaseLock implements AutoCloseable {
         if (elector.status().state() == ElectorState.WAITING) {
             elector.stop();
         }
+    }
+
+    /** For how long a store that has just started goes on refusing the lease; zero if the attempt was refused for another reason. */
+    Duration remainingRestartWait() {
+        Lease refused = elector.status().lastLease();
+        return refused != null && FailoverWait.Cause.RESTART.delays(refused) ? refused.remaining() : Duration.ZERO;
     }
 
     /** Whether the attempt was granted an epoch that had been used before. */

@@ -7,8 +7,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -42,6 +44,7 @@ public sealed class LeaseManager implements AutoCloseable permits Ownerships {
     private final LockNameWatch lockNames = new LockNameWatch();
     private final ScheduledRunner runner;
     private final Electors electors;
+    private final CountDownLatch closed = new CountDownLatch(1);
 
     LeaseManager(Builder settings) {
         settings.config(LeaseName.of("check"));
@@ -90,7 +93,8 @@ public sealed class LeaseManager implements AutoCloseable permits Ownerships {
 
     /**
      * Takes a lease if it is free now. Unlike {@link #take}, this leaves no candidacy behind. Not reentrant: a lease that this process
-     * holds is not free.
+     * holds is not free. If the store's server has just {@linkplain Highlander.Builder#restartWait started without its data}, the call
+     * first waits for up to one TTL, because otherwise every process would skip its work.
      *
      * @param lease the name of the lease
      * @return the lock, to be closed; nothing if the lease is held
@@ -102,8 +106,19 @@ public sealed class LeaseManager implements AutoCloseable permits Ownerships {
     public Optional<LeaseLock> tryTake(String lease) throws InterruptedException {
         LeaseName name = LeaseName.of(lease);
         lockNames.note(name);
-        LeaseLock lock = electors.attempt(name);
-        return lock.await() ? Optional.of(lock) : Optional.empty();
+        while (true) {
+            LeaseLock lock = electors.attempt(name);
+            if (lock.await()) {
+                return Optional.of(lock);
+            }
+            Duration wait = lock.remainingRestartWait();
+            if (wait.isZero()) {
+                return Optional.empty();
+            }
+            if (closed.await(wait.toNanos(), TimeUnit.NANOSECONDS)) {
+                electors.requireOpen(name);
+            }
+        }
     }
 
     /**
@@ -141,7 +156,7 @@ public sealed class LeaseManager implements AutoCloseable permits Ownerships {
      */
     public <E extends Exception> RunOutcome runOnce(String lease, Instant scheduled, ExclusiveTask<E> task)
             throws E, InterruptedException {
-        return runner.run(runAttempt(lease, scheduled, 0), task);
+        return runner.run(runAttempt(lease, scheduled, OptionalInt.empty()), task);
     }
 
     /**
@@ -158,15 +173,16 @@ public sealed class LeaseManager implements AutoCloseable permits Ownerships {
     /**
      * Like {@link #runAtLeastOnce(String, Instant, ExclusiveTask)}, with a limit of your own.
      *
-     * @param maxCrashes 1 to 127: how many runs for one time may end with their process, be cut off from the store, or
-     *            {@linkplain Ownership#resign resign}
+     * @param maxCrashes 1 to 127: how many runs for one time may end with their process, be cut off from the store, exceed a JDBC
+     *            socket timeout, or {@linkplain Ownership#resign resign}. An interrupt or a broken connection counts from its fourth time
+     *            in one process
      */
     public <E extends Exception> RunOutcome runAtLeastOnce(String lease, Instant scheduled, int maxCrashes,
             ExclusiveTask<E> task) throws E, InterruptedException {
         if (maxCrashes < 1 || maxCrashes > RunRepeats.MOST) {
             throw new IllegalArgumentException("maxCrashes: " + maxCrashes + ", expected 1 to " + RunRepeats.MOST);
         }
-        return runner.run(runAttempt(lease, scheduled, maxCrashes), task);
+        return runner.run(runAttempt(lease, scheduled, OptionalInt.of(maxCrashes)), task);
     }
 
     /**
@@ -284,6 +300,7 @@ public sealed class LeaseManager implements AutoCloseable permits Ownerships {
     @Override
     public void close() {
         Duration longest = electors.close();
+        closed.countDown();
         runner.close();
         CompletionStage<Void> stopped = electors.stopAll();
         try {
@@ -298,7 +315,7 @@ public sealed class LeaseManager implements AutoCloseable permits Ownerships {
         store.close();
     }
 
-    RunAttempt runAttempt(String lease, Instant scheduled, int maxCrashes) {
+    RunAttempt runAttempt(String lease, Instant scheduled, OptionalInt maxCrashes) {
         LeaseName name = LeaseName.of(lease);
         electors.requireOpen(name);
         return new RunAttempt(scheduled, maxCrashes, settings.config(name), context, epochs,

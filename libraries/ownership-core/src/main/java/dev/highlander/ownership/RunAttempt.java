@@ -7,6 +7,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -40,7 +41,7 @@ final class RunAttempt {
 
     private final RunRecord.Names names;
     private final Instant scheduled;
-    private final int maxCrashes;
+    private final OptionalInt maxCrashes;
     private final ElectorConfig config;
     private final LeaseStore store;
     private final TimeSource time;
@@ -55,10 +56,10 @@ final class RunAttempt {
     /**
      * Prepares an attempt.
      *
-     * @param maxCrashes after how many an abandoned run is given up; 0 if it is never repeated
+     * @param maxCrashes after how many an abandoned run is given up; empty if it is never repeated
      * @param locks begins a single try for the lease
      */
-    RunAttempt(Instant scheduled, int maxCrashes, ElectorConfig config, ElectorContext context,
+    RunAttempt(Instant scheduled, OptionalInt maxCrashes, ElectorConfig config, ElectorContext context,
             EpochCache cache,
             Supplier<LeaseLock> locks) {
         if (scheduled.toEpochMilli() <= 0) {
@@ -95,7 +96,11 @@ final class RunAttempt {
     }
 
     boolean repeatsAbandoned() {
-        return maxCrashes > 0;
+        return maxCrashes.isPresent();
+    }
+
+    Instant scheduled() {
+        return scheduled;
     }
 
     private void look() {
@@ -165,11 +170,11 @@ final class RunAttempt {
     }
 
     private void repeat(LeaseLock lock, int crashes) {
-        if (crashes < maxCrashes) {
+        if (crashes < maxCrashes.orElseThrow()) {
             begin(lock, List.of(RunRepeats.recordCrashes(names.lease(), scheduled, crashes)));
         } else if (lock.ownership().isHeld()) {
             orFail(send(List.of(names.recordEnd(scheduled, false))).thenRun(() -> {
-                log.error("lease={} scheduled={} event=gave-up reason=\"{} runs for this time crashed or hung\"",
+                log.error("lease={} scheduled={} event=gave-up reason=\"{} runs for this time crashed, timed out or lost their connection\"",
                         names.lease(), scheduled, crashes);
                 lock.elector().stop().thenRun(() -> skip(RunOutcome.GAVE_UP));
             }), lock);

@@ -1,27 +1,30 @@
 package dev.highlander.ownership;
 
-import java.sql.SQLException;
-import java.sql.SQLRecoverableException;
-import java.sql.SQLTransientConnectionException;
+import dev.highlander.ownership.internal.LruMap;
+import dev.highlander.ownership.internal.RunFailure;
 import java.time.Duration;
-import java.util.Arrays;
+import java.time.Instant;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /** The blocking side of a {@link RunAttempt}: waits for its decision, runs the task on the caller's thread, and records the end. */
 final class ScheduledRunner {
-    private static final int DEEPEST_CAUSE = 16;
+    /** How often this process may abandon one scheduled time before it counts as a crash: the run itself may be the cause. */
+    private static final int EXCUSED_RUNS = 3;
+    private static final int REMEMBERED_TIMES = 1000;
     /** A process that is shutting down, or cut off from the store, waits no longer than this to say that it has not crashed. */
     private static final Duration SURVIVAL_TIMEOUT = Duration.ofSeconds(1);
 
+    private record ScheduledTime(LeaseName lease, Instant time) {}
+
     private final Logger log;
+    private final LruMap<ScheduledTime, Integer> abandonedRuns = new LruMap<>(REMEMBERED_TIMES);
     private final Set<CompletableFuture<RunAttempt.Decision>> undecided = ConcurrentHashMap.newKeySet();
 
     ScheduledRunner(Logger log) {
@@ -38,12 +41,10 @@ final class ScheduledRunner {
             try {
                 lock.run(task);
             } catch (Exception | Error e) {
-                boolean abandoned = has(e, InterruptedException.class::isInstance, 0)
-                        || (attempt.repeatsAbandoned() && has(e, ScheduledRunner::isConnectionLoss, 0));
-                end(attempt, lock.ownership(), abandoned, false);
+                end(attempt, lock.ownership(), RunFailure.of(e));
                 throw e;
             }
-            end(attempt, lock.ownership(), false, true);
+            end(attempt, lock.ownership(), null);
             return RunOutcome.RAN;
         }
     }
@@ -75,14 +76,20 @@ final class ScheduledRunner {
         }
     }
 
-    /** A run that lost its lease or was interrupted has no end on record, and so counts as abandoned. One that resigned counts as hung. */
-    private void end(RunAttempt attempt, Ownership ownership, boolean abandoned, boolean succeeded) {
+    /**
+     * A run that lost its lease or was interrupted has no end on record, and so counts as abandoned.
+     *
+     * @param failure null if the task returned
+     */
+    private void end(RunAttempt attempt, Ownership ownership, @Nullable RunFailure failure) {
+        boolean abandoned = failure == RunFailure.SHUTDOWN || failure == RunFailure.INTERRUPT
+                || (failure != null && failure.isConnectionLoss() && attempt.repeatsAbandoned());
         boolean interrupted = Thread.interrupted();
         try {
             if (!abandoned && !interrupted && ownership.isHeld()) {
-                attempt.recordEnd(succeeded).toCompletableFuture().get(ownership.remaining().toNanos(),
+                attempt.recordEnd(failure == null).toCompletableFuture().get(ownership.remaining().toNanos(),
                         TimeUnit.NANOSECONDS);
-            } else if (attempt.repeatsAbandoned() && !ownership.hasResigned()) {
+            } else if (attempt.repeatsAbandoned() && !countsAsCrash(attempt, ownership, failure)) {
                 attempt.recordSurvival(ownership.epoch()).toCompletableFuture().get(SURVIVAL_TIMEOUT.toNanos(),
                         TimeUnit.NANOSECONDS);
             }
@@ -97,16 +104,16 @@ final class ScheduledRunner {
         }
     }
 
-    /** SQL state 08 is a connection failure, and 57P01 to 57P03 are PostgreSQL's shutdown, crash and start. */
-    private static boolean isConnectionLoss(Throwable failure) {
-        return failure instanceof SQLRecoverableException || failure instanceof SQLTransientConnectionException
-                || (failure instanceof SQLException sql
-                        && String.valueOf(sql.getSQLState()).matches("08...|57P0[123]"));
-    }
-
-    /** Whether a failure, one of its causes or something that they suppressed is of a kind. */
-    private static boolean has(@Nullable Throwable failure, Predicate<Throwable> kind, int depth) {
-        return failure != null && depth < DEEPEST_CAUSE && (kind.test(failure)
-                || Arrays.stream(failure.getSuppressed()).anyMatch(kind) || has(failure.getCause(), kind, depth + 1));
+    /** A run that resigned has hung. A shutdown or a database that is down says nothing about the run, however often it happens. */
+    private boolean countsAsCrash(RunAttempt attempt, Ownership ownership, @Nullable RunFailure failure) {
+        if (ownership.hasResigned() || failure == RunFailure.SOCKET_TIMEOUT) {
+            return true;
+        }
+        if (failure == RunFailure.SHUTDOWN || failure == RunFailure.DATABASE_UNREACHABLE) {
+            return false;
+        }
+        ScheduledTime time = new ScheduledTime(ownership.lease(), attempt.scheduled());
+        abandonedRuns.merge(time, 1, Integer::sum);
+        return abandonedRuns.get(time).orElse(0) > EXCUSED_RUNS;
     }
 }

@@ -20,7 +20,7 @@ final class StoreLocator {
 
     private StoreLocator() {}
 
-    static LeaseStore open(String url, String keyPrefix, TimeSource time) {
+    static LeaseStore open(String url, String keyPrefix, boolean restartWait, TimeSource time) {
         if (url.equals("memory:")) {
             return new InProcessLeaseStore(time);
         }
@@ -29,7 +29,7 @@ final class StoreLocator {
                     "url: 'password=' follows a wrong separator, expected '?' before the first parameter and '&' before others");
         }
         Matcher scheme = SCHEME.matcher(url);
-        return first(provider -> provider.open(url, keyPrefix, time))
+        return first(provider -> provider.open(url, keyPrefix, restartWait, time))
                 .orElseThrow(() -> new IllegalArgumentException("url: "
                         + (scheme.matches()
                                 ? "no store on the class path for '" + scheme.group(1) + "'"
@@ -38,14 +38,14 @@ final class StoreLocator {
                         + " highlander-ownership-postgres, jdbc:mysql: or jdbc:mariadb: with highlander-ownership-mysql, or memory:"));
     }
 
-    static LeaseStore open(DataSource source, TimeSource time) {
+    static LeaseStore open(DataSource source, boolean restartWait, TimeSource time) {
         String product;
         try {
             product = DataSources.product(source);
         } catch (SQLException e) {
             throw new LeaseStoreException("dataSource: cannot tell which database it is: " + e.getMessage(), e);
         }
-        return first(provider -> provider.open(source, product, time))
+        return first(provider -> provider.open(source, product, restartWait, time))
                 .orElseThrow(() -> new IllegalArgumentException("dataSource: no store on the class path for " + product
                         + ", expected PostgreSQL with highlander-ownership-postgres, or MySQL or MariaDB with"
                         + " highlander-ownership-mysql"));

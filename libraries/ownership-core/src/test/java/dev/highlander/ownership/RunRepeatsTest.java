@@ -4,12 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import java.net.SocketTimeoutException;
 import java.sql.SQLException;
+import java.sql.SQLTransientConnectionException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -89,6 +92,26 @@ class RunRepeatsTest {
     }
 
     @Test
+    void aQueryThatAlwaysOutlastsTheSocketTimeoutIsGivenUp() throws Exception {
+        assertGivenUpAfter(3, new SQLException("I/O error", "08006", new SocketTimeoutException("Read timed out")));
+    }
+
+    @Test
+    void aRunThatAlwaysBreaksItsConnectionIsGivenUpLater() throws Exception {
+        assertGivenUpAfter(6, new SQLException("terminating connection", "57P01"));
+    }
+
+    @Test
+    void aDatabaseThatStaysDownUsesUpNoTries() throws Exception {
+        for (Exception failure : List.of(new SQLException("refused", "08001"), new SQLTransientConnectionException("pool timeout"),
+                new SQLException("link failure", "08S01", new SocketTimeoutException("Connect timed out")))) {
+            failRepeatedly(7, failure);
+        }
+
+        assertThat(leases.runAtLeastOnce("job", NOON, ownership -> {})).isEqualTo(RunOutcome.RAN);
+    }
+
+    @Test
     void aViolatedConstraintIsNotRepeated() throws Exception {
         assertThatThrownBy(() -> leases.runAtLeastOnce("job", NOON, ownership -> {
             throw new SQLException("duplicate", "23505");
@@ -96,9 +119,24 @@ class RunRepeatsTest {
         assertThat(leases.runAtLeastOnce("job", NOON, ownership -> {})).isEqualTo(RunOutcome.ALREADY_STARTED);
     }
 
+    private void assertGivenUpAfter(int runs, Exception failure) throws Exception {
+        failRepeatedly(runs, failure);
+
+        assertThat(leases.runAtLeastOnce("job", NOON, ownership -> {})).isEqualTo(RunOutcome.GAVE_UP);
+        assertThat(leases.runAtLeastOnce("job", NOON.plusSeconds(1), ownership -> {})).isEqualTo(RunOutcome.RAN);
+    }
+
+    private void failRepeatedly(int runs, Exception failure) {
+        for (int i = 0; i < runs; i++) {
+            assertThatThrownBy(() -> leases.runAtLeastOnce("job", NOON, ownership -> {
+                throw failure;
+            })).isSameAs(failure);
+        }
+    }
+
     /** Leaves the store as a crashed run does once its lease is over. */
     private void crash(Instant time) throws Exception {
-        RunAttempt.Decision decision = leases.runAttempt("job", time, 3).start().get();
+        RunAttempt.Decision decision = leases.runAttempt("job", time, OptionalInt.of(3)).start().get();
         assertThat(decision.outcome()).isEqualTo(RunOutcome.RAN);
         Objects.requireNonNull(decision.lock()).close();
     }

@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -33,7 +34,7 @@ final class SimulatedScheduler implements TimeSource, LeaseStore {
     }
 
     RunAttempt attempt(Instant scheduled, boolean repeatAbandoned) {
-        return leases.runAttempt("job", scheduled, repeatAbandoned ? RunRepeats.MOST : 0);
+        return leases.runAttempt("job", scheduled, repeatAbandoned ? OptionalInt.of(RunRepeats.MOST) : OptionalInt.empty());
     }
 
     void pause(Duration length) {

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -190,7 +191,7 @@ class TryOrSkipTest {
     @Test
     void aHolderThatIsNotRunningTheTaskIsWaitedFor() throws Exception {
         LeaseLock latecomer = ann.tryTake("job").orElseThrow();
-        CompletableFuture<RunAttempt.Decision> decision = bob.runAttempt("job", NOON, 0).start();
+        CompletableFuture<RunAttempt.Decision> decision = bob.runAttempt("job", NOON, OptionalInt.empty()).start();
         assertThat(decision).isNotDone();
 
         latecomer.close();

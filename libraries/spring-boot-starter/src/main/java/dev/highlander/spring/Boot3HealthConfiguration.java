@@ -1,7 +1,5 @@
 package dev.highlander.spring;
 
-import dev.highlander.ownership.LeaseStore;
-import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.health.Health;
 import org.springframework.boot.actuate.health.HealthIndicator;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -17,9 +15,7 @@ import org.springframework.context.annotation.Configuration;
 @ConditionalOnProperty(name = "management.health.highlander.enabled", matchIfMissing = true)
 final class Boot3HealthConfiguration {
     @Bean
-    HealthIndicator highlanderHealthIndicator(LeaseStore store, LeaseNames names, RunWatch runs,
-            ObjectProvider<Leadership> leadership) {
-        StoreCheck check = new StoreCheck(store, names, runs, leadership.getIfAvailable());
+    HealthIndicator highlanderHealthIndicator(StoreCheck check) {
         return () -> {
             StoreCheck.Result result = check.run();
             return Health.status(result.status()).withDetails(result.details()).build();

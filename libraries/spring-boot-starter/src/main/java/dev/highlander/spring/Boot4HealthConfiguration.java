@@ -1,7 +1,5 @@
 package dev.highlander.spring;
 
-import dev.highlander.ownership.LeaseStore;
-import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.health.contributor.Health;
@@ -15,9 +13,7 @@ import org.springframework.context.annotation.Configuration;
 @ConditionalOnProperty(name = "management.health.highlander.enabled", matchIfMissing = true)
 final class Boot4HealthConfiguration {
     @Bean
-    HealthIndicator highlanderHealthIndicator(LeaseStore store, LeaseNames names, RunWatch runs,
-            ObjectProvider<Leadership> leadership) {
-        StoreCheck check = new StoreCheck(store, names, runs, leadership.getIfAvailable());
+    HealthIndicator highlanderHealthIndicator(StoreCheck check) {
         return () -> {
             StoreCheck.Result result = check.run();
             return Health.status(result.status()).withDetails(result.details()).build();

@@ -4,6 +4,9 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +27,8 @@ final class CatchUp implements SmartLifecycle {
     private final JobRunner runner;
     private final Duration interval;
     private volatile @Nullable CountDownLatch stopping;
-    private volatile List<Thread> threads = List.of();
+    /** By the job's name. */
+    private final Map<String, Thread> threads = new ConcurrentHashMap<>();
 
     CatchUp(ListableBeanFactory beans, Jobs jobs, JobRunner runner, Duration interval) {
         this.beans = beans;
@@ -40,8 +44,8 @@ final class CatchUp implements SmartLifecycle {
         runner.setStopping(false);
         // Without @EnableScheduling no job is meant to run by itself.
         if (beans.getBeanNamesForType(ScheduledAnnotationBeanPostProcessor.class).length > 0) {
-            threads = jobs.all().stream().filter(each -> each.job().atLeastOnce()).map(each -> Thread.ofPlatform()
-                    .daemon().name("highlander-catch-up-" + each.job().name()).start(() -> watch(each, stop))).toList();
+            jobs.onDeclared(() -> startThreads(stop));
+            startThreads(stop);
         }
     }
 
@@ -54,9 +58,11 @@ final class CatchUp implements SmartLifecycle {
             stop.countDown();
         }
         stopping = null;
-        threads.forEach(Thread::interrupt);
+        List<Thread> running = List.copyOf(threads.values());
+        threads.clear();
+        running.forEach(Thread::interrupt);
         try {
-            for (Thread thread : threads) {
+            for (Thread thread : running) {
                 if (!thread.join(interval)) {
                     log.warn("thread={} event=still-running after={}", thread.getName(), interval);
                 }
@@ -71,17 +77,30 @@ final class CatchUp implements SmartLifecycle {
         return stopping != null;
     }
 
+    private void startThreads(CountDownLatch stop) {
+        for (Jobs.Declared declared : jobs.all()) {
+            if (declared.job().atLeastOnce() && stop.getCount() > 0) {
+                threads.computeIfAbsent(declared.job().name(), name -> Thread.ofPlatform().daemon()
+                        .name("highlander-catch-up-" + name).start(() -> watch(name, stop)));
+            }
+        }
+    }
+
     /** Only the latch ends it: a job may leave the thread interrupted. */
-    private void watch(Jobs.Declared declared, CountDownLatch stop) {
+    private void watch(String job, CountDownLatch stop) {
         for (Duration pause = Duration.ZERO; stop.getCount() > 0; pause = interval) {
             try {
                 if (!stop.await(pause.toNanos(), TimeUnit.NANOSECONDS)) {
-                    runner.catchUp(declared.job(), () -> call(declared));
+                    // Looked up each time, since a refresh replaces the job.
+                    Optional<Jobs.Declared> declared = jobs.named(job);
+                    if (declared.isPresent()) {
+                        runner.catchUp(declared.get().job(), () -> call(declared.get()));
+                    }
                 }
             } catch (InterruptedException e) {
-                log.debug("job={} event=catch-up-interrupted", declared.job().name());
+                log.debug("job={} event=catch-up-interrupted", job);
             } catch (Exception | Error e) {
-                log.error("job={} event=catch-up-failed", declared.job().name(),
+                log.error("job={} event=catch-up-failed", job,
                         e instanceof InvocationTargetException ? e.getCause() : e);
             }
         }

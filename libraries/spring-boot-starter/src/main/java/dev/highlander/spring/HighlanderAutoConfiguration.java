@@ -10,6 +10,7 @@ import java.lang.management.ManagementFactory;
 import java.time.InstantSource;
 import java.util.Objects;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
@@ -26,7 +27,7 @@ import org.springframework.core.env.Environment;
  * application may replace the first three with its own, and add a {@link Fence} bean, which is raised before each owner acts.
  */
 @AutoConfiguration
-@EnableConfigurationProperties({HighlanderProperties.class, JobProperties.class, RedisStartupProperties.class})
+@EnableConfigurationProperties({HighlanderProperties.class, JobProperties.class, StartupProperties.class, RedisStartupProperties.class})
 @Import({RunOnceConfiguration.class, TransactionConfiguration.class, EndpointConfiguration.class,
     MetricsConfiguration.class, Boot3HealthConfiguration.class,
     Boot4HealthConfiguration.class})
@@ -47,8 +48,8 @@ public final class HighlanderAutoConfiguration {
     @ConditionalOnMissingBean
     @DependsOnDatabaseInitialization
     LeaseStore highlanderLeaseStore(ApplicationContext context, HighlanderProperties properties,
-            RedisStartupProperties startup, TimeSource time) {
-        return new LeaseStores(context, properties).open(time, startup.startupTimeout());
+            StartupProperties startup, RedisStartupProperties redisStartup, LeaseNames names, TimeSource time) {
+        return new LeaseStores(context, properties, startup, redisStartup).open(time, names);
     }
 
     @Bean
@@ -72,11 +73,27 @@ public final class HighlanderAutoConfiguration {
     }
 
     @Bean
-    JobRunner highlanderJobRunner(Ownerships ownerships, LeaseStore store, LeaseNames names, RunWatch watch,
+    BlockedJobs highlanderBlockedJobs(TimeSource time) {
+        return new BlockedJobs(time);
+    }
+
+    @Bean
+    StoreCheck highlanderStoreCheck(LeaseStore store, LeaseNames names, HighlanderProperties properties, Jobs jobs,
+            RunWatch runs, BlockedJobs blocked, ObjectProvider<Leadership> leadership) {
+        return new StoreCheck(store, names, properties.ttl(), jobs, runs, blocked, leadership.getIfAvailable());
+    }
+
+    @Bean
+    ShutdownOrder highlanderShutdownOrder(ConfigurableListableBeanFactory beans) {
+        return new ShutdownOrder(beans);
+    }
+
+    @Bean
+    JobRunner highlanderJobRunner(Ownerships ownerships, LeaseStore store, LeaseNames names, RunWatch watch, BlockedJobs blocked,
             HighlanderProperties properties, JobProperties jobs, ObjectProvider<RunListener> listeners,
             TimeSource time) {
         return new JobRunner(
-                new Backlog(ownerships, new JobRecords(store, names, properties.ttl()), jobs.catchUpLimit()), watch,
+                new Backlog(ownerships, new JobRecords(store, names, properties.ttl()), jobs.catchUpLimit()), watch, blocked,
                 jobs.alwaysRunDirectCalls(), listeners.stream().toList(), time, InstantSource.system());
     }
 

@@ -56,6 +56,11 @@ final class Job {
                         : Optional.empty();
     }
 
+    /** Whether another reading of the same annotations has resolved their placeholders to the same values. */
+    boolean hasSameSettings(Job other) {
+        return name.equals(other.name) && fingerprint() == other.fingerprint() && limits.equals(other.limits);
+    }
+
     /** A hash of the schedules. */
     long fingerprint() {
         CRC32 hash = new CRC32();

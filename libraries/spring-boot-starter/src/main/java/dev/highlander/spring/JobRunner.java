@@ -6,6 +6,8 @@ import dev.highlander.ownership.LeaseStoreException;
 import dev.highlander.ownership.Ownership;
 import dev.highlander.ownership.OwnershipLostException;
 import dev.highlander.ownership.RunOutcome;
+import dev.highlander.ownership.internal.RunAbandonedException;
+import dev.highlander.ownership.internal.RunFailure;
 import dev.highlander.ownership.time.TimeSource;
 import java.lang.reflect.UndeclaredThrowableException;
 import java.time.Duration;
@@ -36,40 +38,48 @@ final class JobRunner {
     private final LeaseNames names;
     private final Backlog backlog;
     private final RunWatch watch;
+    private final BlockedJobs blocked;
     private final boolean alwaysRunDirectCalls;
     private final List<RunListener> listeners;
     private final TimeSource time;
     private final InstantSource clock;
-    /** The job that this thread is catching up. */
-    private final ThreadLocal<Job> catchingUp;
+    /** Whether this thread is making up missed times. */
+    private final ThreadLocal<Boolean> catchingUp;
     private volatile boolean stopping;
 
-    JobRunner(Backlog backlog, RunWatch watch, boolean alwaysRunDirectCalls, List<RunListener> listeners,
+    JobRunner(Backlog backlog, RunWatch watch, BlockedJobs blocked, boolean alwaysRunDirectCalls, List<RunListener> listeners,
             TimeSource time,
             InstantSource clock) {
         this.leases = backlog.leases();
         this.names = backlog.records().names();
         this.watch = watch;
+        this.blocked = blocked;
         this.backlog = backlog;
         this.alwaysRunDirectCalls = alwaysRunDirectCalls;
         this.listeners = listeners;
         this.time = time;
         this.clock = clock;
-        this.catchingUp = new ThreadLocal<>();
+        this.catchingUp = ThreadLocal.withInitial(() -> false);
     }
 
-    void run(Job job, ProxyMethodInvocation invocation) throws Exception {
+    void run(Job job, ProxyMethodInvocation invocation) throws Throwable {
         Call call = new Call(job, invocation);
         try {
-            if (job.equals(catchingUp.get())) {
+            if (catchingUp.get() && ScheduledRun.find().isEmpty()) {
                 call.runBacklog(clock.instant());
             } else if (alwaysRunDirectCalls && isDirectCall()) {
                 call.runNow();
             } else {
                 call.runScheduled(job.timeOfCall(clock.instant()));
             }
+        } catch (RunAbandonedException e) {
+            log.info("job={} event=abandoned reason=shutdown", job.name());
+            if (e.getCause() != null) {
+                throw e.getCause();
+            }
         } catch (LeaseStoreException | OwnershipLostException e) {
             if (!call.inMethod) {
+                blocked.block(job, String.valueOf(e.getMessage()));
                 listeners.forEach(listener -> listener.skipped(job.name(), "store_error"));
             }
             throw e;
@@ -89,7 +99,7 @@ final class JobRunner {
         if (backlog.of(job, clock.instant()).times().isEmpty() || job.isDisabled()) {
             return;
         }
-        catchingUp.set(job);
+        catchingUp.set(true);
         try {
             call.run();
         } finally {
@@ -145,10 +155,13 @@ final class JobRunner {
             }
         }
 
-        /** Returns false if it had to stop because a run is in progress. */
+        /** Returns false if it had to stop because a run is in progress, or the application is stopping. */
         boolean runBacklog(Instant until) throws Exception {
             Backlog.Due due = backlog.of(job, until);
             for (Instant scheduled : due.times()) {
+                if (stopping) {
+                    return false;
+                }
                 RunOutcome outcome = leases.runAtLeastOnce(lease, scheduled, job.limits().maxCrashes(), ownership -> {
                     if (due.truncated() && scheduled.equals(due.times().get(due.times().size() - backlog.limit()))) {
                         log.warn("job={} before={} event=missed-times-dropped reason=\"more than"
@@ -200,13 +213,15 @@ final class JobRunner {
             try (watched) {
                 invocation.invocableClone().proceed();
                 inMethod = false;
-                if (stopping && catchingUp.get() != null) {
-                    // The method may have swallowed the interrupt that stops its thread.
-                    Thread.currentThread().interrupt();
-                }
+                blocked.unblock(job);
             } catch (Exception | Error e) {
                 if (stopping && job.atLeastOnce()) {
-                    e.addSuppressed(new InterruptedException("the application is stopping"));
+                    throw new RunAbandonedException(e);
+                }
+                if (job.atLeastOnce() && RunFailure.of(e).isConnectionLoss()) {
+                    blocked.block(job, "the run for " + scheduled + " lost its SQL connection, and is to be repeated");
+                } else {
+                    blocked.unblock(job);
                 }
                 throw e;
             } catch (Throwable e) {
@@ -228,9 +243,16 @@ final class JobRunner {
                     listener.ran(job.name(), outcome, watched.elapsed());
                 }
             }
+            if (stopping && catchingUp.get() && outer == null) {
+                // The method may have swallowed the interrupt that stops its thread, and returned early.
+                throw new RunAbandonedException(null);
+            }
         }
 
         private void skipped(Instant scheduled, RunOutcome outcome) {
+            if (outcome != RunOutcome.BUSY) {
+                blocked.unblock(job);
+            }
             skipped(scheduled, outcome.name().toLowerCase(Locale.ROOT));
         }
 
@@ -240,7 +262,7 @@ final class JobRunner {
                         "job={} scheduled={} event=skipped reason=\"a later time has been run; if this repeats, compare the"
                                 + " replicas' clocks and time zones\"",
                         job.name(), scheduled);
-            } else if (catchingUp.get() == null && isDirectCall()) {
+            } else if (!catchingUp.get() && isDirectCall()) {
                 log.info("job={} scheduled={} event=skipped reason={} hint=\"in tests, set"
                         + " highlander.jobs.always-run-direct-calls=true\"", job.name(), scheduled, reason);
             } else {

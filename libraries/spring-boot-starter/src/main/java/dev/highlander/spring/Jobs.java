@@ -16,6 +16,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.beans.factory.config.BeanPostProcessor;
@@ -32,10 +34,13 @@ import org.springframework.util.StringValueResolver;
 
 /** Reads the {@link RunOnce} methods of each bean, and stops the application's start if one could not be guarded. Thread-safe. */
 final class Jobs implements BeanPostProcessor {
+    private static final Logger log = LoggerFactory.getLogger(Jobs.class);
+
     private final StringValueResolver placeholders;
     private final InstantSource clock;
     private final Map<Method, Job> jobs = new ConcurrentHashMap<>();
     private final Map<String, Declared> byName = new ConcurrentHashMap<>();
+    private volatile Runnable onDeclared = () -> {};
 
     /** A job, and where it is declared. */
     record Declared(Job job, String bean, Method method) {
@@ -55,7 +60,7 @@ final class Jobs implements BeanPostProcessor {
         if (AnnotationUtils.isCandidateClass(type, RunOnce.class)) {
             for (Method method : MethodIntrospector.selectMethods(type,
                     (Method each) -> AnnotatedElementUtils.hasAnnotation(each, RunOnce.class))) {
-                Declared declared = new Declared(of(method), beanName, method);
+                Declared declared = new Declared(reload(method), beanName, method);
                 String name = declared.job().name();
                 Declared other = byName.putIfAbsent(name, declared);
                 if (other != null && !other.place().equals(declared.place())) {
@@ -63,6 +68,9 @@ final class Jobs implements BeanPostProcessor {
                             "@RunOnce(\"" + name + "\") is on both " + other.place() + " and " + declared.place()
                                     + ", so one would suppress the other; give each a name of its own");
                 }
+                byName.put(name, declared);
+                // A placeholder in the name may have changed too.
+                byName.values().removeIf(old -> old.place().equals(declared.place()) && !old.job().name().equals(name));
             }
         }
         return bean;
@@ -79,7 +87,19 @@ final class Jobs implements BeanPostProcessor {
                         + " between beans; remove the cycle, or put @Lazy where '" + beanName + "' is injected");
             }
         }
+        if (byName.values().stream().anyMatch(declared -> declared.bean().equals(beanName))) {
+            onDeclared.run();
+        }
         return bean;
+    }
+
+    /** Sets what is run whenever a bean with jobs has been created, which for a lazy or refreshed bean is after the start. */
+    void onDeclared(Runnable action) {
+        onDeclared = action;
+    }
+
+    Optional<Declared> named(String name) {
+        return Optional.ofNullable(byName.get(name));
     }
 
     /** By name. */
@@ -99,17 +119,34 @@ final class Jobs implements BeanPostProcessor {
 
     /** The job of an annotated method. */
     Job of(Method method) {
-        return jobs.computeIfAbsent(method, annotated -> {
-            try {
-                return read(annotated);
-            } catch (IllegalArgumentException e) {
-                throw new IllegalArgumentException("@RunOnce on " + annotated.getDeclaringClass().getName() + "."
-                        + annotated.getName() + "(): " + e.getMessage(), e);
+        return jobs.computeIfAbsent(method, this::read);
+    }
+
+    /** Spring resolves a schedule's placeholders each time it creates the bean, as after a refresh by Spring Cloud; so must this. */
+    private Job reload(Method method) {
+        return jobs.merge(method, read(method), (before, now) -> {
+            if (before.hasSameSettings(now)) {
+                return before;
             }
+            log.info("job={} event=settings-changed", now.name());
+            return now;
         });
     }
 
     private Job read(Method method) {
+        try {
+            return parse(method);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("@RunOnce on " + method.getDeclaringClass().getName() + "."
+                    + method.getName() + "(): " + e.getMessage(), e);
+        }
+    }
+
+    private Job parse(Method method) {
+        if (Arrays.stream(method.getParameterTypes()).anyMatch(type -> type.getName().equals("kotlin.coroutines.Continuation"))) {
+            throw new IllegalArgumentException("it is a suspend function, which would return at its first suspension and so"
+                    + " release the lease; expected a plain function that calls runBlocking");
+        }
         int modifiers = method.getModifiers();
         if (Modifier.isPrivate(modifiers) || Modifier.isStatic(modifiers) || Modifier.isFinal(modifiers)) {
             throw new IllegalArgumentException("the method is " + Modifier.toString(modifiers)

@@ -26,6 +26,11 @@ record LeaseNames(String group) {
         return group + "/leader";
     }
 
+    /** Taken and released to find out whether the store can be used. */
+    LeaseName probe() {
+        return LeaseName.of(group + "/probe");
+    }
+
     String job(String name) {
         return group + "/jobs/" + name;
     }

@@ -24,20 +24,27 @@ final class LeaseStores {
 
     private final ApplicationContext context;
     private final HighlanderProperties properties;
+    private final StartupProperties startup;
+    private final RedisStartupProperties redisStartup;
 
-    LeaseStores(ApplicationContext context, HighlanderProperties properties) {
+    LeaseStores(ApplicationContext context, HighlanderProperties properties, StartupProperties startup, RedisStartupProperties redisStartup) {
         this.context = context;
         this.properties = properties;
+        this.startup = startup;
+        this.redisStartup = redisStartup;
     }
 
-    LeaseStore open(TimeSource time, Duration redisTimeout) {
+    LeaseStore open(TimeSource time, LeaseNames names) {
         Store configured = properties.store();
-        return switch (configured != null ? configured : detect()) {
+        Store kind = configured != null ? configured : detect();
+        LeaseStore store = switch (kind) {
             case POSTGRES -> postgres(time);
-            case MYSQL -> MySqlLeaseStore.open(dataSource(Store.MYSQL), time);
-            case REDIS -> probed(redis(time), time, redisTimeout);
+            case MYSQL -> MySqlLeaseStore.open(dataSource(Store.MYSQL), startup.restartWait(), time);
+            case REDIS -> redis(time);
             case MEMORY -> new InProcessLeaseStore(time);
         };
+        probe(store, kind, names, time);
+        return store;
     }
 
     /**
@@ -74,7 +81,7 @@ final class LeaseStores {
     }
 
     private LeaseStore postgres(TimeSource time) {
-        PostgresLeaseStoreConfig.Builder config = PostgresLeaseStoreConfig.using(dataSource(Store.POSTGRES));
+        PostgresLeaseStoreConfig.Builder config = PostgresLeaseStoreConfig.using(dataSource(Store.POSTGRES)).restartWait(startup.restartWait());
         String schema = properties.postgres().schema();
         return PostgresLeaseStore.open((schema == null ? config : config.schema(schema)).build(), time);
     }
@@ -87,22 +94,23 @@ final class LeaseStores {
         }
         if (!isPresent("io.lettuce.core.RedisClient")) {
             throw new IllegalStateException("highlander.store: the leases are kept with Lettuce, which is missing; add"
-                    + " io.lettuce:lettuce-core, and set spring.data.redis.client-type=jedis to keep Jedis for the application");
+                    + " io.lettuce:lettuce-core; an application on Jedis keeps it with spring.data.redis.client-type=jedis");
         }
-        return RedisSettings.open(context, properties.redis().keyPrefix(), time);
+        return RedisSettings.open(context, properties.redis().keyPrefix(), startup.restartWait(), time);
     }
 
-    /** Waits for the first response, unless the timeout is zero. A database has responded when its kind was looked up. */
-    private static LeaseStore probed(LeaseStore redis, TimeSource time, Duration timeout) {
+    /** Takes and releases a lease, unless the timeout is zero. That also creates a database's tables. */
+    private void probe(LeaseStore store, Store kind, LeaseNames names, TimeSource time) {
+        Duration ofRedis = kind == Store.REDIS ? redisStartup.startupTimeout() : null;
+        Duration timeout = ofRedis != null ? ofRedis : startup.startupTimeout();
         try {
             if (timeout.isPositive()) {
-                StoreProbe.await(redis, time, timeout);
+                StoreProbe.await(store, time, timeout, properties.redis().keyPrefix(), names.probe());
             }
-            return redis;
         } catch (LeaseStoreException e) {
-            redis.close();
-            throw new IllegalStateException("highlander.store: " + e.getMessage()
-                    + "; to start while Redis is down, set highlander.redis.startup-timeout=0", e);
+            store.close();
+            throw new IllegalStateException("highlander.store: " + e.getMessage() + "; to start while the store is down, set "
+                    + (ofRedis != null ? "highlander.redis" : "highlander") + ".startup-timeout=0", e);
         }
     }
 

@@ -43,23 +43,38 @@ final class RedisSettings {
         return context.getBean(RedisConnectionFactory.class) instanceof LettuceConnectionFactory;
     }
 
-    static LeaseStore open(ApplicationContext context, String keyPrefix, TimeSource time) {
+    static LeaseStore open(ApplicationContext context, String keyPrefix, boolean restartWait, TimeSource time) {
         RedisConnectionFactory factory = context.getBean(RedisConnectionFactory.class);
         List<RedisLeaseStoreConfig.Builder> servers = of(factory);
         String bundle = context.getEnvironment().getProperty("spring.data.redis.ssl.bundle", "");
-        if (usesTls(factory) && !bundle.isEmpty()) {
+        // Jedis has only a socket factory, which Lettuce cannot use. The other clients show their certificates.
+        if (factory instanceof JedisConnectionFactory && usesTls(factory) && !bundle.isEmpty()) {
             SslManagerBundle managers = context.getBean(SslBundles.class).getBundle(bundle).getManagers();
             servers.forEach(server -> server.tls(managers.getKeyManagerFactory(), managers.getTrustManagerFactory()));
         }
-        List<RedisLeaseStoreConfig> configs = servers.stream().map(server -> server.keyPrefix(keyPrefix).build())
+        List<RedisLeaseStoreConfig> configs = servers.stream().map(server -> server.keyPrefix(keyPrefix).restartWait(restartWait).build())
                 .toList();
         return configs.size() == 1 ? RedisLeaseStore.open(configs.getFirst(), time) : primaryAmong(configs, time);
     }
 
     /** One element, except for a static list of a primary and its replicas. */
     static List<RedisLeaseStoreConfig.Builder> of(RedisConnectionFactory factory) {
-        String scheme = usesTls(factory) ? "rediss" : "redis";
-        Object configuration = configuration(factory);
+        if (RedissonSettings.isRedisson(factory)) {
+            return RedissonSettings.of(factory).servers();
+        }
+        RedisConfiguration configuration = (RedisConfiguration) configuration(factory);
+        List<RedisLeaseStoreConfig.Builder> servers = servers(usesTls(factory) ? "rediss" : "redis", configuration);
+        for (RedisLeaseStoreConfig.Builder server : servers) {
+            if (factory instanceof LettuceConnectionFactory lettuce) {
+                LettuceSettings.copy(lettuce.getClientConfiguration(), configuration, server);
+            } else if (factory instanceof JedisConnectionFactory jedis) {
+                JedisSettings.copy(jedis, server);
+            }
+        }
+        return servers;
+    }
+
+    private static List<RedisLeaseStoreConfig.Builder> servers(String scheme, RedisConfiguration configuration) {
         return switch (configuration) {
             case RedisStandaloneConfiguration server -> List.of(standalone(scheme, server, server));
             case RedisStaticMasterReplicaConfiguration group ->
@@ -90,9 +105,9 @@ final class RedisSettings {
         };
     }
 
-    private static IllegalStateException unsupported(Object setting) {
+    static IllegalStateException unsupported(Object setting) {
         return new IllegalStateException("highlander.store: Redis is set up with " + setting.getClass().getName()
-                + ", expected Lettuce or Jedis over TCP to a server, a static primary and replicas, sentinels or a cluster;"
+                + ", expected Lettuce, Jedis or Redisson over TCP to a server, a static primary and replicas, sentinels or a cluster;"
                 + " define a LeaseStore bean");
     }
 
@@ -143,7 +158,7 @@ final class RedisSettings {
                 .collect(Collectors.joining(","));
     }
 
-    private static String host(String name, int port) {
+    static String host(String name, int port) {
         return (name.contains(":") && !name.startsWith("[") ? "[" + name + "]" : name) + ":" + port;
     }
 }

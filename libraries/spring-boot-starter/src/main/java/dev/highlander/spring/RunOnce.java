@@ -32,7 +32,7 @@ public @interface RunOnce {
      */
     boolean atLeastOnce() default false;
 
-    /** With {@link #atLeastOnce}, how many runs for one time may crash or time out before it is given up: 1 to 127. */
+    /** With {@link #atLeastOnce}, how many runs for one time may crash or time out, also in a JDBC driver, before it is given up: 1 to 127. */
     int maxCrashes() default 3;
 
     /**

@@ -8,9 +8,12 @@ import dev.highlander.testsupport.Ports;
 import dev.highlander.testsupport.server.RedisServer;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.redisson.config.Config;
+import org.redisson.spring.data.connection.RedissonConnectionFactory;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.data.redis.connection.RedisClusterConfiguration;
@@ -70,6 +73,25 @@ class RedisSettingsTest {
         assertThat(uri(new LettuceConnectionFactory((RedisConfiguration) server))).isEqualTo("redis://127.0.0.2:7000");
         assertThat(uri(new JedisConnectionFactory(new RedisClusterConfiguration(List.of("127.0.0.2:7000")))))
                 .isEqualTo("redis-cluster://127.0.0.2:7000");
+    }
+
+    @Test
+    void redissonKeepsItsServers() {
+        Config single = new Config();
+        single.useSingleServer().setAddress("valkeys://shop:secret@127.0.0.2:7000").setDatabase(3);
+        Config sentinels = new Config();
+        sentinels.useSentinelServers().setMasterName("main").addSentinelAddress("redis://127.0.0.2:26379");
+        Config cluster = new Config();
+        cluster.useClusterServers().addNodeAddress("redis://127.0.0.2:7000", "redis://[::1]:7001");
+        Config replicated = new Config();
+        replicated.useReplicatedServers().addNodeAddress("redis://127.0.0.2:7000", "redis://127.0.0.3:7000");
+        Config primary = new Config();
+        primary.useMasterSlaveServers().setMasterAddress("redis://127.0.0.4:7000");
+
+        assertThat(Stream.of(single, sentinels, cluster, replicated, primary)
+                .flatMap(config -> RedisSettings.of(new RedissonConnectionFactory(config)).stream()).map(server -> server.build().uri()))
+                .containsExactly("rediss://shop:***@127.0.0.2:7000/3", "redis-sentinel://127.0.0.2:26379#main",
+                        "redis-cluster://127.0.0.2:7000,[::1]:7001", "redis://127.0.0.2:7000", "redis://127.0.0.3:7000", "redis://127.0.0.4:7000");
     }
 
     @Test

@@ -22,6 +22,7 @@ import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.Year;
@@ -31,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
@@ -43,18 +45,21 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.postgresql.ds.PGSimpleDataSource;
 import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.health.contributor.Status;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.context.event.EventListener;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 
 /** Replicas as application contexts over one store in memory. The example projects cover real stores, and each Boot as a whole. */
 class StarterTest {
@@ -197,7 +202,7 @@ class StarterTest {
 
     @Test
     void theKindOfDatabaseDecidesAndAnUnknownOneStopsTheStart() {
-        ApplicationContextRunner quiet = application.withPropertyValues("highlander.leadership.enabled=false");
+        ApplicationContextRunner quiet = application.withPropertyValues("highlander.leadership.enabled=false", "highlander.startup-timeout=0");
         ApplicationContextRunner mariaDb = quiet.withBean(DataSource.class, () -> database("MariaDB"));
 
         mariaDb.run(context -> assertThat(context.getBean(LeaseStore.class)).isInstanceOf(MySqlLeaseStore.class));
@@ -387,6 +392,74 @@ class StarterTest {
                     throw new AssertionError("the job is disabled");
                 }));
         assertThat(runs).isEmpty();
+    }
+
+    @Test
+    void aRunFinishesAndReleasesItsLeaseWhileTheApplicationsOwnSchedulerWaitsForIt() {
+        CompletableFuture<Boolean> shuttingDown = new CompletableFuture<>();
+        ThreadPoolTaskScheduler scheduler = new ThreadPoolTaskScheduler() {
+            @Override
+            public void destroy() {
+                shuttingDown.complete(true);
+                super.destroy();
+            }
+        };
+        scheduler.setWaitForTasksToCompleteOnShutdown(true);
+        scheduler.setAwaitTerminationSeconds(60);
+
+        replica.withBean(ThreadPoolTaskScheduler.class, () -> scheduler).withBean(Yearly.class, () -> new Yearly(run -> {
+            runs.add(run);
+            shuttingDown.join();
+        })).run(context -> {
+            scheduler.execute(context.getBean(Yearly.class)::write);
+            await().atMost(BOUND).until(() -> !runs.isEmpty());
+        });
+
+        assertThat(lastYearlyRun().status()).isEqualTo(LastRun.Status.SUCCEEDED);
+        assertThat(shared.read(LeaseName.of("shop/jobs/yearly")).toCompletableFuture().join().isFree()).isTrue();
+    }
+
+    @Test
+    void aBeanThatIsCreatedAgainRunsOnItsNewSchedule() {
+        reporting.withUserConfiguration(Scheduling.class).run(context -> {
+            await().atMost(BOUND).until(() -> !runs.isEmpty());
+            String name = context.getBeanNamesForType(Report.class)[0];
+
+            TestPropertyValues.of("job.period=20").applyTo(context);
+            ((DefaultListableBeanFactory) context.getBeanFactory()).destroySingleton(name);
+            context.getBean(name);
+
+            await().atMost(BOUND).until(() -> runs.size() >= 4);
+        });
+    }
+
+    @Test
+    void aJobWhoseBeanIsCreatedAfterTheStartIsMadeUpToo() {
+        abandon(newYear(0));
+
+        replica.withUserConfiguration(Scheduling.class)
+                .withBean(Yearly.class, () -> new Yearly(runs::add), bean -> bean.setLazyInit(true)).run(context -> {
+                    context.getBean(Yearly.class);
+                    await().atMost(BOUND).until(() -> !runs.isEmpty());
+                });
+
+        assertThat(runs.getFirst().scheduledTime()).isEqualTo(newYear(0));
+    }
+
+    @Test
+    void healthIsBlockedUntilARunThatLostItsConnectionHasBeenRepeated() {
+        replica.withBean(Yearly.class, () -> new Yearly(run -> {
+            runs.add(run);
+            if (runs.size() == 1) {
+                throw new IllegalStateException(new SQLException("refused", "08001"));
+            }
+        })).run(context -> {
+            assertThatThrownBy(context.getBean(Yearly.class)::write).hasRootCauseMessage("refused");
+            assertThat(healthOf(context).get().getStatus().getCode()).isEqualTo("BLOCKED");
+
+            context.getBean(Yearly.class).write();
+            assertThat(healthOf(context).get().getStatus()).isEqualTo(Status.UP);
+        });
     }
 
     private LastRun lastYearlyRun() {

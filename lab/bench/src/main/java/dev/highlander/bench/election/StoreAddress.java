@@ -132,7 +132,7 @@ public sealed interface StoreAddress {
         public OpenedStore open(Duration ttl, TimeSource time) {
             Duration patience = patience(ttl);
             RedisLeaseStoreConfig config = RedisLeaseStoreConfig.builder(uri).commandTimeout(patience)
-                    .connectTimeout(patience).build();
+                    .connectTimeout(patience).restartWait(false).build();
             return new OpenedStore(RedisLeaseStore.open(config, time), () -> {});
         }
 
@@ -179,7 +179,7 @@ public sealed interface StoreAddress {
         @Override
         public OpenedStore open(Duration ttl, TimeSource time) {
             PostgresLeaseStoreConfig config = PostgresLeaseStoreConfig.builder(url).answerTimeout(patience(ttl))
-                    .connectTimeout(Duration.ofSeconds(1)).build();
+                    .connectTimeout(Duration.ofSeconds(1)).restartWait(false).build();
             return new OpenedStore(PostgresLeaseStore.open(config, time), () -> {});
         }
 

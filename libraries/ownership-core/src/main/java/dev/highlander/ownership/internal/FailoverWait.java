@@ -10,20 +10,67 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.slf4j.Logger;
 
 /**
  * Grants nothing for one lease after a replica has become the primary. The replica may lack the latest grants and renewals, so a lease that
  * looks free there may have a holder until one TTL after the failover. Renewals go on: who sends one is within its deadline.
  *
- * @param elapsed at most the time since the failover, taken before the batch is sent
+ * <p>The same wait follows the start of a server without its data, which cannot be told from a new server.
+ *
+ * @param elapsed at most the time since the failover or the start, taken before the batch is sent
  */
-public record FailoverWait(Duration elapsed) {
+public record FailoverWait(Cause cause, Duration elapsed) {
     /** Leases of days serve as records or as ShedLock's upper bounds, and must not be refused for as long. */
     public static final Duration LONGEST = Duration.ofMinutes(5);
     /** For a server that has had no failover. */
     public static final FailoverWait NONE = new FailoverWait(LONGEST);
-    /** A free lease appears to be reserved for this name. */
-    private static final String SUCCESSOR = "failover";
+    /** The system property, and the Spring Boot property, with which tests turn the wait after a server's start off. */
+    public static final String RESTART_PROPERTY = "highlander.restart-wait";
+
+    /** Why a server may have forgotten a holder. */
+    public enum Cause {
+        FAILOVER("failover"), RESTART("store-restart");
+
+        private final String reservedFor;
+
+        Cause(String reservedFor) {
+            this.reservedFor = reservedFor;
+        }
+
+        /** The name for which a free lease appears to be reserved during the wait. */
+        public String reservedFor() {
+            return reservedFor;
+        }
+
+        /** Whether a lease was refused because of this wait. */
+        public boolean delays(Lease lease) {
+            return lease.epoch().equals(Epoch.NONE) && reservedFor.equals(lease.successor());
+        }
+    }
+
+    /** The wait after a failover. */
+    public FailoverWait(Duration elapsed) {
+        this(Cause.FAILOVER, elapsed);
+    }
+
+    /** The default of each store's {@code restartWait}: true, unless the system property says otherwise. */
+    public static boolean restartWaitByDefault() {
+        String value = System.getProperty(RESTART_PROPERTY, "true");
+        if (!value.equals("true") && !value.equals("false")) {
+            throw new IllegalArgumentException(RESTART_PROPERTY + ": '" + value + "', expected true or false");
+        }
+        return value.equals("true");
+    }
+
+    /** Logs why a server that has just started grants nothing; says nothing once every wait is over. */
+    public static void logRestart(Logger log, String store, Duration uptime) {
+        if (uptime.compareTo(LONGEST) < 0) {
+            log.warn("store={} event=restart-wait uptime={}s reason=\"the server is new or may have lost leases that are still"
+                    + " held\" effect=\"a lease is granted once the server has been up for its TTL, or for {} minutes\""
+                    + " hint=\"in tests, set -D{}=false\"", store, uptime.toSeconds(), LONGEST.toMinutes(), RESTART_PROPERTY);
+        }
+    }
 
     /**
      * The batch to send instead, in which each acquisition that has to wait is a read. So is a release before it of the same lease: who
@@ -54,7 +101,7 @@ public record FailoverWait(Duration elapsed) {
         if (request instanceof LeaseRequest.Acquire acquire) {
             // The latest epoch may be the asking claim's own, from a grant whose response was lost. It must not take that for another's.
             return new LeaseAnswer.Held(lease.isFree() || acquire.holder().equals(lease.holder())
-                    ? new Lease(lease.name(), Epoch.NONE, null, SUCCESSOR, remaining(acquire))
+                    ? new Lease(lease.name(), Epoch.NONE, null, cause.reservedFor(), remaining(acquire))
                     : lease);
         }
         return request instanceof LeaseRequest.Release ? new LeaseAnswer.Released(false) : response;

@@ -7,20 +7,19 @@ import javax.sql.DataSource;
 
 /** How {@link dev.highlander.ownership.Highlander} finds a store module, through {@link java.util.ServiceLoader}. */
 public interface LeaseStoreProvider {
-    /** Opens the store at a URL; empty if the scheme is another store's. */
-    Optional<LeaseStore> open(String url, TimeSource time);
-
-    /** The same, with a prefix before each lease's key; it may be empty. */
-    default Optional<LeaseStore> open(String url, String keyPrefix, TimeSource time) {
-        return open(url, time).map(store -> PrefixedLeaseStore.of(store, keyPrefix));
-    }
+    /**
+     * Opens the store at a URL; empty if the scheme is another store's.
+     *
+     * @param keyPrefix goes before each lease's key; may be empty
+     */
+    Optional<LeaseStore> open(String url, String keyPrefix, boolean restartWait, TimeSource time);
 
     /**
      * Opens a store on a data source; empty if the database is another store's.
      *
      * @param product as {@link DataSources#product} gives it
      */
-    default Optional<LeaseStore> open(DataSource source, String product, TimeSource time) {
+    default Optional<LeaseStore> open(DataSource source, String product, boolean restartWait, TimeSource time) {
         return Optional.empty();
     }
 }

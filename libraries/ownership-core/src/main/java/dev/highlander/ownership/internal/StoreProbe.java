@@ -3,12 +3,15 @@ package dev.highlander.ownership.internal;
 import dev.highlander.ownership.ElectorConfig;
 import dev.highlander.ownership.Epoch;
 import dev.highlander.ownership.HolderId;
+import dev.highlander.ownership.Lease;
 import dev.highlander.ownership.LeaseAnswer;
 import dev.highlander.ownership.LeaseName;
+import dev.highlander.ownership.LeaseRequest;
 import dev.highlander.ownership.LeaseStore;
 import dev.highlander.ownership.LeaseStoreException;
 import dev.highlander.ownership.time.TimeSource;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -18,6 +21,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /**
  * Takes and releases a lease in a new store, so that a wrong address, a wrong login or a server that refuses writes stops a program instead
@@ -25,15 +29,12 @@ import java.util.regex.Pattern;
  */
 public final class StoreProbe {
     private static final LeaseName LEASE = LeaseName.of("highlander-probe");
+    /** Enough names to reach a slot that another node of a Redis cluster has. */
+    private static final int NAMES_READ = 8;
     private static final Duration PAUSE = Duration.ofMillis(100);
     private static final Pattern KEY_REFUSED = Pattern.compile("NOPERM.* keys?\\b");
 
     private StoreProbe() {}
-
-    /** As {@link #await(LeaseStore, TimeSource, Duration, String)}, for a store whose keys have no known prefix. */
-    public static void await(LeaseStore store, TimeSource time, Duration timeout) {
-        await(store, time, timeout, "");
-    }
 
     /**
      * Tries until the store grants the lease or says that it is held. An interrupt only ends the wait.
@@ -42,19 +43,31 @@ public final class StoreProbe {
      * @throws LeaseStoreException with the last failure, if the time is over first
      */
     public static void await(LeaseStore store, TimeSource time, Duration timeout, String keyPrefix) {
-        HolderId claim = HolderId.of("probe", UUID.randomUUID().toString());
+        await(store, time, timeout, keyPrefix, LEASE, keyPrefix.isEmpty());
+    }
+
+    /** The same with a lease among the application's own, whose key the store must not refuse. */
+    public static void await(LeaseStore store, TimeSource time, Duration timeout, String keyPrefix, LeaseName lease) {
+        await(store, time, timeout, keyPrefix, lease, false);
+    }
+
+    private static void await(LeaseStore store, TimeSource time, Duration timeout, String keyPrefix, LeaseName lease,
+            boolean mayBeRefused) {
+        List<LeaseRequest> reads = IntStream.range(0, NAMES_READ)
+                .<LeaseRequest>mapToObj(i -> new LeaseRequest.Read(LeaseName.of(lease + "-" + i))).toList();
+        HolderId claim = newClaim();
         long start = time.nanos();
         Throwable last = null;
         try {
             for (Duration left = timeout; left.isPositive(); left = timeout.minus(time.since(start))) {
                 try {
-                    takeAndRelease(store, claim).toCompletableFuture().get(left.toNanos(), TimeUnit.NANOSECONDS);
+                    takeAndRelease(store, lease, claim, ElectorConfig.DEFAULT_TTL).thenCompose(response -> store.submit(reads)).toCompletableFuture().get(left.toNanos(), TimeUnit.NANOSECONDS);
                     return;
                 } catch (TimeoutException e) {
                     break;
                 } catch (ExecutionException e) {
                     last = Objects.requireNonNullElse(e.getCause(), e);
-                    if (keyPrefix.isEmpty() && isKeyRefused(last)) {
+                    if (mayBeRefused && isKeyRefused(last)) {
                         return;
                     }
                 }
@@ -74,11 +87,26 @@ public final class StoreProbe {
         throw new LeaseStoreException(message + last.getMessage() + advice, last);
     }
 
-    private static CompletionStage<LeaseAnswer> takeAndRelease(LeaseStore store, HolderId claim) {
-        return store.acquire(LEASE, claim, ElectorConfig.DEFAULT_TTL)
-                .thenCompose(answer -> answer instanceof LeaseAnswer.Granted(Epoch epoch)
-                        ? store.release(LEASE, claim, epoch)
-                        : CompletableFuture.completedFuture(answer));
+    /** Tries once, and completes with the response to the acquisition. */
+    public static CompletionStage<LeaseAnswer> takeAndRelease(LeaseStore store, LeaseName lease, Duration ttl) {
+        return takeAndRelease(store, lease, newClaim(), ttl);
+    }
+
+    private static CompletionStage<LeaseAnswer> takeAndRelease(LeaseStore store, LeaseName lease, HolderId claim, Duration ttl) {
+        return store.acquire(lease, claim, ttl).thenCompose(response -> {
+            if (response instanceof LeaseAnswer.Granted(Epoch epoch)) {
+                return store.release(lease, claim, epoch).thenApply(released -> response);
+            }
+            if (response instanceof LeaseAnswer.Held(Lease held) && held.holder() == null) {
+                // A store that waits after a restart or a failover has only read, so it has yet to show that it takes writes.
+                return store.advance(lease, Epoch.NONE.next()).thenApply(advanced -> response);
+            }
+            return CompletableFuture.completedFuture(response);
+        });
+    }
+
+    private static HolderId newClaim() {
+        return HolderId.of("probe", UUID.randomUUID().toString());
     }
 
     private static boolean isKeyRefused(Throwable failure) {

@@ -8,6 +8,7 @@ import dev.highlander.ownership.LeaseRequest;
 import dev.highlander.ownership.LeaseStoreException;
 import dev.highlander.ownership.Ownership;
 import dev.highlander.ownership.internal.EphemeralLeases;
+import dev.highlander.ownership.internal.FailoverWait;
 import dev.highlander.ownership.internal.LeaseQueue;
 import dev.highlander.ownership.internal.StoreConnections;
 import dev.highlander.ownership.time.TimeSource;
@@ -56,7 +57,7 @@ public final class MySqlLeaseStore implements JdbcLeaseStore {
     private final TimeSource time;
     private final LeaseQueue queue;
     private final EphemeralLeases ephemeral;
-    private final PrimaryRecord primary = new PrimaryRecord();
+    private final PrimaryRecord primary;
     private final LeaseListeners listeners = new LeaseListeners();
     /** One element for each subscription, which its identity tells apart. */
     private final Set<Watch> watches = ConcurrentHashMap.newKeySet();
@@ -67,7 +68,8 @@ public final class MySqlLeaseStore implements JdbcLeaseStore {
     private volatile boolean connected;
     private volatile boolean closed;
 
-    private MySqlLeaseStore(@Nullable DataSource source, StoreConnections connections, TimeSource time) {
+    private MySqlLeaseStore(@Nullable DataSource source, StoreConnections connections, boolean restartWait, TimeSource time) {
+        this.primary = new PrimaryRecord(restartWait);
         this.source = source;
         this.connections = connections;
         this.time = time;
@@ -84,7 +86,12 @@ public final class MySqlLeaseStore implements JdbcLeaseStore {
      * @param time for timeouts and polling; outlives the store
      */
     public static MySqlLeaseStore open(DataSource dataSource, TimeSource time) {
-        return new MySqlLeaseStore(dataSource, new StoreConnections(dataSource, CONNECTIONS, TIMEOUT, ISOLATION), time);
+        return open(dataSource, FailoverWait.restartWaitByDefault(), time);
+    }
+
+    /** As {@link #open(DataSource, TimeSource)}, with or without the {@linkplain dev.highlander.ownership.Highlander.Builder#restartWait restart wait}. */
+    public static MySqlLeaseStore open(DataSource dataSource, boolean restartWait, TimeSource time) {
+        return new MySqlLeaseStore(dataSource, new StoreConnections(dataSource, CONNECTIONS, TIMEOUT, ISOLATION), restartWait, time);
     }
 
     /**
@@ -94,7 +101,12 @@ public final class MySqlLeaseStore implements JdbcLeaseStore {
      * @throws IllegalArgumentException if no driver on the class path accepts the URL
      */
     public static MySqlLeaseStore open(String url, TimeSource time) {
-        return open(url, new Properties(), time);
+        return open(url, FailoverWait.restartWaitByDefault(), time);
+    }
+
+    /** As {@link #open(String, TimeSource)}, with or without the {@linkplain dev.highlander.ownership.Highlander.Builder#restartWait restart wait}. */
+    public static MySqlLeaseStore open(String url, boolean restartWait, TimeSource time) {
+        return open(url, new Properties(), restartWait, time);
     }
 
     /**
@@ -104,13 +116,18 @@ public final class MySqlLeaseStore implements JdbcLeaseStore {
      * @throws IllegalArgumentException if no driver on the class path accepts the URL
      */
     public static MySqlLeaseStore open(String url, String user, String password, TimeSource time) {
+        return open(url, user, password, FailoverWait.restartWaitByDefault(), time);
+    }
+
+    /** As {@link #open(String, String, String, TimeSource)}, with or without the {@linkplain dev.highlander.ownership.Highlander.Builder#restartWait restart wait}. */
+    public static MySqlLeaseStore open(String url, String user, String password, boolean restartWait, TimeSource time) {
         Properties login = new Properties();
         login.setProperty("user", user);
         login.setProperty("password", password);
-        return open(url, login, time);
+        return open(url, login, restartWait, time);
     }
 
-    private static MySqlLeaseStore open(String url, Properties login, TimeSource time) {
+    private static MySqlLeaseStore open(String url, Properties login, boolean restartWait, TimeSource time) {
         Driver driver;
         try {
             driver = DriverManager.getDriver(url);
@@ -126,7 +143,7 @@ public final class MySqlLeaseStore implements JdbcLeaseStore {
             defaults.putAll(login);
             defaults.setProperty("connectTimeout", Long.toString(TIMEOUT.toMillis()));
             return driver.connect(url, defaults);
-        }, CONNECTIONS, TIMEOUT, ISOLATION), time);
+        }, CONNECTIONS, TIMEOUT, ISOLATION), restartWait, time);
     }
 
     /** A driver's error quotes what it could not parse, so it is passed on only if the URL has no password. */

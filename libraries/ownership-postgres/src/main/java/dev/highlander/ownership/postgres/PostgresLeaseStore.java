@@ -67,7 +67,7 @@ public final class PostgresLeaseStore implements JdbcLeaseStore {
     private PostgresLeaseStore(PostgresLeaseStoreConfig config, TimeSource time) {
         database = new Database(config);
         Schema schema = new Schema(database, time);
-        Timeline timeline = new Timeline(database, time);
+        Timeline timeline = new Timeline(database, schema, time);
         EphemeralLeases ephemeral = new EphemeralLeases(time);
         Observations observations = new Observations();
         DataSource source = config.dataSource();

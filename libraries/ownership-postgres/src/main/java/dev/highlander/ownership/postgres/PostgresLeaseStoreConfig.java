@@ -1,5 +1,6 @@
 package dev.highlander.ownership.postgres;
 
+import dev.highlander.ownership.internal.FailoverWait;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -24,6 +25,7 @@ public final class PostgresLeaseStoreConfig {
     private final Duration heartbeat;
     private final Duration pollInterval;
     private final boolean sessionWatch;
+    private final boolean restartWait;
     private final Duration sessionGrace;
     private final int watchedSessions;
     private final int queueLimit;
@@ -39,6 +41,7 @@ public final class PostgresLeaseStoreConfig {
         connectTimeout = builder.connectTimeout;
         heartbeat = builder.heartbeat;
         sessionWatch = builder.sessionWatch;
+        restartWait = builder.restartWait;
         sessionGrace = builder.sessionGrace;
         watchedSessions = builder.watchedSessions;
         queueLimit = builder.queueLimit;
@@ -148,6 +151,10 @@ public final class PostgresLeaseStoreConfig {
         return sessionWatch;
     }
 
+    boolean restartWait() {
+        return restartWait;
+    }
+
     Duration sessionGrace() {
         return sessionGrace;
     }
@@ -183,6 +190,7 @@ public final class PostgresLeaseStoreConfig {
         private Duration heartbeat = Duration.ofSeconds(5);
         private Duration pollInterval = Duration.ofMillis(500);
         private boolean sessionWatch = true;
+        private boolean restartWait = FailoverWait.restartWaitByDefault();
         private Duration sessionGrace = Duration.ofMillis(50);
         private int watchedSessions = 4;
         private int queueLimit = 100_000;
@@ -268,6 +276,12 @@ public final class PostgresLeaseStoreConfig {
          */
         public Builder sessionWatch(boolean value) {
             sessionWatch = value;
+            return this;
+        }
+
+        /** See {@link dev.highlander.ownership.Highlander.Builder#restartWait}, which has the same default. */
+        public Builder restartWait(boolean value) {
+            restartWait = value;
             return this;
         }
 

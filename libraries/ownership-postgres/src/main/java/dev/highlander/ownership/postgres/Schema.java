@@ -82,6 +82,11 @@ final class Schema {
         }
     }
 
+    /** Lets the next {@link #ensure} create the tables again, on a server that has come back without them. */
+    void invalidate() {
+        ready = false;
+    }
+
     private void create() throws SQLException {
         try (BorrowedConnection borrowed = database.borrow()) {
             Connection connection = borrowed.connection();

@@ -4,6 +4,7 @@ import dev.highlander.ownership.LeaseRequest;
 import dev.highlander.ownership.internal.FailoverWait;
 import dev.highlander.ownership.time.TimeSource;
 import java.sql.Connection;
+import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -23,6 +24,8 @@ import org.slf4j.LoggerFactory;
  * failover.
  * <li>If it is not, the call fails before it changes anything. The server is examined again, and the call repeated.
  * <li>The first process to see a timeline records the time in {@code leader_epochs}, so that all wait until the same moment.
+ * <li>On the first timeline, that record is the start of the server on which the tables were created. So a server that comes back empty is
+ * waited out too, and one that has kept its data is not.
  * </ol>
  */
 final class Timeline {
@@ -30,7 +33,8 @@ final class Timeline {
     /** The timeline in eight hex digits, and the server's start: two standbys of one primary may be promoted to the same number. */
     private static final String IDENTITY = "left(pg_walfile_name(pg_current_wal_lsn()), 8)"
             + " || date_part('epoch', pg_postmaster_start_time())::bigint";
-    private static final String UNDEFINED_OBJECT = "42704";
+    /** The check has failed; or a table, a function or the schema is missing, which is reported before the check is evaluated. */
+    private static final Set<String> SERVER_MAY_HAVE_CHANGED = Set.of("42704", "42P01", "42883", "3F000");
     /** Not supported (Aurora, whose replicas share the storage), not permitted, unknown, or not with this {@code wal_level}. */
     private static final Set<String> UNAVAILABLE = Set.of("0A000", "42501", "42883", "55000");
 
@@ -40,13 +44,15 @@ final class Timeline {
     }
 
     /** A server, and a reading of the time source that is not before the start of its timeline. */
-    private record Server(String identity, String check, long since) {}
+    private record Server(String identity, String check, FailoverWait.Cause cause, long since) {}
 
     private final Database database;
+    private final Schema schema;
     private final TimeSource time;
     private volatile @Nullable Server known;
 
-    Timeline(Database database, TimeSource time) {
+    Timeline(Database database, Schema schema, TimeSource time) {
+        this.schema = schema;
         this.database = database;
         this.time = time;
     }
@@ -57,7 +63,7 @@ final class Timeline {
             try {
                 return carryOut(server, steps, call);
             } catch (SQLException e) {
-                if (!UNDEFINED_OBJECT.equals(e.getSQLState())) {
+                if (!SERVER_MAY_HAVE_CHANGED.contains(String.valueOf(e.getSQLState()))) {
                     throw e;
                 }
             }
@@ -74,7 +80,7 @@ final class Timeline {
     }
 
     private List<LeaseCall.Found> carryOut(Server server, List<LeaseRequest> steps, Call call) throws SQLException {
-        FailoverWait wait = new FailoverWait(time.since(server.since()));
+        FailoverWait wait = new FailoverWait(server.cause(), time.since(server.since()));
         List<LeaseCall.Found> found = new ArrayList<>(call.send(wait.restrict(steps), server.check()));
         for (int i = 0; i < steps.size(); i++) {
             found.set(i, new LeaseCall.Found(wait.answer(steps.get(i), found.get(i).answer()), found.get(i).session()));
@@ -89,24 +95,22 @@ final class Timeline {
         if (server != null && server.identity().equals(identity)) {
             return server;
         }
+        if (server != null && !hasTables(connection)) {
+            schema.invalidate();
+            throw new SQLException("the server has restarted without the tables of leases; the next request creates them", "42P01");
+        }
         if (query(connection, "select current_setting('fsync')").equals("off")) {
             log.warn("store=postgres database={} event=unsafe-setting fsync=off expected=on"
                     + " effect=\"a crash of the host can reissue an epoch\"", database.config().location());
         }
         long timeline = identity.isEmpty() ? 1 : Long.parseLong(identity.substring(0, 8), 16);
-        Duration elapsed = timeline == 1 ? FailoverWait.LONGEST : age(connection, timeline);
-        if (elapsed.compareTo(FailoverWait.LONGEST) < 0) {
-            log.warn("store=postgres database={} event=failover timeline={} elapsed={}"
-                    + " effect=\"no lease is granted until one TTL has elapsed\"", database.config().location(),
-                    timeline,
-                    elapsed);
-        }
+        FailoverWait wait = timeline == 1 ? afterFirstStart(connection) : afterFailover(connection, timeline);
         // An unknown setting is the only error with a text of its own that plain SQL can raise.
         server = new Server(identity, identity.isEmpty()
                 ? "null"
                 : "case when pg_is_in_recovery() then null when " + IDENTITY + " <> '" + identity
                         + "' then current_setting('highlander: the server has changed') end",
-                time.nanos() - elapsed.toNanos());
+                wait.cause(), time.nanos() - wait.elapsed().toNanos());
         known = server;
         return server;
     }
@@ -129,13 +133,44 @@ final class Timeline {
         }
     }
 
+    private boolean hasTables(Connection connection) throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement("select to_regclass(?) is not null")) {
+            statement.setString(1, database.qualified("leader_epochs"));
+            try (ResultSet row = statement.executeQuery()) {
+                return row.next() && row.getBoolean(1);
+            }
+        }
+    }
+
+    /** A row from before the server's start shows that the data has survived, also if no process has recorded the first start. */
+    private FailoverWait afterFirstStart(Connection connection) throws SQLException {
+        if (!database.config().restartWait()) {
+            return FailoverWait.NONE;
+        }
+        Duration elapsed = age(connection, 1, "coalesce((select updated_at from " + database.qualified("leader_epochs")
+                + " where updated_at <= pg_postmaster_start_time() limit 1), pg_postmaster_start_time())");
+        FailoverWait.logRestart(log, "postgres database=" + database.config().location(), elapsed);
+        return new FailoverWait(FailoverWait.Cause.RESTART, elapsed);
+    }
+
     /** A checkpoint on the timeline shows that it began earlier than now. Its time is rounded down to a second. */
-    private Duration age(Connection connection, long timeline) throws SQLException {
+    private FailoverWait afterFailover(Connection connection, long timeline) throws SQLException {
         String began = query(connection, "select has_function_privilege('pg_control_checkpoint()', 'execute')::text")
                 .equals("true")
                         ? "least(clock_timestamp(), (select checkpoint_time + interval '1 second'"
                                 + " from pg_control_checkpoint() where timeline_id = " + timeline + "))"
                         : "clock_timestamp()";
+        Duration elapsed = age(connection, timeline, began);
+        if (elapsed.compareTo(FailoverWait.LONGEST) < 0) {
+            log.warn("store=postgres database={} event=failover timeline={} elapsed={}"
+                    + " effect=\"no lease is granted until one TTL has elapsed\"", database.config().location(),
+                    timeline, elapsed);
+        }
+        return new FailoverWait(elapsed);
+    }
+
+    /** The time since a timeline's recorded beginning. If there is no record yet, the SQL expression {@code began} becomes it. */
+    private Duration age(Connection connection, long timeline, String began) throws SQLException {
         // No lease has such a name.
         String key = "'#timeline-" + timeline + "'";
         String epochs = database.qualified("leader_epochs");

@@ -13,6 +13,7 @@ import dev.highlander.ownership.LeaseAnswer;
 import dev.highlander.ownership.LeaseName;
 import dev.highlander.ownership.LeaseRequest;
 import dev.highlander.ownership.LocalFence;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -63,6 +64,30 @@ class FailoverTest {
     }
 
     @Test
+    @Tag("long")
+    void aServerThatComesBackEmptyGetsItsTablesAgainAndIsWaitedOut(@TempDir Path folder) throws Exception {
+        try (Server server = Server.in(folder)) {
+            String database = server.database();
+            PGSimpleDataSource source = new PGSimpleDataSource();
+            source.setUrl(server.jdbcUrl(database));
+            try (PostgresLeaseStore own = server.open(database, config -> config.restartWait(true));
+                    PostgresLeaseStore pooled = PostgresLeaseStore.open(
+                            PostgresLeaseStoreConfig.using(source).restartWait(true).build(), Server.TIME)) {
+                List<PostgresLeaseStore> stores = List.of(own, pooled);
+                assertThat(stores).map(FailoverTest::acquire).hasOnlyElementsOfType(LeaseAnswer.Held.class);
+
+                server.execute(database, "update leader_epochs set updated_at = updated_at - interval '1 hour'");
+                restart(server, database);
+                assertThat(stores).map(FailoverTest::acquire).hasOnlyElementsOfType(LeaseAnswer.Granted.class);
+
+                server.execute(database, "drop schema public cascade; create schema public");
+                restart(server, database);
+                assertThat(stores).map(FailoverTest::acquire).hasOnlyElementsOfType(LeaseAnswer.Held.class);
+            }
+        }
+    }
+
+    @Test
     void anElectorThatWaitsOutAForgottenOwnerUntiesTheLeaseFromItsSession() {
         Server server = Server.shared();
         String database = server.database();
@@ -98,6 +123,13 @@ class FailoverTest {
             Server.call(second.acquire(other, bob, TTL));
             assertThat(server.query(database, tied)).containsExactly("service");
         }
+    }
+
+    /** The store tells servers apart by the second of their start. */
+    private static void restart(Server server, String database) throws IOException {
+        await().until(() -> server.query(database, "select (now() - pg_postmaster_start_time() > '1 second')::text").equals(List.of("true")));
+        server.stop();
+        server.startAgain();
     }
 
     private static LeaseAnswer acquire(PostgresLeaseStore store) {

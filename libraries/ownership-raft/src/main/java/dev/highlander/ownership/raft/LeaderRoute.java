@@ -1,10 +1,12 @@
 package dev.highlander.ownership.raft;
 
+import dev.highlander.ownership.internal.LibraryThreads;
 import dev.highlander.ownership.time.TimeSource;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.apache.ratis.client.impl.ClientProtoUtils;
@@ -34,6 +36,8 @@ final class LeaderRoute implements AutoCloseable {
     private static final int HOPS = 4;
 
     private static final Duration BETWEEN_HOPS = Duration.ofMillis(20);
+    /** Not the common pool, which the application may keep busy for longer than a lease. */
+    static final Executor RETRIES = LibraryThreads.bounded("raft-retry", 2);
 
     /** The connections of a node. */
     interface Channels {
@@ -101,7 +105,7 @@ final class LeaderRoute implements AutoCloseable {
             RaftPeerId next = Objects.requireNonNullElse(named(reply), request.getServerId());
             CompletableFuture<RaftClientRequest> due = new CompletableFuture<>();
             time.after(BETWEEN_HOPS, () -> due.complete(addressed(request, next)));
-            return due.thenComposeAsync(again -> follow(again, hops - 1, deadline));
+            return due.thenComposeAsync(again -> follow(again, hops - 1, deadline), RETRIES);
         });
     }
 

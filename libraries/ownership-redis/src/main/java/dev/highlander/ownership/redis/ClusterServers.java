@@ -45,6 +45,11 @@ final class ClusterServers implements Servers {
     }
 
     @Override
+    public void groupBySlot() {
+        // The keys of a cluster always are.
+    }
+
+    @Override
     public String node(int group) {
         RedisClusterNode node = client.getPartitions().getPartitionBySlot(group);
         return node == null ? "" : node.getNodeId();

@@ -3,10 +3,10 @@ package dev.highlander.ownership.redis;
 import dev.highlander.tls.TlsMaterial;
 import io.lettuce.core.AbstractRedisClient;
 import io.lettuce.core.ClientOptions;
+import io.lettuce.core.RedisCredentialsProvider;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.SocketOptions;
 import io.lettuce.core.SslOptions;
-import io.lettuce.core.SslVerifyMode;
 import io.lettuce.core.TimeoutOptions;
 import io.lettuce.core.cluster.ClusterClientOptions;
 import io.lettuce.core.cluster.ClusterTopologyRefreshOptions;
@@ -14,6 +14,7 @@ import io.lettuce.core.metrics.CommandLatencyRecorder;
 import io.lettuce.core.resource.ClientResources;
 import io.lettuce.core.resource.Delay;
 import io.lettuce.core.resource.NettyCustomizer;
+import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.util.concurrent.DefaultThreadFactory;
@@ -61,7 +62,14 @@ final class Connecting {
 
     private static ClientResources resources(RedisLeaseStoreConfig config, Consumer<Channel> connecting) {
         Duration silence = config.commandTimeout().multipliedBy(2);
-        return ClientResources.builder()
+        ClientResources.Builder resources = ClientResources.builder();
+        ClientResources application = config.clientResources();
+        if (application != null) {
+            resources.socketAddressResolver(application.socketAddressResolver())
+                    .addressResolverGroup(application.addressResolverGroup());
+        }
+        NettyCustomizer customizer = application == null ? new NettyCustomizer() {} : application.nettyCustomizer();
+        return resources
                 .ioThreadPoolSize(2)
                 .computationThreadPoolSize(2)
                 .threadFactoryProvider(pool -> new DefaultThreadFactory("redis-leases-" + pool, true))
@@ -69,7 +77,13 @@ final class Connecting {
                 .commandLatencyRecorder(CommandLatencyRecorder.disabled())
                 .nettyCustomizer(new NettyCustomizer() {
                     @Override
+                    public void afterBootstrapInitialized(Bootstrap bootstrap) {
+                        customizer.afterBootstrapInitialized(bootstrap);
+                    }
+
+                    @Override
                     public void afterChannelInitialized(Channel channel) {
+                        customizer.afterChannelInitialized(channel);
                         channel.pipeline().addFirst("silence-watch", new SilenceWatch(silence));
                         connecting.accept(channel);
                     }
@@ -92,6 +106,14 @@ final class Connecting {
         if (config.address().tls()) {
             builder.sslOptions(ssl(config));
         }
+        ClientOptions application = config.clientOptions();
+        if (application != null) {
+            builder.protocolVersion(application.getConfiguredProtocolVersion());
+        }
+        RedisCredentialsProvider credentials = config.credentialsProvider();
+        if (credentials != null && credentials.supportsStreaming()) {
+            builder.reauthenticateBehavior(ClientOptions.ReauthenticateBehavior.ON_NEW_CREDENTIALS);
+        }
         return builder;
     }
 
@@ -104,7 +126,9 @@ final class Connecting {
     }
 
     private static SslOptions ssl(RedisLeaseStoreConfig config) {
-        SslOptions.Builder ssl = SslOptions.builder().jdkSslProvider().handshakeTimeout(config.connectTimeout());
+        ClientOptions application = config.clientOptions();
+        SslOptions.Builder ssl = application == null ? SslOptions.builder().jdkSslProvider() : application.getSslOptions().mutate();
+        ssl.handshakeTimeout(config.connectTimeout());
         Path trusted = config.trustedCertificates();
         if (trusted != null) {
             ssl.trustManager(readable("trustedCertificates", trusted).toFile());
@@ -136,7 +160,7 @@ final class Connecting {
     private static RedisURI uri(RedisLeaseStoreConfig config, RedisAddress.Host host) {
         RedisAddress address = config.address();
         return common(config, RedisURI.builder().withHost(host.name()).withPort(host.port()), address.user(),
-                address.password()).withDatabase(address.database()).build();
+                address.password(), config.credentialsProvider()).withDatabase(address.database()).build();
     }
 
     private static RedisURI sentinels(RedisLeaseStoreConfig config) {
@@ -145,21 +169,23 @@ final class Connecting {
         for (RedisAddress.Host host : address.hosts()) {
             builder.withSentinel(sentinel(config, host));
         }
-        return common(config, builder, address.user(), address.password()).withDatabase(address.database()).build();
+        return common(config, builder, address.user(), address.password(), config.credentialsProvider()).withDatabase(address.database()).build();
     }
 
     static RedisURI sentinel(RedisLeaseStoreConfig config, RedisAddress.Host host) {
         return common(config, RedisURI.builder().withHost(host.name()).withPort(host.port()), config.sentinelUser(),
-                config.sentinelPassword()).build();
+                config.sentinelPassword(), config.sentinelCredentialsProvider()).build();
     }
 
     private static RedisURI.Builder common(RedisLeaseStoreConfig config, RedisURI.Builder builder,
-            @Nullable String user, @Nullable String password) {
+            @Nullable String user, @Nullable String password, @Nullable RedisCredentialsProvider provider) {
         builder.withTimeout(config.connectTimeout()).withSsl(config.address().tls());
         if (config.address().tls()) {
-            builder.withVerifyPeer(config.verifyHostName() ? SslVerifyMode.FULL : SslVerifyMode.CA);
+            builder.withVerifyPeer(config.verifyMode());
         }
-        if (password != null && user != null) {
+        if (provider != null) {
+            builder.withAuthentication(provider);
+        } else if (password != null && user != null) {
             builder.withAuthentication(user, password.toCharArray());
         } else if (password != null) {
             builder.withPassword(password.toCharArray());

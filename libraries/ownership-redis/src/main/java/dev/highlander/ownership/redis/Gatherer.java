@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -143,7 +142,7 @@ final class Gatherer implements AutoCloseable {
         }
         link.current().whenComplete((connection, failure) -> {
             if (failure == null) {
-                send(connection, taken);
+                send(connection, stepsOf(taken));
             } else {
                 LeaseStoreException reason = new LeaseStoreException(Causes.text(failure), Causes.of(failure));
                 taken.forEach(submission -> submission.failed(reason));
@@ -151,18 +150,28 @@ final class Gatherer implements AutoCloseable {
         });
     }
 
-    private void send(StatefulConnection<String, String> connection, List<Submission> taken) {
-        TreeMap<Integer, Map<LeaseName, List<Step>>> places = new TreeMap<>();
-        for (Submission submission : taken) {
-            if (submission.isDone()) {
-                // It has waited for a connection until its time was over.
-                continue;
+    private static List<Step> stepsOf(List<Submission> submissions) {
+        List<Step> steps = new ArrayList<>();
+        for (Submission submission : submissions) {
+            // One that is done has waited for a connection until its time was over.
+            int count = submission.isDone() ? 0 : submission.batch.size();
+            for (int i = 0; i < count; i++) {
+                steps.add(new Step(submission, i));
             }
-            for (int i = 0; i < submission.batch.size(); i++) {
-                LeaseName lease = submission.batch.get(i).lease();
-                places.computeIfAbsent(servers.group(script.key(lease)), ignored -> new LinkedHashMap<>())
-                        .computeIfAbsent(lease, ignored -> new ArrayList<>(1)).add(new Step(submission, i));
-            }
+        }
+        return steps;
+    }
+
+    private int groupOf(Step step) {
+        return servers.group(script.key(step.request().lease()));
+    }
+
+    private void send(StatefulConnection<String, String> connection, List<Step> unsent) {
+        // In the order of submission, which one endpoint for several slots then keeps.
+        Map<Integer, Map<LeaseName, List<Step>>> places = new LinkedHashMap<>();
+        for (Step step : unsent) {
+            places.computeIfAbsent(groupOf(step), ignored -> new LinkedHashMap<>())
+                    .computeIfAbsent(step.request().lease(), ignored -> new ArrayList<>(1)).add(step);
         }
         places.forEach((place, leases) -> {
             List<Step> chunk = new ArrayList<>();
@@ -228,14 +237,26 @@ final class Gatherer implements AutoCloseable {
             answering = false;
         }
         String error = String.valueOf(cause.getMessage());
+        if (error.contains("CROSSSLOT")) {
+            // Not every managed service says that it is a cluster, so this refusal is the sign. Nothing has been executed.
+            servers.groupBySlot();
+            if (steps.stream().map(this::groupOf).distinct().count() > 1) {
+                send(connection, steps);
+                return;
+            }
+        }
+        String advice = "";
         if (Causes.isOfUnavailableServer(error)) {
             unavailable(connection, error);
         } else if (error.startsWith("MOVED")) {
             servers.refresh();
+            if (servers instanceof OneServer) {
+                advice = "; the server is one of several nodes of a cluster, so use redis-cluster:// or spring.data.redis.cluster.nodes";
+            }
         }
         LeaseStoreException reason = new LeaseStoreException(
                 where + ": " + steps.size() + (steps.size() == 1 ? " step" : " steps") + " not answered: "
-                        + Causes.text(failure),
+                        + Causes.text(failure) + advice,
                 cause);
         steps.forEach(step -> step.submission.failed(reason));
     }

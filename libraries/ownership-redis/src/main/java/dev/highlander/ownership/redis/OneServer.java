@@ -6,6 +6,7 @@ import io.lettuce.core.RedisURI;
 import io.lettuce.core.api.StatefulConnection;
 import io.lettuce.core.api.StatefulRedisConnection;
 import io.lettuce.core.api.async.RedisAsyncCommands;
+import io.lettuce.core.cluster.SlotHash;
 import io.lettuce.core.cluster.api.async.RedisClusterAsyncCommands;
 import io.lettuce.core.codec.StringCodec;
 import io.lettuce.core.pubsub.StatefulRedisPubSubConnection;
@@ -14,11 +15,12 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** A server alone, or the primary that sentinels name whenever a connection is made. */
+/** A server alone, one endpoint for all slots of a cluster, or the primary that sentinels name whenever a connection is made. */
 final class OneServer implements Servers {
     private final ClientResources resources;
     private final RedisClient client;
     private final RedisURI uri;
+    private volatile boolean bySlot;
 
     OneServer(ClientResources resources, ClientOptions options, RedisURI uri) {
         this.resources = resources;
@@ -44,7 +46,12 @@ final class OneServer implements Servers {
 
     @Override
     public int group(String key) {
-        return 0;
+        return bySlot ? SlotHash.getSlot(key) : 0;
+    }
+
+    @Override
+    public void groupBySlot() {
+        bySlot = true;
     }
 
     @Override

@@ -19,12 +19,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Applies the {@link FailoverWait} on a primary that was a replica. Thread-safe.
+ * Applies the {@link FailoverWait} on a primary that was a replica, or that has just started. Thread-safe.
  *
  * <ol>
- * <li>After any new connection, a server is asked for {@code INFO replication} before the next acquisition. One that was promoted has a
+ * <li>After any new connection, a server is asked for {@code INFO} before the next acquisition. One that was promoted has a
  * second replication id.
  * <li>The first process to see that sets a key with the server's new id, whose age tells all others how long ago it was.
+ * <li>Any other server is waited out from its start, since it may be empty or have loaded an old snapshot. Only an append-only file has
+ * the latest grants; with one, a key tells when the server first started with that file.
  * <li>If a connection was made during a call, the call may have reached another server, and fails if it has.
  * </ol>
  */
@@ -33,8 +35,8 @@ final class Promotions {
     /** The key's age is read from its TTL, which needs no permission beyond those of the script. */
     private static final long MARK_MILLIS = Duration.ofDays(3650).toMillis();
 
-    /** A server's replication id if it was promoted, and a reading of the time source that is not before the promotion. */
-    private record Server(String promotedAs, long since) {}
+    /** A server's replication id or run id, and a reading of the time source that is not before its promotion or start. */
+    private record Server(String id, FailoverWait.Cause cause, long since) {}
 
     private record Examination(long connections, CompletableFuture<Server> server) {}
 
@@ -42,20 +44,23 @@ final class Promotions {
     private final String where;
     private final String markPrefix;
     private final TimeSource time;
-    private final Server neverPromoted;
+    private final boolean restartWait;
+    /** Stands for every server that needs no wait. */
+    private final Server settled;
     private final AtomicLong connections = new AtomicLong();
     private final AtomicBoolean refusalLogged = new AtomicBoolean();
     /** By {@link Servers#node}. */
     private final Map<String, Examination> examinations = new ConcurrentHashMap<>();
-    /** By replication id. */
-    private final Map<String, Server> promoted = new ConcurrentHashMap<>();
+    /** By {@link Server#id}. */
+    private final Map<String, Server> known = new ConcurrentHashMap<>();
 
     Promotions(Servers servers, RedisLeaseStoreConfig config, TimeSource time) {
         this.servers = servers;
         this.where = "redis '" + config.address() + "'";
         this.markPrefix = config.keyPrefix() + "highlander-failover:";
         this.time = time;
-        this.neverPromoted = new Server("", time.nanos() - FailoverWait.LONGEST.toNanos());
+        this.restartWait = config.restartWait();
+        this.settled = new Server("", FailoverWait.Cause.FAILOVER, time.nanos() - FailoverWait.LONGEST.toNanos());
     }
 
     /** To be called for each new socket, before anything is sent on it. */
@@ -77,10 +82,10 @@ final class Promotions {
     /** Makes a call that acquires leases of one group, with the wait that applies to their server. */
     <T> CompletionStage<T> call(StatefulConnection<String, String> connection, int group,
             Function<FailoverWait, CompletionStage<T>> call) {
-        return server(connection, group).thenCompose(before -> call.apply(new FailoverWait(time.since(before.since())))
+        return server(connection, group).thenCompose(before -> call.apply(new FailoverWait(before.cause(), time.since(before.since())))
                 .thenCompose(result -> server(connection, group).thenApply(after -> {
                     if (!after.equals(before)) {
-                        throw new LeaseStoreException("another server has become the primary meanwhile");
+                        throw new LeaseStoreException("another server has become the primary meanwhile, or it has restarted");
                     }
                     return result;
                 })));
@@ -98,12 +103,12 @@ final class Promotions {
     }
 
     private CompletionStage<Server> examine(StatefulConnection<String, String> connection, int group) {
-        return servers.commands(connection, group, true).thenCompose(commands -> commands.info("replication"))
+        return servers.commands(connection, group, true).thenCompose(commands -> commands.info())
                 .exceptionally(failure -> {
                     requireRefusal(failure);
                     if (!refusalLogged.getAndSet(true)) {
                         log.warn("store={} event=not-permitted command=INFO reason='{}'"
-                                + " effect='a failover to a lagging replica is not waited out'", where,
+                                + " effect='a restart, or a failover to a lagging replica, is not waited out'", where,
                                 Causes.text(failure));
                     }
                     return "";
@@ -111,29 +116,66 @@ final class Promotions {
                     if ("slave".equals(info.get("role"))) {
                         throw new RedisCommandExecutionException("READONLY the server is a replica");
                     }
-                    if (info.getOrDefault("master_replid2", "0").matches("0+")) {
-                        return CompletableFuture.completedFuture(neverPromoted);
-                    }
-                    String id = info.getOrDefault("master_replid", "unknown");
-                    Server known = promoted.get(id);
-                    return known != null
-                            ? CompletableFuture.completedFuture(known)
-                            : age(connection, id)
-                                    .thenApply(age -> promoted.computeIfAbsent(id, key -> noticed(id, age)));
+                    return info.getOrDefault("master_replid2", "0").matches("0+")
+                            ? started(connection, info)
+                            : promoted(connection, info.getOrDefault("master_replid", "unknown"));
                 });
     }
 
-    /** Without the key, this process counts from now. */
-    private CompletionStage<Duration> age(StatefulConnection<String, String> connection, String id) {
+    private CompletionStage<Server> promoted(StatefulConnection<String, String> connection, String id) {
+        Server server = known.get(id);
+        return server != null
+                ? CompletableFuture.completedFuture(server)
+                : age(connection, id, Duration.ZERO).thenApply(age -> known.computeIfAbsent(id, key -> noticed(id, age)));
+    }
+
+    private CompletionStage<Server> started(StatefulConnection<String, String> connection, Map<String, String> info) {
+        String id = info.get("run_id");
+        if (!restartWait || id == null) {
+            return CompletableFuture.completedFuture(settled);
+        }
+        Server server = known.get(id);
+        if (server != null) {
+            return CompletableFuture.completedFuture(server);
+        }
+        Duration uptime = uptime(info);
+        // In a cluster the key may be on another node, and says nothing about this one.
+        CompletionStage<Duration> withData = "1".equals(info.get("aof_enabled")) && !"1".equals(info.get("cluster_enabled"))
+                ? age(connection, "first-start", uptime)
+                : CompletableFuture.completedFuture(uptime);
+        return withData.thenApply(elapsed -> known.computeIfAbsent(id, key -> {
+            FailoverWait.logRestart(log, where, elapsed);
+            return elapsed.compareTo(FailoverWait.LONGEST) < 0
+                    ? new Server(id, FailoverWait.Cause.RESTART, time.nanos() - elapsed.toNanos())
+                    : settled;
+        }));
+    }
+
+    /**
+     * A lower bound of a server's uptime, up to the longest wait. Redis subtracts whole seconds, so the start may have been at the very end
+     * of its second. A proxy that reports no uptime is not waited for.
+     */
+    static Duration uptime(Map<String, String> info) {
+        String seconds = info.get("uptime_in_seconds");
+        if (seconds == null) {
+            return FailoverWait.LONGEST;
+        }
+        long millisOfSecond = Long.parseLong(info.getOrDefault("server_time_usec", "0")) / 1000 % 1000;
+        return Duration.ofMillis(
+                Math.clamp((Long.parseLong(seconds) - 1) * 1000 + millisOfSecond, 0, FailoverWait.LONGEST.toMillis()));
+    }
+
+    /** The age of a key, which is created with the age {@code initial} if it is missing. */
+    private CompletionStage<Duration> age(StatefulConnection<String, String> connection, String id, Duration initial) {
         String key = markPrefix + id;
         return servers.commands(connection, servers.group(key), false)
-                .thenCompose(commands -> commands.set(key, "promoted", SetArgs.Builder.nx().px(MARK_MILLIS))
+                .thenCompose(commands -> commands.set(key, "mark", SetArgs.Builder.nx().px(MARK_MILLIS - initial.toMillis()))
                         .thenCompose(ignored -> commands.pttl(key)))
-                .thenApply(left -> Duration.ofMillis(left < 0 ? 0 : Math.max(0, MARK_MILLIS - left - 1)))
+                .thenApply(left -> Duration.ofMillis(Math.max(initial.toMillis(), left < 0 ? 0 : MARK_MILLIS - left - 1)))
                 .exceptionally(failure -> {
                     requireRefusal(failure);
                     log.warn("store={} key={} event=not-permitted reason='{}'", where, key, Causes.text(failure));
-                    return Duration.ZERO;
+                    return initial;
                 });
     }
 
@@ -142,7 +184,7 @@ final class Promotions {
             log.warn("store={} event=failover elapsed={} effect='no lease is granted until one TTL has elapsed'", where,
                     elapsed);
         }
-        return new Server(id, time.nanos() - elapsed.toNanos());
+        return new Server(id, FailoverWait.Cause.FAILOVER, time.nanos() - elapsed.toNanos());
     }
 
     /** Passes on any failure but a server's lasting refusal of a command. */

@@ -1,5 +1,10 @@
 package dev.highlander.ownership.redis;
 
+import dev.highlander.ownership.internal.FailoverWait;
+import io.lettuce.core.ClientOptions;
+import io.lettuce.core.RedisCredentialsProvider;
+import io.lettuce.core.SslVerifyMode;
+import io.lettuce.core.resource.ClientResources;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
@@ -28,7 +33,12 @@ public final class RedisLeaseStoreConfig {
     private final @Nullable Path clientKey;
     private final @Nullable KeyManagerFactory keyManagers;
     private final @Nullable TrustManagerFactory trustManagers;
-    private final boolean verifyHostName;
+    private final @Nullable RedisCredentialsProvider credentialsProvider;
+    private final @Nullable RedisCredentialsProvider sentinelCredentialsProvider;
+    private final @Nullable ClientOptions clientOptions;
+    private final @Nullable ClientResources clientResources;
+    private final SslVerifyMode verifyMode;
+    private final boolean restartWait;
     private final String keyPrefix;
     private final String clusterName;
     private final Duration commandTimeout;
@@ -45,7 +55,12 @@ public final class RedisLeaseStoreConfig {
         clientKey = from.clientKey;
         keyManagers = from.keyManagers;
         trustManagers = from.trustManagers;
-        verifyHostName = from.verifyHostName;
+        credentialsProvider = from.credentialsProvider;
+        sentinelCredentialsProvider = from.sentinelCredentialsProvider;
+        clientOptions = from.clientOptions;
+        clientResources = from.clientResources;
+        verifyMode = from.verifyMode;
+        restartWait = from.restartWait;
         keyPrefix = from.keyPrefix;
         clusterName = from.clusterName;
         commandTimeout = within("commandTimeout", from.commandTimeout, Duration.ofMillis(10));
@@ -153,8 +168,28 @@ public final class RedisLeaseStoreConfig {
         return trustManagers;
     }
 
-    boolean verifyHostName() {
-        return verifyHostName;
+    @Nullable RedisCredentialsProvider credentialsProvider() {
+        return credentialsProvider;
+    }
+
+    @Nullable RedisCredentialsProvider sentinelCredentialsProvider() {
+        return sentinelCredentialsProvider;
+    }
+
+    @Nullable ClientOptions clientOptions() {
+        return clientOptions;
+    }
+
+    @Nullable ClientResources clientResources() {
+        return clientResources;
+    }
+
+    SslVerifyMode verifyMode() {
+        return verifyMode;
+    }
+
+    boolean restartWait() {
+        return restartWait;
     }
 
     String keyPrefix() {
@@ -215,7 +250,12 @@ public final class RedisLeaseStoreConfig {
         private @Nullable Path clientKey;
         private @Nullable KeyManagerFactory keyManagers;
         private @Nullable TrustManagerFactory trustManagers;
-        private boolean verifyHostName = true;
+        private @Nullable RedisCredentialsProvider credentialsProvider;
+        private @Nullable RedisCredentialsProvider sentinelCredentialsProvider;
+        private @Nullable ClientOptions clientOptions;
+        private @Nullable ClientResources clientResources;
+        private SslVerifyMode verifyMode = SslVerifyMode.FULL;
+        private boolean restartWait = FailoverWait.restartWaitByDefault();
         private String keyPrefix = "";
         private String clusterName = "default";
         private Duration commandTimeout = Duration.ofSeconds(1);
@@ -282,7 +322,45 @@ public final class RedisLeaseStoreConfig {
 
         /** Whether a server's certificate must name its host; true by default. It must be trusted in any case. */
         public Builder verifyHostName(boolean value) {
-            verifyHostName = value;
+            return verifyMode(value ? SslVerifyMode.FULL : SslVerifyMode.CA);
+        }
+
+        /** How much of a server's certificate is verified; everything by default. */
+        public Builder verifyMode(SslVerifyMode value) {
+            verifyMode = value;
+            return this;
+        }
+
+        /**
+         * Supplies the login for the data nodes, such as a short-lived token, in place of a fixed password. It is asked for each new
+         * connection. If it streams credentials, open connections log in again with each.
+         */
+        public Builder credentialsProvider(RedisCredentialsProvider value) {
+            credentialsProvider = value;
+            return this;
+        }
+
+        /** As {@link #credentialsProvider}, for the sentinels. */
+        public Builder sentinelCredentialsProvider(RedisCredentialsProvider value) {
+            sentinelCredentialsProvider = value;
+            return this;
+        }
+
+        /** Copies the TLS options and the protocol version of the application's Lettuce client. Certificates set here take precedence. */
+        public Builder clientOptions(ClientOptions value) {
+            clientOptions = value;
+            return this;
+        }
+
+        /** Copies the address resolvers and the Netty customizer of the application's Lettuce client. The store keeps its own threads. */
+        public Builder clientResources(ClientResources value) {
+            clientResources = value;
+            return this;
+        }
+
+        /** See {@link dev.highlander.ownership.Highlander.Builder#restartWait}, which has the same default. */
+        public Builder restartWait(boolean value) {
+            restartWait = value;
             return this;
         }
 

@@ -17,6 +17,9 @@ sealed interface Servers extends AutoCloseable permits OneServer, ClusterServers
     /** By what keys may share a call: one group has one number. */
     int group(String key);
 
+    /** Groups keys by their hash slot from now on, because the server has refused a call with keys of several slots. */
+    void groupBySlot();
+
     /** Names the node that has a group's keys, as far as is known. */
     String node(int group);
 

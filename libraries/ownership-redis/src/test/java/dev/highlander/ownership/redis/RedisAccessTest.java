@@ -16,6 +16,8 @@ import dev.highlander.ownership.RunOutcome;
 import dev.highlander.ownership.time.SystemTime;
 import dev.highlander.testsupport.Ports;
 import dev.highlander.testsupport.server.RedisServer;
+import io.lettuce.core.RedisCredentials;
+import io.lettuce.core.RedisCredentialsProvider;
 import io.lettuce.core.SetArgs;
 import io.lettuce.core.codec.StringCodec;
 import io.lettuce.core.output.StatusOutput;
@@ -40,6 +42,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+import reactor.core.publisher.Sinks;
 
 /** Users, passwords and certificates. */
 @Tag("integration")
@@ -199,6 +204,36 @@ class RedisAccessTest {
             try (RedisLeaseStore store = RedisLeaseStore.open(config.verifyHostName(false).build(), time)) {
                 assertThat(Waiting.get(store.acquire(lease, ann, TTL))).isInstanceOf(LeaseAnswer.Granted.class);
             }
+        }
+    }
+
+    @Test
+    void streamedCredentialsRenewTheLoginOfAnOpenConnection() {
+        Sinks.Many<RedisCredentials> tokens = Sinks.many().replay().latest();
+        tokens.tryEmitNext(RedisCredentials.just("first", "one")).orThrow();
+        RedisCredentialsProvider provider = new RedisCredentialsProvider() {
+            @Override
+            public Mono<RedisCredentials> resolveCredentials() {
+                return tokens.asFlux().next();
+            }
+
+            @Override
+            public boolean supportsStreaming() {
+                return true;
+            }
+
+            @Override
+            public Flux<RedisCredentials> credentials() {
+                return tokens.asFlux();
+            }
+        };
+        try (RedisServer server = RedisServer.start(folder, "--user", "first", "on", ">one", "~*", "+@all", "--user", "second", "on", ">two", "~*", "+@all");
+                RedisLeaseStore store = RedisLeaseStore.open(forSlowHandshake(server.uri()).credentialsProvider(provider).build(), time)) {
+            assertThat(Waiting.get(store.acquire(lease, ann, TTL))).isInstanceOf(LeaseAnswer.Granted.class);
+
+            tokens.tryEmitNext(RedisCredentials.just("second", "two")).orThrow();
+
+            await().until(() -> server.raw(raw -> raw.clientList()).contains("user=second"));
         }
     }
 

@@ -31,6 +31,12 @@ import java.util.function.Supplier;
 
 /** Opens the store that a configuration names. */
 public final class OwnershipStores {
+    /**
+     * The libraries' wait after a server's start would come on top of the product's own: a controller learns of lost data from its cluster's
+     * fence, and a guard waits one lease at the first use of a name.
+     */
+    private static final boolean RESTART_WAIT = false;
+
     private OwnershipStores() {}
 
     /**
@@ -139,7 +145,7 @@ public final class OwnershipStores {
         redis.caFile().ifPresent(file -> builder.trustedCertificates(readable("redis.caFile", file)));
         redis.certFile().ifPresent(file -> builder.clientCertificate(readable("redis.certFile", file),
                 readable("redis.keyFile", redis.keyFile().orElseThrow())));
-        return builder.replicas(redis.replicas()).clusterName(config.cluster().name())
+        return builder.restartWait(RESTART_WAIT).replicas(redis.replicas()).clusterName(config.cluster().name())
                 .commandTimeout(requestTimeout(config, Duration.ofSeconds(1))).build();
     }
 
@@ -164,8 +170,7 @@ public final class OwnershipStores {
         }
         // MariaDB's driver also speaks to MySQL.
         MySqlLeaseStore store = MySqlLeaseStore.open("jdbc:mariadb://" + url.hosts() + "/" + url.database()
-                + (url.parameters().isEmpty() ? "" : "?" + url.parameters()), url.user(), url.password().reveal(),
-                time);
+                + (url.parameters().isEmpty() ? "" : "?" + url.parameters()), url.user(), url.password().reveal(), RESTART_WAIT, time);
         return new OwnershipStore(store, fence, StorageType.DATABASE, url.toString(), store::isConnected);
     }
 
@@ -183,6 +188,7 @@ public final class OwnershipStores {
                 .password(url.password().reveal())
                 .clusterName(config.cluster().name())
                 .sessionWatch(sessionWatch)
+                .restartWait(RESTART_WAIT)
                 .heartbeat(Duration.ofMillis(Math.min(5000, config.leader().lockTtl().toMillis())))
                 .responseTimeout(requestTimeout(config, Duration.ofSeconds(2))).build();
     }

@@ -46,7 +46,7 @@ final class LockBenchmark {
             jdbc.execute(
                     "create table if not exists shedlock (name varchar(64) primary key, lock_until timestamp not null,"
                             + " locked_at timestamp not null, locked_by varchar(255) not null)");
-            try (Highlander highlander = Highlander.connect(pool)) {
+            try (Highlander highlander = Highlander.builder().restartWait(false).connect(pool)) {
                 compare("PostgreSQL", new HighlanderLockProvider(highlander.store()), new JdbcTemplateLockProvider(
                         JdbcTemplateLockProvider.Configuration.builder().withJdbcTemplate(jdbc).usingDbTime().build()));
             }
@@ -56,7 +56,7 @@ final class LockBenchmark {
     private static void redis(int port) throws Exception {
         LettuceConnectionFactory factory = new LettuceConnectionFactory("127.0.0.1", port);
         factory.afterPropertiesSet();
-        try (Highlander highlander = Highlander.connect("redis://127.0.0.1:" + port)) {
+        try (Highlander highlander = Highlander.builder().restartWait(false).connect("redis://127.0.0.1:" + port)) {
             compare("Redis", new HighlanderLockProvider(highlander.store()), new RedisLockProvider(factory));
         } finally {
             factory.destroy();

@@ -9,17 +9,13 @@ import java.util.Optional;
 
 /** Opens {@code redis://} and its variants for TLS, sentinels and clusters. */
 public final class RedisProvider implements LeaseStoreProvider {
-    @Override
-    public Optional<LeaseStore> open(String url, TimeSource time) {
-        return open(url, "", time);
-    }
 
     /** The prefix is the store's own, as in the Spring Boot starter, so the two can share leases. */
     @Override
-    public Optional<LeaseStore> open(String url, String keyPrefix, TimeSource time) {
+    public Optional<LeaseStore> open(String url, String keyPrefix, boolean restartWait, TimeSource time) {
         return url.startsWith("redis")
                 ? Optional
-                        .of(RedisLeaseStore.open(RedisLeaseStoreConfig.builder(url).keyPrefix(keyPrefix).build(), time))
+                        .of(RedisLeaseStore.open(RedisLeaseStoreConfig.builder(url).keyPrefix(keyPrefix).restartWait(restartWait).build(), time))
                 : Optional.empty();
     }
 }
