@@ -21,6 +21,8 @@
     <jedis.version>6.0.0</jedis.version>
     <narayana.version>7.2.2.Final</narayana.version>
     <atomikos.version>6.0.0</atomikos.version>
+    <!-- Only for tests: the starter reads its settings by name. -->
+    <redisson.version>4.3.1</redisson.version>
   </properties>
 
   <dependencies>
@@ -150,8 +152,8 @@
     </dependency>
     <dependency>
       <groupId>org.redisson</groupId>
-      <artifactId>redisson-spring-data-35</artifactId>
-      <version>4.0.0</version>
+      <artifactId>redisson-spring-data-40</artifactId>
+      <version>${redisson.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>

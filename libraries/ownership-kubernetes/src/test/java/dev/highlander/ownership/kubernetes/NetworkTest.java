@@ -20,7 +20,6 @@ import dev.highlander.testkit.ManualTime;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.ConfigBuilder;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
-import io.fabric8.kubernetes.client.jdkhttp.JdkHttpClientFactory;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -140,8 +139,7 @@ class NetworkTest {
         Config stranger = new ConfigBuilder(Config.fromKubeconfig(world.cluster.kubeconfig().toFile()))
                 .withClientCertData(null).withClientKeyData(null).withClientCertFile(null).withClientKeyFile(null)
                 .withOauthToken("not-a-token").withRequestRetryBackoffLimit(0).build();
-        KubernetesLeaseStore unknown = world.store(world.keep(new KubernetesClientBuilder().withConfig(stranger)
-                .withHttpClientFactory(new JdkHttpClientFactory()).build()), time, time.clock());
+        KubernetesLeaseStore unknown = world.store(world.keep(new KubernetesClientBuilder().withConfig(stranger).build()), time, time.clock());
         assertThatThrownBy(() -> call(unknown.read(lease))).isInstanceOf(LeaseStoreException.class)
                 .hasMessageContaining(": 401").hasMessageContaining("credentials")
                 .hasMessageContaining("resource 'leases'")

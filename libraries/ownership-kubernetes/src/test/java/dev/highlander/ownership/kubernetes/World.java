@@ -12,7 +12,6 @@ import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.ConfigBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
-import io.fabric8.kubernetes.client.jdkhttp.JdkHttpClientFactory;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -65,8 +64,7 @@ final class World implements AutoCloseable {
     KubernetesClient client(FaultProxy network) throws IOException {
         Config config = new ConfigBuilder(Config.fromKubeconfig(cluster.kubeconfig().toFile()))
                 .withMasterUrl("https://127.0.0.1:" + network.port()).withRequestRetryBackoffLimit(0).build();
-        return keep(new KubernetesClientBuilder().withConfig(config)
-                .withHttpClientFactory(new JdkHttpClientFactory()).build());
+        return keep(new KubernetesClientBuilder().withConfig(config).build());
     }
 
     /** The object as it is. */
