@@ -181,7 +181,7 @@ class ArchitectureTest {
                 + nested;
         String readers = ".*[.](GuardObserver|ClusterCache|ClusterReads|(Node|Volume|Storage)Reader|NodeHeartbeats"
                 + "|LeaseFollower|WatchedLeases|GuardEvents)" + nested;
-        String writers = ".*[.](FailoverController|GuardExecutor|OutageRecorder|StaleMounts|ControllerWitness)"
+        String writers = ".*[.](FailoverController|GuardExecutor|OutageRecorder|MarkerCleaner|ControllerWitness)"
                 + nested;
         noClasses().that().resideInAPackage(failover + "..").and().haveNameNotMatching(readers + "|" + writers).should()
                 .dependOnClassesThat()

@@ -9,6 +9,7 @@ import dev.highlander.resources.custom.WorkloadResource;
 import dev.highlander.workloads.guard.internal.ImageConfig;
 import dev.highlander.workloads.internal.ControllerContext;
 import dev.highlander.workloads.internal.LeaderTerm;
+import dev.highlander.workloads.internal.apply.ApiReader;
 import dev.highlander.workloads.internal.apply.RecordStore;
 import dev.highlander.workloads.internal.cron.CronStrategy;
 import dev.highlander.workloads.internal.desired.Rendering;
@@ -83,7 +84,7 @@ public final class WorkloadController implements AutoCloseable {
     /** Offers this controller as a witness to guarded workloads, as leader and as standby, until the result is closed. Its argument is no API. */
     public AutoCloseable serveAsWitness(Promises promises) {
         boolean alone = context.settings.everyNamespace();
-        ControllerWitness witness = new ControllerWitness(context.client, context.leases,
+        ControllerWitness witness = new ControllerWitness(new ApiReader(context.client)::leaseObject, context.leases,
                 lease -> alone || context.holders.follows(lease), promises, context.time);
         context.watchedLeases.witness(promises);
         witness.start();

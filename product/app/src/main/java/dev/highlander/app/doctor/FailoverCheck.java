@@ -59,7 +59,7 @@ record FailoverCheck(KubernetesClient client, String namespace, Optional<Highlan
 
     private GuardTarget target(WorkloadKey key, List<Pod> pods) {
         return new GuardTarget(key, pods,
-                injectedKey(pods.getFirst()).map(_ -> new GuardTarget.Injected(Optional.empty(), true, List.of(), "")),
+                injectedKey(pods.getFirst()).map(_ -> new GuardTarget.Injected(Optional.empty(), true, "")),
                 Optional.empty(), () -> OutageReader.isPinned(client, pods.getFirst()));
     }
 

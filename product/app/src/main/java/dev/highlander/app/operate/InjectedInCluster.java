@@ -75,7 +75,7 @@ record InjectedInCluster(KubernetesClient client, InstantSource clock) {
         if (view.lastError().isEmpty()) {
             document.remove("lastError");
         }
-        GuardTarget target = workload.target(List.of(), "", Optional.empty());
+        GuardTarget target = workload.target("", Optional.empty());
         target.pods().stream().findFirst()
                 .flatMap(pod -> new OutageReader(client, now).estimate(target,
                         new InstalledControllers(client, Optional.empty()).of(pod)))

@@ -5,22 +5,33 @@ import dev.highlander.resources.custom.Phase;
 import dev.highlander.resources.custom.WorkloadResource;
 import dev.highlander.workloads.internal.apply.ApiWriter;
 import dev.highlander.workloads.internal.apply.ExitRecorder;
+import dev.highlander.workloads.internal.apply.MetricsRecorder;
 import dev.highlander.workloads.internal.apply.RecordStore;
 import dev.highlander.workloads.internal.cache.InformerCache;
 import dev.highlander.workloads.internal.desired.DesiredStates;
+import dev.highlander.workloads.internal.desired.Predecessors;
 import dev.highlander.workloads.internal.plan.Plan;
 import dev.highlander.workloads.internal.plan.Removal;
 import dev.highlander.workloads.internal.reason.Reason;
 import dev.highlander.workloads.internal.snapshot.Snapshot;
 import dev.highlander.workloads.internal.status.StatusWriter;
 import dev.highlander.workloads.render.Marks;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Keeps a declared workload's custom resource and its record in step with the leader's epoch, its pods and its removal. */
 record Bookkeeper(ApiWriter api, InformerCache cache, DesiredStates desired, RecordStore records, ExitRecorder exits,
-        StatusWriter status) {
+        StatusWriter status, Predecessors predecessors, MetricsRecorder metrics, Consumer<WorkloadKey> forget) {
     private static final Logger log = LoggerFactory.getLogger(Bookkeeper.class);
+
+    /** Takes note of a snapshot that was taken after that edit of the config file. */
+    void observed(Snapshot snapshot, long edit) {
+        predecessors.reconciled(snapshot.key(), snapshot.main(), edit);
+        if (snapshot.main().isEmpty()) {
+            metrics.absent(snapshot.key());
+        }
+    }
 
     /** Writes our epoch on the custom resource, and the finalizer unless it is refused or shadowed. */
     Snapshot claim(Snapshot snapshot, Plan plan) {
@@ -73,5 +84,7 @@ record Bookkeeper(ApiWriter api, InformerCache cache, DesiredStates desired, Rec
                         "another finalizer holds it");
             }
         }
+        predecessors.gone(key);
+        forget.accept(key);
     }
 }

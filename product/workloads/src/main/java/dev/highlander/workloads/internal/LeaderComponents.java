@@ -21,9 +21,9 @@ import dev.highlander.workloads.internal.failover.FailoverController;
 import dev.highlander.workloads.internal.failover.GuardEvents;
 import dev.highlander.workloads.internal.failover.GuardExecutor;
 import dev.highlander.workloads.internal.failover.GuardObserver;
+import dev.highlander.workloads.internal.failover.MarkerCleaner;
 import dev.highlander.workloads.internal.failover.NodeHeartbeats;
 import dev.highlander.workloads.internal.failover.OutageRecorder;
-import dev.highlander.workloads.internal.failover.StaleMounts;
 import dev.highlander.workloads.internal.failover.StorageReader;
 import dev.highlander.workloads.internal.failover.lease.GuardTarget;
 import dev.highlander.workloads.internal.observe.ConfigMapDigests;
@@ -61,7 +61,7 @@ record LeaderComponents(WorkloadReconciler declared, RolloutReconciler rollouts,
                 new GuardExecutor(leader.api(), leader.events(), placement,
                         new OutageRecorder(leader.api()::patchPod, leader.memory()), cache),
                 new GuardEvents(leader.events(), context.listener, leader.memory()), requeue,
-                new StaleMounts(leader.reader(), leader.api(), context.clock), authority, context.settings.workers(),
+                new MarkerCleaner(leader.reader(), leader.api(), context.clock), authority, context.settings.workers(),
                 context.time);
         Consumer<WorkloadKey> forget = key -> {
             failovers.forget(key);
@@ -78,8 +78,9 @@ record LeaderComponents(WorkloadReconciler declared, RolloutReconciler rollouts,
     /** A key is both only while a workload changes from declared to injected, or back. */
     private static GuardTarget target(ControllerContext context, WorkloadKey key) {
         GuardTarget declared = context.snapshots.guardTarget(key);
-        boolean injected = context.injected.concerns(key) && !context.desired.isDeclared(key);
-        return injected && declared.podsByLease().isEmpty() ? context.injected.target(key) : declared;
+        return context.injected.get(key).isPresent() && declared.podsByLease().isEmpty()
+                ? context.injected.target(key)
+                : declared;
     }
 
     private static WorkloadReconciler declared(ControllerContext context, LeaderApi leader,
@@ -93,9 +94,8 @@ record LeaderComponents(WorkloadReconciler declared, RolloutReconciler rollouts,
                 new Restores(leader, context.cache,
                         new KubernetesFence(context.client, settings.namespace(), settings.identity().tenant()),
                         context.time),
-                context.predecessors,
                 new Bookkeeper(leader.api(), context.cache, context.desired, context.records,
-                        new ExitRecorder(context.client), status),
+                        new ExitRecorder(context.client), status, context.predecessors, context.metrics, forget),
                 new GuardProvisioner(leader, context.records,
                         new ImageConfigs(leader, context.records, context.registries, architectures, context.time),
                         context.guards, context.watchedLeases, context.time),
@@ -106,7 +106,6 @@ record LeaderComponents(WorkloadReconciler declared, RolloutReconciler rollouts,
                 Map.of(WorkloadKind.CRON_JOB,
                         new CronSupervisor(leader, context.cache, context.records, context.listener, context.clock),
                         WorkloadKind.SERVICE, new ServiceSupervisor(leader), WorkloadKind.PERSISTENT,
-                        new PersistentSupervisor(leader)),
-                status, context.metrics, forget);
+                        new PersistentSupervisor(leader)));
     }
 }

@@ -16,11 +16,12 @@ import dev.highlander.workloads.internal.apply.StaleEpochException;
 import dev.highlander.workloads.internal.cache.ObjectName;
 import dev.highlander.workloads.internal.cleanup.LeaseCollector;
 import dev.highlander.workloads.internal.failover.FailoverController;
-import dev.highlander.workloads.internal.failover.StaleMountMarkers;
+import dev.highlander.workloads.internal.failover.NodeMarkers;
 import dev.highlander.workloads.internal.failover.lease.GuardReport;
 import dev.highlander.workloads.internal.injected.InjectedWorkload;
 import dev.highlander.workloads.internal.plan.Plan;
 import dev.highlander.workloads.internal.plan.Planner;
+import dev.highlander.workloads.internal.pod.InjectedMarks;
 import dev.highlander.workloads.internal.snapshot.EventSubject;
 import dev.highlander.workloads.internal.snapshot.UnchangedTimer;
 import dev.highlander.workloads.render.Marks;
@@ -88,9 +89,11 @@ public final class LeaderTerm implements AutoCloseable {
         starter.start();
         parts.failovers().queue().start();
         Informer<Pod> _ = markers.watch(context.client, Pod.class)
-                .withLabel(StaleMountMarkers.LABEL, context.settings.identity().tenant())
-                .feed(ObjectName::of, parts.failovers()::enqueueStaleMount).start();
-        parts.timelines().start();
+                .withLabel(NodeMarkers.STALE_MOUNT, context.settings.identity().tenant())
+                .feed(ObjectName::of, parts.failovers()::enqueueMarker).start();
+        Informer<Pod> _ = markers.watch(context.client, Pod.class).withLabel(InjectedMarks.LOST_NODE)
+                .withLabel(Marks.TENANT, context.settings.identity().tenant())
+                .feed(ObjectName::of, parts.failovers()::enqueueMarker).start();
         oldLeases.start();
     }
 
@@ -143,6 +146,7 @@ public final class LeaderTerm implements AutoCloseable {
             queue.start();
             context.injected.keys().forEach(queue::enqueue);
             enqueueAll();
+            parts.timelines().start();
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt(); // the term ended before it began
         } catch (IllegalStateException e) {
@@ -221,7 +225,7 @@ public final class LeaderTerm implements AutoCloseable {
 
     /** A key that is not declared may be that of an injected object, even if no cache shows one. */
     private Optional<Duration> reconcileBoth(WorkloadKey key) {
-        Optional<Duration> own = context.isOwn(key) || !context.injected.concerns(key)
+        Optional<Duration> own = context.isOwn(key) || context.injected.get(key).isEmpty()
                 ? parts.declared().reconcile(key)
                 : Optional.empty();
         Optional<Duration> injected = context.desired.isDeclared(key) ? Optional.empty() : reconcileInjected(key);
@@ -232,7 +236,7 @@ public final class LeaderTerm implements AutoCloseable {
         if (!context.injected.synced()) {
             return Optional.of(SYNC_POLL);
         }
-        if (!context.injected.concerns(key)) {
+        if (context.injected.get(key).isEmpty()) {
             return parts.rollouts().reconcile(key, GuardReport.NONE);
         }
         EventSubject subject = new EventSubject(key, Optional.empty(),
@@ -242,7 +246,7 @@ public final class LeaderTerm implements AutoCloseable {
     }
 
     private void reportError(WorkloadKey key, RuntimeException error) {
-        if (context.isOwn(key) || !context.injected.concerns(key)) {
+        if (context.isOwn(key) || context.injected.get(key).isEmpty()) {
             parts.declared().reportError(key, error);
         }
     }

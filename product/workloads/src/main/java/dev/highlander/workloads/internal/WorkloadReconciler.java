@@ -7,10 +7,8 @@ import dev.highlander.resources.custom.Phase;
 import dev.highlander.workloads.internal.apply.ApiErrors;
 import dev.highlander.workloads.internal.apply.ApiWriter;
 import dev.highlander.workloads.internal.apply.KindSupervisor;
-import dev.highlander.workloads.internal.apply.MetricsRecorder;
 import dev.highlander.workloads.internal.apply.PlanExecutor;
 import dev.highlander.workloads.internal.apply.Supervision;
-import dev.highlander.workloads.internal.desired.Predecessors;
 import dev.highlander.workloads.internal.failover.FailoverController;
 import dev.highlander.workloads.internal.failover.lease.GuardReport;
 import dev.highlander.workloads.internal.observe.ConfigMapDigests;
@@ -23,7 +21,6 @@ import dev.highlander.workloads.internal.provision.PrePuller;
 import dev.highlander.workloads.internal.provision.ReplacementCheck;
 import dev.highlander.workloads.internal.reason.Reason;
 import dev.highlander.workloads.internal.snapshot.Snapshot;
-import dev.highlander.workloads.internal.status.StatusWriter;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClientException;
@@ -32,7 +29,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -47,27 +43,21 @@ import java.util.function.Supplier;
  * </ol>
  */
 record WorkloadReconciler(ApiWriter api, SnapshotReader snapshots, ConfigMapDigests configMaps, Restores restores,
-        Predecessors predecessors, Bookkeeper books, GuardProvisioner provisioner, PrePuller prePuller,
-        FailoverController failovers,
-        PlanExecutor executor,
-        Map<WorkloadKind, KindSupervisor> supervisors, StatusWriter status, MetricsRecorder metrics,
-        Consumer<WorkloadKey> forget) {
+        Bookkeeper books, GuardProvisioner provisioner, PrePuller prePuller, FailoverController failovers,
+        PlanExecutor executor, Map<WorkloadKind, KindSupervisor> supervisors) {
     /** Returns when to reconcile again. After an exception the caller retries, or calls {@link #reportError}. */
     Optional<Duration> reconcile(WorkloadKey key) {
-        long edit = predecessors.edit();
+        long edit = books.predecessors().edit();
         KindStrategy strategy = KindStrategies.of(key);
         GuardReport guard = guardStep(() -> failovers.refresh(key));
         Snapshot snapshot = restores.resolveEpochs(snapshots.read(key, OptionalLong.of(api.epoch())));
         ConfigMapDigests.Result config = configMaps.read(snapshot);
         snapshot = snapshot.withConfigDigest(config.digest());
         Plan plan = restores.awaitRecord(snapshot).orElse(Planner.plan(snapshot, strategy));
-        predecessors.reconciled(key, snapshot.main(), edit);
-        if (snapshot.main().isEmpty()) {
-            metrics.absent(key);
-        }
+        books.observed(snapshot, edit);
         if (plan.is(Reason.Restoring)) {
             failovers.forget(key);
-            status.write(snapshot, strategy.status(snapshot, plan, Optional.empty()));
+            books.status().write(snapshot, strategy.status(snapshot, plan, Optional.empty()));
             return plan.requeueAfter();
         }
         if (Restores.isRestored(snapshot)) {
@@ -87,7 +77,7 @@ record WorkloadReconciler(ApiWriter api, SnapshotReader snapshots, ConfigMapDige
         try {
             Snapshot snapshot = snapshots.readOrBare(key, OptionalLong.of(api.epoch()));
             failovers.followIfNew(key, handoff(snapshot, List.of()));
-            status.write(snapshot,
+            books.status().write(snapshot,
                     KindStrategies.of(key).status(snapshot, planAfter(error), Optional.empty()));
         } catch (RuntimeException e) {
             error.addSuppressed(e);
@@ -113,14 +103,12 @@ record WorkloadReconciler(ApiWriter api, SnapshotReader snapshots, ConfigMapDige
             ConfigMapDigests.Result config) {
         if (planned.gone()) {
             books.release(snapshot);
-            predecessors.gone(snapshot.key());
-            forget.accept(snapshot.key());
             return planned.requeueAfter();
         }
         Plan plan = applyToObjects(snapshot, ReplacementCheck.apply(snapshot, planned, api));
         Supervision supervision = plan.changesObjects() ? Supervision.NONE : supervise(snapshot, plan);
         PrePuller.Result prePull = prePuller.reconcile(snapshot);
-        status.write(snapshot, KindStrategies.of(snapshot.key()).status(snapshot, plan,
+        books.status().write(snapshot, KindStrategies.of(snapshot.key()).status(snapshot, plan,
                 supervision.fault().or(config::fault).or(guard::fault)),
                 provisioner.warning(snapshot.key()).or(prePull::warning));
         // A guard's rights and token are repaired without an event.

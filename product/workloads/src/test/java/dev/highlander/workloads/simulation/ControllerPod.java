@@ -26,6 +26,7 @@ import dev.highlander.workloads.internal.failover.lease.GuardReport;
 import dev.highlander.workloads.internal.failover.lease.GuardReports;
 import dev.highlander.workloads.internal.failover.lease.GuardSnapshot;
 import dev.highlander.workloads.internal.failover.lease.GuardTarget;
+import dev.highlander.workloads.internal.failover.lease.Timings;
 import dev.highlander.workloads.internal.failover.lease.WatchedLeases;
 import dev.highlander.workloads.internal.storage.VolumeClassifier;
 import io.fabric8.kubernetes.api.model.Node;
@@ -38,6 +39,7 @@ import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.DeploymentBuilder;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -172,9 +174,11 @@ final class ControllerPod extends PodModel implements ClusterReads {
     }
 
     private void reconcile(Term current) {
+        cluster.markers.removeIf(marker -> cluster.clock.instant()
+                .isAfter(Instant.parse(marker.getMetadata().getCreationTimestamp()).plus(Timings.AVOIDANCE)));
         GuardSnapshot snapshot = cluster.mistake.decorate(current.observer.read(new GuardTarget(KEY,
                 cluster.guarded().filter(pod -> !pod.removed).map(pod -> pod.object.pod()).toList(),
-                Optional.of(new GuardTarget.Injected(Optional.of(OWNER), true, List.copyOf(cluster.markers), "default"))
+                Optional.of(new GuardTarget.Injected(Optional.of(OWNER), true, "default"))
                         .filter(_ -> cluster.shape.injected()),
                 Optional.of(new Pause(false, "", "")).filter(_ -> cluster.pauses > 0), () -> false)));
         GuardPlan plan = GuardPlanner.plan(snapshot);
@@ -206,7 +210,6 @@ final class ControllerPod extends PodModel implements ClusterReads {
                 cluster.checker.removed(pod);
                 pod.remove();
             }
-            case GuardAction.RemoveMarker(Pod marker) -> cluster.markers.remove(marker);
             default -> throw new AssertionError("no simulated shape calls for " + action);
         }
     }

@@ -1,6 +1,7 @@
 package dev.highlander.workloads.internal.apply;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.highlander.guard.lease.LeaseObject;
 import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.guard.lease.RemoteLeaseObject;
 import dev.highlander.workloads.guard.ClientApi;
@@ -41,10 +42,14 @@ public record ApiReader(KubernetesClient client) {
                 .map(text -> client.getKubernetesSerialization().unmarshal(text, JsonNode.class));
     }
 
+    public LeaseObject leaseObject(String namespace, String name) {
+        return new RemoteLeaseObject(new ClientApi(client, LEASE_TIMEOUT), namespace, name);
+    }
+
     /** A guard's Lease; empty if it does not exist. */
     public Optional<LeaseRecord> lease(String namespace, String name) {
         try {
-            return new RemoteLeaseObject(new ClientApi(client, LEASE_TIMEOUT), namespace, name).read();
+            return leaseObject(namespace, name).read();
         } catch (IOException e) {
             throw ClientApi.unchecked(namespace + "/" + name, e);
         }

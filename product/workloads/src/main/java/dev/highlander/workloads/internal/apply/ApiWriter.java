@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.guard.lease.LeaseRecord;
-import dev.highlander.guard.lease.RemoteLeaseObject;
 import dev.highlander.ownership.Ownership;
 import dev.highlander.reconcile.ApiRequests;
 import dev.highlander.reconcile.informer.Responses;
@@ -125,6 +124,14 @@ public final class ApiWriter {
         String response = write(() -> Optional.ofNullable(client.raw(path(next) + AS_LEADER, "PUT", withEpoch(next)))
                 .orElseThrow(() -> new KubernetesClientException(ObjectName.of(old) + " was deleted", 404, null)));
         return client.getKubernetesSerialization().unmarshal(response, WorkloadRecord.class);
+    }
+
+    /** Sets an annotation on the record that owns a guard's rights, or removes it if the value is empty. */
+    public void annotateOwner(WorkloadRecord owner, String name, String value) {
+        ObjectMetaBuilder metadata = new ObjectMetaBuilder(owner.getMetadata()).removeFromAnnotations(name);
+        WorkloadRecord annotated = new WorkloadRecord();
+        annotated.setMetadata((value.isEmpty() ? metadata : metadata.addToAnnotations(name, value)).build());
+        replace(annotated, annotated);
     }
 
     /** Updates our fields of an object by server-side apply; those that others set survive. */
@@ -265,6 +272,17 @@ public final class ApiWriter {
         return delete(object, noGrace ? JSON.objectNode().put("gracePeriodSeconds", 1) : JSON.objectNode());
     }
 
+    /** Deletes a pod that the scheduler would try again only after five minutes, unless it has been scheduled or deleted meanwhile. */
+    public void replaceUnschedulable(Pod pod) {
+        try {
+            delete(pod);
+        } catch (KubernetesClientException e) {
+            if (!ApiErrors.isConflict(e)) {
+                throw e;
+            }
+        }
+    }
+
     /** Removes a pod without its node's confirmation that it has stopped. */
     public void forceDelete(Pod pod) {
         delete(pod, JSON.objectNode().put("gracePeriodSeconds", 0));
@@ -313,8 +331,7 @@ public final class ApiWriter {
     public boolean writeLease(String namespace, String name, LeaseRecord record) {
         return write(() -> {
             try {
-                return new RemoteLeaseObject(new ClientApi(client, ApiReader.LEASE_TIMEOUT), namespace, name)
-                        .write(record).isPresent();
+                return new ApiReader(client).leaseObject(namespace, name).write(record).isPresent();
             } catch (IOException e) {
                 throw ClientApi.unchecked(namespace + "/" + name, e);
             }
@@ -420,9 +437,7 @@ public final class ApiWriter {
     }
 
     private static OwnerReference reference(HasMetadata owner) {
-        return new OwnerReferenceBuilder().withApiVersion(owner.getApiVersion()).withKind(owner.getKind())
-                .withName(owner.getMetadata().getName())
-                .withUid(owner.getMetadata().getUid()).withController(true)
+        return new OwnerReferenceBuilder(ObjectName.referenceTo(owner)).withController(true)
                 .withBlockOwnerDeletion(owner instanceof WorkloadResource).build();
     }
 

@@ -2,8 +2,6 @@ package dev.highlander.workloads.internal.failover;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.highlander.guard.lease.LeaseObject;
-import dev.highlander.guard.lease.RemoteLeaseObject;
-import dev.highlander.workloads.guard.ClientApi;
 import dev.highlander.workloads.internal.apply.ApiErrors;
 import dev.highlander.workloads.internal.apply.ApiReader;
 import dev.highlander.workloads.internal.failover.placement.NodeView;
@@ -71,7 +69,7 @@ public interface ClusterReads {
         return new ClusterReads() {
             @Override
             public LeaseObject lease(String namespace, String name) {
-                return new RemoteLeaseObject(new ClientApi(client, ApiReader.LEASE_TIMEOUT), namespace, name);
+                return reader.leaseObject(namespace, name);
             }
 
             @Override

@@ -61,7 +61,7 @@ public final class FailoverController implements AutoCloseable {
     private sealed interface Item {
         record Workload(WorkloadKey key) implements Item {}
 
-        record StaleMount(ObjectName marker) implements Item {}
+        record Marker(ObjectName marker) implements Item {}
     }
 
     /** The state of one workload. Its monitor guards its fields, and all that the observer remembers of that workload. */
@@ -74,7 +74,7 @@ public final class FailoverController implements AutoCloseable {
 
     public FailoverController(Function<WorkloadKey, GuardTarget> targets, GuardObserver observer, GuardCache cache,
             GuardExecutor executor, GuardEvents events, Consumer<WorkloadKey> reportChanged,
-            StaleMounts staleMounts, Authority authority, int workers, TimeSource time) {
+            MarkerCleaner cleaner, Authority authority, int workers, TimeSource time) {
         this.targets = targets;
         this.observer = observer;
         this.cache = cache;
@@ -84,9 +84,9 @@ public final class FailoverController implements AutoCloseable {
         this.queue = Controller.named("failovers").<Item>reconciler(item -> switch (item) {
             case Item.Workload(WorkloadKey key) -> authority.turn(key, () -> reconcile(key));
             // Any one shard may remove a marker, so it is assigned like a process of its name.
-            case Item.StaleMount(ObjectName marker) -> authority.turn(
+            case Item.Marker(ObjectName marker) -> authority.turn(
                     new WorkloadKey(WorkloadKind.PROCESS, marker.namespace(), marker.name()),
-                    () -> staleMounts.reconcile(marker));
+                    () -> cleaner.reconcile(marker));
         }).workers(workers).time(time).build();
     }
 
@@ -101,8 +101,8 @@ public final class FailoverController implements AutoCloseable {
         }
     }
 
-    public void enqueueStaleMount(ObjectName marker) {
-        queue.enqueue(new Item.StaleMount(marker));
+    public void enqueueMarker(ObjectName marker) {
+        queue.enqueue(new Item.Marker(marker));
     }
 
     /**

@@ -1,7 +1,6 @@
 package dev.highlander.workloads.internal.failover;
 
 import dev.highlander.guard.lease.LeaseRecord;
-import dev.highlander.workloads.internal.failover.lease.LostNodeMarkers;
 import dev.highlander.workloads.internal.failover.lease.Volumes;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.Optional;
@@ -18,14 +17,12 @@ public sealed interface GuardAction {
     /**
      * Force-deletes a pod that holds no lease, so that it is replaced.
      *
-     * @param marker to create first; see {@link LostNodeMarkers}
+     * @param marker to create first; see {@link NodeMarkers}
      */
     record RemovePod(Pod pod, boolean expired, Optional<Pod> marker) implements GuardAction {}
 
     /** Deletes a pod gracefully whose init containers ran before another pod held the lease. */
     record ReplacePod(Pod pod) implements GuardAction {}
-
-    record RemoveMarker(Pod marker) implements GuardAction {}
 
     /**
      * Removes a volume from a node's {@code volumesInUse}, or else deletes its VolumeAttachment. Either way Kubernetes attaches it elsewhere only after the
@@ -33,7 +30,7 @@ public sealed interface GuardAction {
      */
     record MoveVolume(Volumes.Attachment attachment) implements GuardAction {}
 
-    /** Creates one of the {@link StaleMountMarkers}, unless it exists. */
+    /** Creates one of the {@link NodeMarkers}, unless it exists. */
     record MarkStaleMount(Pod marker) implements GuardAction {}
 
     /** Why a Lease is written. */

@@ -79,7 +79,6 @@ public record GuardExecutor(ApiWriter api, EventRecorder events, PodPlacement pl
                 events.warning(subject, Reason.PodReplaced, "deleted pod " + pod.getMetadata().getName()
                         + ": another pod has held the lease since its init containers ran, and only a new pod runs them again");
             }
-            case GuardAction.RemoveMarker(Pod marker) -> api.forceDeleteGuarded(marker);
             case GuardAction.MarkStaleMount(Pod marker) -> markNode(marker);
             case GuardAction.MoveVolume move -> moveVolume(move.attachment(), subject);
         }

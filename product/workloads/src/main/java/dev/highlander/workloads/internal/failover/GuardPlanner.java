@@ -6,9 +6,7 @@ import dev.highlander.workloads.internal.failover.GuardAction.WriteLease;
 import dev.highlander.workloads.internal.failover.lease.FailoverPhase;
 import dev.highlander.workloads.internal.failover.lease.GuardSnapshot;
 import dev.highlander.workloads.internal.failover.lease.LeaseView;
-import dev.highlander.workloads.internal.failover.lease.LostNodeMarkers;
 import dev.highlander.workloads.internal.failover.lease.ObservedLease;
-import dev.highlander.workloads.internal.failover.lease.Timings;
 import dev.highlander.workloads.internal.plan.SchedulingGate;
 import dev.highlander.workloads.internal.pod.UnguardedWriters;
 import dev.highlander.workloads.internal.process.PodPlanner;
@@ -42,7 +40,7 @@ public final class GuardPlanner {
             }
             plan = plan.and(GuardPlan.after(lease.pollAfter()));
         }
-        return (snapshot.isPaused() ? holdBack(plan) : plan).and(gates(snapshot)).and(markers(snapshot));
+        return (snapshot.isPaused() ? holdBack(plan) : plan).and(gates(snapshot));
     }
 
     private static GuardPlan step(GuardSnapshot snapshot, ObservedLease lease) {
@@ -98,11 +96,4 @@ public final class GuardPlanner {
                 .map(GuardAction.OpenGate::new).toList());
     }
 
-    private static GuardPlan markers(GuardSnapshot snapshot) {
-        return snapshot.target().injected().stream().flatMap(injected -> injected.markers().stream())
-                .map(marker -> LostNodeMarkers.isSpent(marker, snapshot.target().pods(), snapshot.now())
-                        ? GuardPlan.of(new GuardAction.RemoveMarker(marker))
-                        : GuardPlan.after(Timings.SLOW_POLL))
-                .reduce(GuardPlan.NONE, GuardPlan::and);
-    }
 }

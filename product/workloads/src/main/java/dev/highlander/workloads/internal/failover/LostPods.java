@@ -4,7 +4,6 @@ import dev.highlander.workloads.guard.GuardedPod;
 import dev.highlander.workloads.guard.Switchover;
 import dev.highlander.workloads.internal.failover.lease.GuardSnapshot;
 import dev.highlander.workloads.internal.failover.lease.LeaseView;
-import dev.highlander.workloads.internal.failover.lease.LostNodeMarkers;
 import dev.highlander.workloads.internal.failover.lease.ObservedLease;
 import dev.highlander.workloads.internal.failover.lease.Timings;
 import dev.highlander.workloads.internal.failover.placement.NodeView;
@@ -65,8 +64,7 @@ final class LostPods {
         if (!expired && silentNode(snapshot, pod).isEmpty()) {
             return GuardPlan.NONE;
         }
-        Optional<Pod> marker = snapshot.target().injected()
-                .flatMap(injected -> injected.object().map(owner -> LostNodeMarkers.of(pod, owner, injected.tenant())));
+        Optional<Pod> marker = snapshot.target().injected().map(_ -> NodeMarkers.lostNode(snapshot.target(), pod));
         return reasonToWait(snapshot, lease, pod, expired)
                 .orElse(GuardPlan.of(new GuardAction.RemovePod(pod, expired, marker)));
     }

@@ -57,7 +57,7 @@ final class VolumeMoves {
                 .filter(attachment -> attachment.node().node().isPresent() && attachment.users().isEmpty()
                         && !attachment.marked())
                 .map(attachment -> new GuardAction.MarkStaleMount(
-                        StaleMountMarkers.of(snapshot.target(), waiting, attachment)))
+                        NodeMarkers.staleMount(snapshot.target(), waiting, attachment)))
                 .toList());
         return plan.and(markers).and(move(snapshot, waiting, lost));
     }

@@ -95,7 +95,7 @@ final class VolumeReader {
         if (!inUse && object.isEmpty()) {
             return Optional.empty();
         }
-        String marker = StaleMountMarkers.name(entry, node.name());
+        String marker = NodeMarkers.name(entry, node.name());
         return Optional.of(new Volumes.Attachment(disk, node, !node.isReady() || heartbeats.isOverdue(node.name()),
                 entry, inUse, object, cache.usersOf(entry, node.name()),
                 cache.podsOn(node.name()).stream().anyMatch(pod -> marker.equals(pod.getMetadata().getName()))));

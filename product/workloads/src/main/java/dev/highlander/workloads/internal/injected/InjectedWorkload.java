@@ -94,15 +94,15 @@ public record InjectedWorkload(WorkloadKey key, Optional<HasMetadata> object, Li
     }
 
     /** The workload as the guard sees it. */
-    public GuardTarget target(List<Pod> markers, String tenant, Optional<Pause> pause) {
-        return new GuardTarget(key, pods, Optional.of(new GuardTarget.Injected(object, isGuarded(), markers, tenant)),
+    public GuardTarget target(String tenant, Optional<Pause> pause) {
+        return new GuardTarget(key, pods, Optional.of(new GuardTarget.Injected(object, isGuarded(), tenant)),
                 pause,
                 () -> object.filter(GuardTarget::namesNode).isPresent());
     }
 
     /** Its status for somebody who has read its Lease once, and remembers nothing. */
     public WorkloadReport report(Optional<LeaseView> lease, Instant now) {
-        GuardTarget target = target(List.of(), "", Optional.empty());
+        GuardTarget target = target("", Optional.empty());
         List<ObservedLease> leases = new ArrayList<>();
         target.podsByLease()
                 .forEach((name, its) -> lease.ifPresent(view -> leases.add(new ObservedLease(name, its, view))));
@@ -232,7 +232,7 @@ public record InjectedWorkload(WorkloadKey key, Optional<HasMetadata> object, Li
         return replicas(object) + replicas(standby);
     }
 
-    private static int replicas(Optional<HasMetadata> object) {
+    public static int replicas(Optional<HasMetadata> object) {
         return switch (object.orElse(null)) {
             case Deployment deployment -> requireNonNullElse(deployment.getSpec().getReplicas(), 1);
             case StatefulSet set -> requireNonNullElse(set.getSpec().getReplicas(), 1);

@@ -10,7 +10,6 @@ import dev.highlander.workloads.history.HolderHistory;
 import dev.highlander.workloads.internal.desired.DesiredStates;
 import dev.highlander.workloads.internal.desired.Overrides;
 import dev.highlander.workloads.internal.failover.lease.GuardTarget;
-import dev.highlander.workloads.internal.failover.lease.LostNodeMarkers;
 import dev.highlander.workloads.internal.pod.InjectedMarks;
 import dev.highlander.workloads.render.MarkedObject;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -82,10 +81,10 @@ public final class InjectedWorkloads implements AutoCloseable {
         return Optional.of(cached(key)).filter(found -> found.exists() && !desired.isDeclared(key));
     }
 
-    /** The workload as the guard sees it. Of one that has vanished, only the markers are left. */
+    /** The workload as the guard sees it, also if it has vanished. */
     public GuardTarget target(WorkloadKey key) {
         return get(key).orElseGet(() -> new InjectedWorkload(key, Optional.empty(), List.of(), Optional.empty()))
-                .target(markers(key), settings.identity().tenant(), overrides.pause(key));
+                .target(settings.identity().tenant(), overrides.pause(key));
     }
 
     /** Whether an injected workload with this key has been seen, and not its end. Takes no lock. */
@@ -111,21 +110,12 @@ public final class InjectedWorkloads implements AutoCloseable {
                         && !keysOf(object).isEmpty());
     }
 
-    /** Whether a key is that of an injected workload, or was and has left a marker behind. */
-    public boolean concerns(WorkloadKey key) {
-        return get(key).isPresent() || !markers(key).isEmpty();
-    }
-
     public boolean isOurs(HasMetadata object) {
         return settings.serves(object);
     }
 
     public boolean hasBarrier(WorkloadKey key) {
         return !barriers.byIndex(BY_KEY, key.toString()).isEmpty();
-    }
-
-    private List<Pod> markers(WorkloadKey key) {
-        return pods.byIndex(BY_KEY, key.toString()).stream().filter(LostNodeMarkers::isMarker).toList();
     }
 
     public boolean synced() {
@@ -150,7 +140,7 @@ public final class InjectedWorkloads implements AutoCloseable {
                 .<HasMetadata>flatMap(informer -> informer.byIndex(BY_KEY, key.toString()).stream()).toList();
         return new InjectedWorkload(key,
                 owners.stream().filter(object -> !InjectedWorkload.isStandby(object)).findFirst(),
-                pods.byIndex(BY_KEY, key.toString()).stream().filter(pod -> !LostNodeMarkers.isMarker(pod)).toList(),
+                pods.byIndex(BY_KEY, key.toString()),
                 owners.stream().filter(InjectedWorkload::isStandby).findFirst());
     }
 
@@ -176,16 +166,17 @@ public final class InjectedWorkloads implements AutoCloseable {
         if (!isOurs(object)) {
             return List.of();
         }
-        return InjectedWorkload.keyOf(object).or(() -> ownerOf(object)).or(() -> switch (object) {
-            case Deployment _ ->
-                Optional.of(new WorkloadKey(WorkloadKind.SERVICE, namespace, object.getMetadata().getName()));
+        return InjectedWorkload.keyOf(object).or(() -> switch (object) {
+            case Deployment _ -> ownerOf(object).or(
+                    () -> Optional
+                            .of(new WorkloadKey(WorkloadKind.SERVICE, namespace, object.getMetadata().getName())));
             case StatefulSet _ ->
                 Optional.of(new WorkloadKey(WorkloadKind.PERSISTENT, namespace, object.getMetadata().getName()));
             default -> Optional.empty();
         }).stream().toList();
     }
 
-    /** The workload of a marker or a barrier. */
+    /** The workload of a barrier. */
     private static Optional<WorkloadKey> ownerOf(HasMetadata helper) {
         return InjectedWorkload.keyOf(helper.getMetadata().getNamespace(),
                 new MarkedObject(helper).annotation(InjectedMarks.LEASE));

@@ -15,9 +15,7 @@ import dev.highlander.workloads.internal.outage.OutageFacts.Controller;
 import dev.highlander.workloads.internal.storage.ClassifiedVolume;
 import dev.highlander.workloads.internal.storage.PodStorage;
 import dev.highlander.workloads.report.PodFacts;
-import io.fabric8.kubernetes.api.model.ListOptionsBuilder;
 import io.fabric8.kubernetes.api.model.Node;
-import io.fabric8.kubernetes.api.model.NodeList;
 import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -30,18 +28,18 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 
-/** Estimates outages from what a client may read; what it may not is unknown. It lists the nodes once, so it is for one moment. Not thread-safe. */
+/** Estimates outages from what a client may read; what it may not is unknown. It lists the nodes once, so it is for one moment. */
 public final class OutageReader {
-    private static final long MOST_NODES = 100;
+    private static final int MOST_NODES = 100;
 
     private final KubernetesClient client;
     private final Instant now;
-    private Optional<NodeList> nodes = Optional.empty();
-    private boolean nodesRead;
+    private final Optional<List<Node>> nodes;
 
     public OutageReader(KubernetesClient client, Instant now) {
         this.client = client;
         this.now = now;
+        this.nodes = ApiErrors.ifAllowed(() -> ClusterReads.of(new ApiReader(client)).nodes(MOST_NODES));
     }
 
     /** The estimate for a workload's holder, or the longest for a persistent set. Empty without a guarded pod on a node, and for a cron job. */
@@ -68,7 +66,9 @@ public final class OutageReader {
                 && !pod.getSpec().getNodeName().equals(holder.getSpec().getNodeName())).findFirst();
         List<Node> accepting = standby.isEmpty()
                 ? NodeFit.othersAccepting(holder, listedNodes())
-                : listedNodes().stream().filter(node -> runsOn(standby.get(), node)).toList();
+                : listedNodes().stream()
+                        .filter(node -> node.getMetadata().getName().equals(standby.get().getSpec().getNodeName()))
+                        .toList();
         PodStorage volumes = new StorageReader(client, controller.classifier()).read(holder);
         return Optional.of(new OutageFacts(holder, standby, target.injected().isPresent(),
                 target.pause().isPresent()
@@ -109,7 +109,7 @@ public final class OutageReader {
     }
 
     private Candidates candidates(List<Node> accepting, PodStorage volumes) {
-        if (nodes().isEmpty()) {
+        if (nodes.isEmpty()) {
             return new Candidates.Unknown("this account may not list nodes");
         }
         List<Node> fitting = accepting.stream().filter(node -> NodeFit.reachesAll(node, volumes)).toList();
@@ -119,24 +119,11 @@ public final class OutageReader {
     }
 
     private List<Node> listedNodes() {
-        return nodes().map(NodeList::getItems).orElse(List.of());
+        return nodes.orElse(List.of());
     }
 
     private boolean isSample() {
-        return nodes().map(list -> list.getMetadata().getContinue()).filter(token -> !token.isEmpty()).isPresent();
-    }
-
-    private Optional<NodeList> nodes() {
-        if (!nodesRead) {
-            nodes = ApiErrors
-                    .ifAllowed(() -> client.nodes().list(new ListOptionsBuilder().withLimit(MOST_NODES).build()));
-            nodesRead = true;
-        }
-        return nodes;
-    }
-
-    private static boolean runsOn(Pod pod, Node node) {
-        return node.getMetadata().getName().equals(pod.getSpec().getNodeName());
+        return listedNodes().size() == MOST_NODES;
     }
 
     /** Whether the template of a pod's owner names a node. The pod itself does not tell, because every scheduled pod names one. */

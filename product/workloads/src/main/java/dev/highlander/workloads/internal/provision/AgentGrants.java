@@ -112,15 +112,8 @@ final class AgentGrants {
     }
 
     private boolean hasTokenPolicy() {
-        try {
-            return leader.reader().json(TOKEN_POLICY).filter(binding -> binding.at("/spec/validationActions")
-                    .valueStream().anyMatch(action -> action.asText().equals("Deny"))).isPresent();
-        } catch (KubernetesClientException e) {
-            if (e.getCode() != 403) {
-                throw e;
-            }
-            log.debug("cannot tell whether the token policy is installed error=\"{}\"", ApiErrors.message(e));
-            return false;
-        }
+        return ApiErrors.ifAllowed(() -> leader.reader().json(TOKEN_POLICY)).orElse(Optional.empty()).stream()
+                .flatMap(binding -> binding.at("/spec/validationActions").valueStream())
+                .anyMatch(action -> action.asText().equals("Deny"));
     }
 }

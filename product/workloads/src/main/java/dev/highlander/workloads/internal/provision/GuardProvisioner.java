@@ -71,7 +71,7 @@ public final class GuardProvisioner {
         this.written = leader.memory().newMap();
         this.failedRepairs = leader.memory().newMap();
         this.grants = new AgentGrants(leader);
-        this.tokens = new TokenSecrets(leader, records, time);
+        this.tokens = new TokenSecrets(leader, time);
     }
 
     /** Provides all that a guard needs before its objects are written. Returns the plan, or one that waits or refuses in its place. */
@@ -215,10 +215,8 @@ public final class GuardProvisioner {
     }
 
     private static ObjectMeta ownedBy(Snapshot snapshot, HasMetadata owner) {
-        return new ObjectMetaBuilder().withNamespace(snapshot.key().namespace()).addNewOwnerReference()
-                .withApiVersion(owner.getApiVersion()).withKind(owner.getKind())
-                .withName(owner.getMetadata().getName())
-                .withUid(owner.getMetadata().getUid()).endOwnerReference().build();
+        return new ObjectMetaBuilder().withNamespace(snapshot.key().namespace())
+                .withOwnerReferences(ObjectName.referenceTo(owner)).build();
     }
 
     /** Ordinals that are being scaled away renew until they have stopped. */

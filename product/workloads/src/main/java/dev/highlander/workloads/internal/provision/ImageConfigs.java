@@ -19,7 +19,6 @@ import dev.highlander.workloads.internal.reason.Reason;
 import dev.highlander.workloads.internal.snapshot.Snapshot;
 import dev.highlander.workloads.render.MarkedObject;
 import dev.highlander.workloads.render.PodTemplates;
-import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import java.io.IOException;
 import java.time.Duration;
@@ -210,12 +209,7 @@ public final class ImageConfigs {
     /** False if the record is not in the cache yet. */
     private boolean store(Rendering rendering, String annotation, Object content) {
         Optional<WorkloadRecord> record = records.cachedGuardOwner(rendering.workload().key());
-        record.ifPresent(old -> {
-            WorkloadRecord annotated = new WorkloadRecord();
-            annotated.setMetadata(new ObjectMetaBuilder(old.getMetadata())
-                    .addToAnnotations(annotation, JSON.valueToTree(content).toString()).build());
-            leader.api().replace(annotated, new WorkloadRecord());
-        });
+        record.ifPresent(owner -> leader.api().annotateOwner(owner, annotation, JSON.valueToTree(content).toString()));
         return record.isPresent();
     }
 

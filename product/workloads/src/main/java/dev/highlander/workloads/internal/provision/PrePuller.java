@@ -11,6 +11,7 @@ import dev.highlander.workloads.guard.GuardedPod;
 import dev.highlander.workloads.internal.apply.ApiErrors;
 import dev.highlander.workloads.internal.apply.LeaderApi;
 import dev.highlander.workloads.internal.apply.RecordStore;
+import dev.highlander.workloads.internal.cache.ObjectName;
 import dev.highlander.workloads.internal.desired.Rendering;
 import dev.highlander.workloads.internal.plan.Plan;
 import dev.highlander.workloads.internal.pod.PrePull;
@@ -137,10 +138,7 @@ public final class PrePuller {
 
     private void mark(WorkloadRecord owner, boolean marked) {
         if (isMarked(owner) != marked) {
-            ObjectMetaBuilder metadata = new ObjectMetaBuilder(owner.getMetadata()).removeFromAnnotations(ANNOTATION);
-            WorkloadRecord annotated = new WorkloadRecord();
-            annotated.setMetadata((marked ? metadata.addToAnnotations(ANNOTATION, "true") : metadata).build());
-            leader.api().replace(annotated, new WorkloadRecord());
+            leader.api().annotateOwner(owner, ANNOTATION, marked ? "true" : "");
         }
     }
 
@@ -148,9 +146,7 @@ public final class PrePuller {
             List<LimitRange> ranges) {
         DaemonSet set = PrePull.of(
                 new ObjectMetaBuilder().withNamespace(owner.getMetadata().getNamespace()).withName(name(rendering))
-                        .addNewOwnerReference().withApiVersion(owner.getApiVersion()).withKind(owner.getKind())
-                        .withName(owner.getMetadata().getName()).withUid(owner.getMetadata().getUid())
-                        .endOwnerReference().build(),
+                        .withOwnerReferences(ObjectName.referenceTo(owner)).build(),
                 pod, rendering.guard().map(GuardSettings::image).or(() -> GuardedPod.image(pod)).orElseThrow(), ranges);
         PodTemplates.annotate(set.getMetadata(), Marks.FINGERPRINT, PodTemplates.fingerprint(new PodBuilder()
                 .withNewMetadata().endMetadata().withSpec(set.getSpec().getTemplate().getSpec()).build()));

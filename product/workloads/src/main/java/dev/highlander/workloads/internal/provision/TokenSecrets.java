@@ -6,13 +6,11 @@ import dev.highlander.resources.custom.WorkloadRecord;
 import dev.highlander.workloads.guard.ClientApi;
 import dev.highlander.workloads.internal.apply.ApiErrors;
 import dev.highlander.workloads.internal.apply.LeaderApi;
-import dev.highlander.workloads.internal.apply.RecordStore;
 import dev.highlander.workloads.internal.reason.Reason;
 import dev.highlander.workloads.internal.snapshot.Snapshot;
 import dev.highlander.workloads.render.MarkedObject;
 import dev.highlander.workloads.render.PodTemplates;
 import io.fabric8.kubernetes.api.model.HasMetadata;
-import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.time.Duration;
@@ -28,13 +26,11 @@ final class TokenSecrets {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     private final LeaderApi leader;
-    private final RecordStore records;
     private final SigningKeys keys;
     /** The keys for which each workload has been dealt with; the cache may not show that yet. */
     private final Map<WorkloadKey, List<String>> checked;
 
-    TokenSecrets(LeaderApi leader, RecordStore records, TimeSource time) {
-        this.records = records;
+    TokenSecrets(LeaderApi leader, TimeSource time) {
         this.leader = leader;
         this.keys = new SigningKeys(new ClientApi(leader.reader().client(), TIMEOUT), time);
         this.checked = leader.memory().newMap();
@@ -55,10 +51,7 @@ final class TokenSecrets {
         }
         // Version 0.2.0 recorded no keys.
         if (recorded.isEmpty() || reissue(snapshot, rights)) {
-            WorkloadRecord next = records.guardOwner(snapshot.key());
-            next.setMetadata(new ObjectMetaBuilder(owner.getMetadata())
-                    .addToAnnotations(SIGNING_KEYS, String.join(",", current)).build());
-            WorkloadRecord _ = leader.api().replace(next, next);
+            leader.api().annotateOwner(owner, SIGNING_KEYS, String.join(",", current));
         }
         checked.put(snapshot.key(), current);
     }

@@ -152,7 +152,6 @@ public final class RolloutReconciler {
             case Step.Patch(Pod pod, ObjectNode patch) -> writer.patchPod(pod, patch);
             case Step.Patch(HasMetadata object, ObjectNode patch) -> writer.patch(object, patch);
             case Step.Delete(HasMetadata object) -> {
-                writer.checkEpoch(object);
                 writer.delete(object);
                 log.info("deleted a barrier, or a pod that waited for it object=\"{}\" deleted=\"{}\"", name,
                         ObjectName.of(object));

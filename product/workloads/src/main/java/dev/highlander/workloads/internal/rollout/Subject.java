@@ -1,10 +1,9 @@
 package dev.highlander.workloads.internal.rollout;
 
-import static java.util.Objects.requireNonNullElse;
-
 import dev.highlander.guard.internal.StandbyScaler;
 import dev.highlander.workloads.guard.GuardSettings;
 import dev.highlander.workloads.guard.GuardedPod;
+import dev.highlander.workloads.internal.injected.InjectedWorkload;
 import dev.highlander.workloads.internal.pod.InjectedMarks;
 import dev.highlander.workloads.render.PodTemplates;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -58,9 +57,7 @@ record Subject(HasMetadata object) {
     }
 
     int replicas() {
-        return requireNonNullElse(object instanceof Deployment deployment
-                ? deployment.getSpec().getReplicas()
-                : ((StatefulSet) object).getSpec().getReplicas(), 1);
+        return InjectedWorkload.replicas(Optional.of(object));
     }
 
     /** Whether Kubernetes has acted on its present spec. */

@@ -15,14 +15,13 @@ import dev.highlander.workloads.internal.apply.ApiErrors;
 import dev.highlander.workloads.internal.apply.ApiWriter;
 import dev.highlander.workloads.internal.apply.StaleEpochException;
 import dev.highlander.workloads.internal.cache.InformerCache;
+import dev.highlander.workloads.internal.cache.ObjectName;
 import dev.highlander.workloads.internal.cache.PendingWrites;
 import dev.highlander.workloads.internal.cache.WorkloadMemory;
 import dev.highlander.workloads.internal.desired.DesiredStates;
 import dev.highlander.workloads.internal.injected.InjectedWorkload;
 import dev.highlander.workloads.internal.injected.InjectedWorkloads;
 import io.fabric8.kubernetes.api.model.HasMetadata;
-import io.fabric8.kubernetes.api.model.OwnerReference;
-import io.fabric8.kubernetes.api.model.OwnerReferenceBuilder;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.time.Duration;
 import java.util.List;
@@ -59,7 +58,6 @@ public final class TimelineWriter implements AutoCloseable {
     private final Map<WorkloadKey, RunHistory> attempted = memory.newMap();
     private final PendingWrites pending;
     private final Controller<WorkloadKey> queue;
-    private final Thread starter;
 
     /** Does nothing before {@link #start}. */
     public TimelineWriter(ApiWriter api, Authority authority, InformerCache cache, HolderHistory holders,
@@ -75,11 +73,18 @@ public final class TimelineWriter implements AutoCloseable {
         this.pending = new PendingWrites(cache, memory);
         this.queue = Controller.named("timelines").<WorkloadKey>reconciler(this::reconcile).workers(1)
                 .time(time).build();
-        this.starter = Thread.ofVirtual().name("timelines-start").unstarted(this::startWorker);
     }
 
-    public void start() {
-        starter.start();
+    /** Waits for the stored timelines and the cache, and then starts the queue. */
+    public void start() throws InterruptedException {
+        timelines.awaitRestored();
+        // Until then, an injected workload would look removed.
+        while (!injected.awaitSync(SYNC_TIMEOUT)) {
+            log.debug("waiting for the cache of injected workloads");
+        }
+        queue.start();
+        // A declared workload is enqueued after its first reconciliation, which is more urgent.
+        Stream.concat(injected.keys(), timelines.all().keySet().stream()).forEach(queue::enqueue);
     }
 
     /** Called after each reconciliation, which follows every change of a pod or a Lease. */
@@ -93,25 +98,7 @@ public final class TimelineWriter implements AutoCloseable {
 
     @Override
     public void close() {
-        starter.interrupt();
         queue.close();
-    }
-
-    private void startWorker() {
-        try {
-            timelines.awaitRestored();
-            // Until then, an injected workload would look removed.
-            while (!injected.awaitSync(SYNC_TIMEOUT)) {
-                log.debug("waiting for the cache of injected workloads");
-            }
-            queue.start();
-            // A declared workload is enqueued after its first reconciliation, which is more urgent.
-            Stream.concat(injected.keys(), timelines.all().keySet().stream()).forEach(queue::enqueue);
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt(); // the term ended before it began
-        } catch (IllegalStateException e) {
-            log.debug("the term ended before it began error=\"{}\"", e.getMessage());
-        }
     }
 
     private Outcome reconcile(WorkloadKey key) {
@@ -142,7 +129,7 @@ public final class TimelineWriter implements AutoCloseable {
         WorkloadRecord next = timelines.of(key, timeline.get());
         next.getMetadata().setOwnerReferences(
                 object.or(() -> desired.resource(key).filter(_ -> desired.entry(key).isEmpty()))
-                        .map(TimelineWriter::reference).stream().toList());
+                        .map(ObjectName::referenceTo).stream().toList());
         return attempt(key, () -> {
             limit.written(time.nanos());
             attempted.put(key, timeline.get());
@@ -200,10 +187,4 @@ public final class TimelineWriter implements AutoCloseable {
                 .map(period -> List.of(period.pod(), period.from(), period.to(), period.state())).toList();
     }
 
-    /** Not as the controlling owner: the fence does not check an object that one of Kubernetes' own controls. */
-    private static OwnerReference reference(HasMetadata owner) {
-        return new OwnerReferenceBuilder().withApiVersion(HasMetadata.getApiVersion(owner.getClass()))
-                .withKind(HasMetadata.getKind(owner.getClass())).withName(owner.getMetadata().getName())
-                .withUid(owner.getMetadata().getUid()).build();
-    }
 }

@@ -263,7 +263,7 @@ class VolumeMovesTest implements ClusterReads, LeaseObject {
         Pod marker = marker();
         assertThat(marker.getSpec().getNodeName()).isEqualTo("lost");
         assertThat(marker.getMetadata().getLabels())
-                .isEqualTo(Map.of(StaleMountMarkers.LABEL, "team", "sidecar.istio.io/inject", "false"));
+                .isEqualTo(Map.of(NodeMarkers.STALE_MOUNT, "team", "sidecar.istio.io/inject", "false"));
         assertThat(marker.getSpec().getVolumes()).isEmpty();
         PodAffinityTerm term = marker.getSpec().getAffinity().getPodAntiAffinity()
                 .getRequiredDuringSchedulingIgnoredDuringExecution().getFirst();
@@ -282,7 +282,7 @@ class VolumeMovesTest implements ClusterReads, LeaseObject {
         }
         heartbeatAge = age;
         inUse = mounted;
-        assertThat(StaleMountMarkers.isSpent(marker.build(), heartbeat("lost"), nodeView("lost"), NOW))
+        assertThat(NodeMarkers.isSpent(marker.build(), heartbeat("lost"), nodeView("lost"), NOW))
                 .isEqualTo(spent);
     }
 
@@ -295,7 +295,7 @@ class VolumeMovesTest implements ClusterReads, LeaseObject {
                 .editSpec().withNodeName(null).endSpec().withNewStatus().withPhase("Pending").addNewCondition()
                 .withType("PodScheduled")
                 .withStatus("False").withReason(reason).endCondition().endStatus().build();
-        assertThat(StaleMountMarkers.wasKeptWaiting(pod)).isEqualTo(replaced);
+        assertThat(NodeMarkers.wasKeptWaiting(pod)).isEqualTo(replaced);
     }
 
     private Pod marker() {

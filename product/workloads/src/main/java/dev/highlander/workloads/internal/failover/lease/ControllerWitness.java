@@ -3,12 +3,10 @@ package dev.highlander.workloads.internal.failover.lease;
 import dev.highlander.guard.internal.witness.Promises;
 import dev.highlander.guard.internal.witness.Witness;
 import dev.highlander.guard.internal.witness.WitnessedLease;
+import dev.highlander.guard.lease.LeaseObject;
 import dev.highlander.guard.lease.LeaseRecord;
-import dev.highlander.guard.lease.RemoteLeaseObject;
 import dev.highlander.ownership.time.TimeSource;
-import dev.highlander.workloads.guard.ClientApi;
 import dev.highlander.workloads.guard.LeaseWatch;
-import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -19,6 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,11 +28,10 @@ import org.slf4j.LoggerFactory;
  */
 public final class ControllerWitness implements LeaseWatch.Listener, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ControllerWitness.class);
-    private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final Duration AFTER_FAILURE = Duration.ofSeconds(30);
     private static final int WRITERS = 4;
 
-    private final KubernetesClient client;
+    private final BiFunction<String, String, LeaseObject> leaseObjects;
     private final LeaseWatch leases;
     private final Predicate<String> serves;
     private final TimeSource time;
@@ -46,9 +44,10 @@ public final class ControllerWitness implements LeaseWatch.Listener, AutoCloseab
     private final Map<String, Long> failedAt = new ConcurrentHashMap<>();
 
     /** Offers itself in the Leases that {@code serves} accepts, by {@code namespace/name}. Does nothing before {@link #start}. */
-    public ControllerWitness(KubernetesClient client, LeaseWatch leases, Predicate<String> serves, Promises promises,
+    public ControllerWitness(BiFunction<String, String, LeaseObject> leaseObjects, LeaseWatch leases,
+            Predicate<String> serves, Promises promises,
             TimeSource time) {
-        this.client = client;
+        this.leaseObjects = leaseObjects;
         this.leases = leases;
         this.serves = serves;
         this.promises = promises;
@@ -104,8 +103,8 @@ public final class ControllerWitness implements LeaseWatch.Listener, AutoCloseab
         }
         int slash = lease.indexOf('/');
         try {
-            Optional<LeaseRecord> _ = new RemoteLeaseObject(new ClientApi(client, TIMEOUT),
-                    lease.substring(0, slash), lease.substring(slash + 1)).write(next.get());
+            Optional<LeaseRecord> _ = leaseObjects
+                    .apply(lease.substring(0, slash), lease.substring(slash + 1)).write(next.get());
         } catch (IOException e) {
             if (writers.isShutdown()) {
                 log.debug("the controller stopped during an offer as a witness lease={}", lease);

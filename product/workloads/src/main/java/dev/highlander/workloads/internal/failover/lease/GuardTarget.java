@@ -29,9 +29,8 @@ public record GuardTarget(WorkloadKey key, List<Pod> pods, Optional<Injected> in
      *
      * @param object empty if it is gone, or no longer labelled
      * @param guarded whether that object's template is guarded
-     * @param markers see {@link LostNodeMarkers}
      */
-    public record Injected(Optional<HasMetadata> object, boolean guarded, List<Pod> markers, String tenant) {}
+    public record Injected(Optional<HasMetadata> object, boolean guarded, String tenant) {}
 
     /** Leaves out pods without a guard. */
     public GuardTarget {

@@ -16,7 +16,7 @@ public final class Timings {
     public static final Duration SLOW_DETACH = Duration.ofSeconds(30);
     /** The poll while a kubelet may either unmount or miss its heartbeat. */
     public static final Duration UNMOUNT_POLL = Duration.ofMillis(500);
-    /** The poll while a failover is blocked, or a marker stands. */
+    /** The poll while a failover is blocked. */
     public static final Duration SLOW_POLL = Duration.ofSeconds(5);
 
     private Timings() {}

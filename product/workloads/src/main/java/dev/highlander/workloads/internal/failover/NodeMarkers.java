@@ -33,30 +33,45 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Pods that keep a workload off a node from which its volume was taken. That node still has the dead mount, and its kubelet would give it to a new pod
- * without staging the volume again. So the leader binds a marker to the node first. Its required anti-affinity binds the scheduler from then on, and it
- * stays until the kubelet is back and has unmounted.
+ * Pods that the leader binds to a node to keep a workload off it.
+ *
+ * <ul>
+ * <li>The scheduler takes a lost node for healthy for most of a minute, and prefers it once it is empty. So the node is marked before the lost pod is
+ * removed. If the node is alive, that marker exits at once.
+ * <li>A node from which a volume was taken still has the dead mount, and its kubelet would give that to a new pod without staging the volume again. That
+ * marker stays until the kubelet is back and has unmounted.
+ * </ul>
  */
-public final class StaleMountMarkers {
-    /** The label of every marker; its value is the tenant. */
-    public static final String LABEL = "highlander.plexobject.io/stale-mount";
+public final class NodeMarkers {
+    /** The label of the marker of a stale mount; its value is the tenant. */
+    public static final String STALE_MOUNT = "highlander.plexobject.io/stale-mount";
     private static final String VOLUME = "highlander.plexobject.io/volume";
     /** A kubelet reports its mounts every 10 s. Before its first report, a missing entry is only the leader's own edit. */
     private static final Duration REPORTED_AFTER = Duration.ofSeconds(15);
 
-    private StaleMountMarkers() {}
+    private NodeMarkers() {}
 
     public static String name(CsiVolume volume, String node) {
         return "highlander-stale-mount-" + volume.attachmentName(node).substring(4, 20);
     }
 
+    /** The marker for the node of a pod that is about to be removed. */
+    static Pod lostNode(GuardTarget target, Pod lost) {
+        return new PodBuilder().withNewMetadataLike(HelperPods.metadata(InjectedMarks.LOST_NODE, "true"))
+                .withNamespace(lost.getMetadata().getNamespace())
+                .withName("highlander-lost-node-" + lost.getMetadata().getUid())
+                .addToLabels(Marks.TENANT, tenantOf(target, lost)).endMetadata()
+                .withSpec(HelperPods.script(lost.getSpec(), "marker", "exit 0")
+                        .withNodeName(lost.getSpec().getNodeName()).withRestartPolicy("Never").build())
+                .build();
+    }
+
     /** The marker for the node that a pod waits for. It belongs to the claim, which outlives the pod. */
-    public static Pod of(GuardTarget target, Pod waiting, Volumes.Attachment attachment) {
+    static Pod staleMount(GuardTarget target, Pod waiting, Volumes.Attachment attachment) {
         PodVolume volume = attachment.volume().volume();
         String node = attachment.node().name();
-        String tenant = target.injected().map(GuardTarget.Injected::tenant)
-                .orElseGet(() -> new MarkedObject(waiting).label(Marks.TENANT));
-        PodBuilder marker = new PodBuilder().withNewMetadataLike(HelperPods.metadata(LABEL, tenant))
+        PodBuilder marker = new PodBuilder()
+                .withNewMetadataLike(HelperPods.metadata(STALE_MOUNT, tenantOf(target, waiting)))
                 .withNamespace(waiting.getMetadata().getNamespace()).withName(name(attachment.entry(), node))
                 .addToAnnotations(VOLUME, attachment.entry().uniqueName())
                 // The marker must not keep an autoscaler from removing its node.
@@ -114,10 +129,14 @@ public final class StaleMountMarkers {
                 && pod.getMetadata().getOwnerReferences().stream().noneMatch(owner -> "Job".equals(owner.getKind()));
     }
 
+    private static String tenantOf(GuardTarget target, Pod pod) {
+        return target.injected().map(GuardTarget.Injected::tenant).orElse(new MarkedObject(pod).label(Marks.TENANT));
+    }
+
     /** The labels that the pod's successors have too, whatever their revision. */
     private static Map<String, String> selector(GuardTarget target, Pod pod) {
         Set<String> keys = new HashSet<>(List.of(InjectedMarks.INJECTED, "statefulset.kubernetes.io/pod-name"));
-        keys.addAll(target.injected().flatMap(GuardTarget.Injected::object).map(StaleMountMarkers::selectorKeys)
+        keys.addAll(target.injected().flatMap(GuardTarget.Injected::object).map(NodeMarkers::selectorKeys)
                 .orElse(Set.of(Marks.APP, Marks.KIND)));
         Map<String, String> labels = new TreeMap<>(pod.getMetadata().getLabels());
         labels.keySet().retainAll(keys);
