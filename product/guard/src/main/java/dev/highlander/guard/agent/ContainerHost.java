@@ -22,6 +22,8 @@ import java.util.function.Consumer;
 /** The volumes and the network of the agent's container. */
 final class ContainerHost implements AgentHost {
     private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
+    /** Only the other pods of its workload and the leader connect to an agent. */
+    private static final int WITNESS_CONNECTIONS = 32;
 
     private final String address;
     private final TimeSource time;
@@ -81,7 +83,8 @@ final class ContainerHost implements AgentHost {
     @Override
     public Optional<Promises> listenAsWitness(LeaseRecord.Candidate me) {
         try {
-            WitnessServer server = WitnessServer.bind(InetAddress.ofLiteral(address), WitnessServer.PORT);
+            WitnessServer server = WitnessServer.bind(InetAddress.ofLiteral(address), WitnessServer.PORT,
+                    WITNESS_CONNECTIONS);
             Promises witness = new Promises(
                     new Witness(me.name(), me.podUid(), Witness.agentId(Datagrams.random()), server.host(),
                             server.port(), me.node(),

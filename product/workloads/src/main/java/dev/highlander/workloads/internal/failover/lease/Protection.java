@@ -51,7 +51,8 @@ public record Protection(State state, String message, List<String> witnesses) {
             return unprotected(candidates.isEmpty()
                     ? "no standby or controller on another node has offered to be a witness; add one"
                     : "the holder has not reached " + String.join(" or ", candidates)
-                            + "; if this lasts, check that NetworkPolicies allow UDP port " + WitnessServer.PORT);
+                            + "; if this lasts, check that NetworkPolicies and the nodes' firewalls or security groups"
+                            + " allow TCP or UDP port " + WitnessServer.PORT);
         }
         return GuardedPod.outageTolerance(holder).isZero() && !GateVersion.isBash(holder)
                 ? new Protection(State.Off, "", List.of())
