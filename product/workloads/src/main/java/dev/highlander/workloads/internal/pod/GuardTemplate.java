@@ -246,11 +246,12 @@ public final class GuardTemplate {
                 .withResources(resources).withSecurityContext(securityContext(main));
     }
 
-    /** Has a container's user, and a seccomp profile only if that has one of its own, so it passes whatever policy that passes. */
+    /** Has a container's user and SELinux label, to share files with it, and a seccomp profile only if that has one of its own, so it passes whatever policy that passes. */
     static SecurityContext securityContext(Container like) {
         SecurityContext user = requireNonNullElse(like.getSecurityContext(), new SecurityContext());
         return new SecurityContextBuilder().withRunAsNonRoot(user.getRunAsNonRoot())
                 .withRunAsUser(user.getRunAsUser()).withRunAsGroup(user.getRunAsGroup())
+                .withSeLinuxOptions(user.getSeLinuxOptions())
                 .withAllowPrivilegeEscalation(false).withReadOnlyRootFilesystem(true).withNewCapabilities()
                 .withDrop("ALL").endCapabilities()
                 .withSeccompProfile(

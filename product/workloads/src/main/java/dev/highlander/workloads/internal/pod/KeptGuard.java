@@ -11,6 +11,7 @@ import io.fabric8.kubernetes.api.model.IntOrString;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
+import io.fabric8.kubernetes.api.model.SecurityContext;
 import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.api.model.VolumeMount;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
@@ -22,10 +23,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Keeps the guard that an earlier controller wrote into an object, because any change of the template would replace its pods. A guard of version 0.2.0 or
- * 0.3.0 stays as a whole; of a later one only the agent's image does. Other fields are still restored when somebody edits them.
+ * 0.3.0 stays as a whole; of a later one only the agent's image and SELinux options do. Other fields are still restored when somebody edits them.
  */
 public final class KeptGuard {
     /** Annotation of a process's pods that were created while it kept the standbys of version 0.2.0 or 0.3.0. */
@@ -47,11 +49,15 @@ public final class KeptGuard {
                 && (hasOldGuard(pod) || !marked.annotation(KEPT_STANDBYS).isEmpty());
     }
 
-    /** Gives {@code wanted} the agent's image of {@code present}, if both have the current guard and the same template. */
+    /** Gives {@code wanted} the agent's image and, as 0.4.0 set none, SELinux options of {@code present}, if both have the current guard and the same template. */
     public static void keepImage(HasMetadata present, HasMetadata wanted) {
         if (hasTemplate(present, new MarkedObject(wanted).annotation(Marks.TEMPLATE)) && !hasOldGuard(present)) {
-            PodTemplates.of(present).flatMap(pod -> GuardedPod.image(pod.getSpec()))
-                    .ifPresent(image -> GuardedPod.setImage(PodTemplates.of(wanted).orElseThrow().getSpec(), image));
+            PodSpec oldPod = PodTemplates.of(present).orElseThrow().getSpec();
+            PodSpec pod = PodTemplates.of(wanted).orElseThrow().getSpec();
+            GuardedPod.image(oldPod).ifPresent(image -> GuardedPod.setImage(pod, image));
+            if (ownSecurityContexts(oldPod).anyMatch(context -> context.getSeLinuxOptions() == null)) {
+                ownSecurityContexts(pod).forEach(context -> context.setSeLinuxOptions(null));
+            }
         }
     }
 
@@ -89,6 +95,12 @@ public final class KeptGuard {
         main.setEnv(merge(oldMain.getEnv(), main.getEnv(), EnvVar::getName, "HIGHLANDER_"));
         main.setVolumeMounts(
                 merge(oldMain.getVolumeMounts(), main.getVolumeMounts(), VolumeMount::getMountPath, "/.highlander/"));
+    }
+
+    private static Stream<SecurityContext> ownSecurityContexts(PodSpec pod) {
+        return pod.getInitContainers().stream()
+                .filter(container -> GuardTemplate.OWN_CONTAINERS.contains(container.getName()))
+                .flatMap(container -> Stream.ofNullable(container.getSecurityContext()));
     }
 
     /** A CronJob's template is for future runs: changing it replaces no pod. */

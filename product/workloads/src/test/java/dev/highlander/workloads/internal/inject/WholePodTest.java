@@ -6,11 +6,14 @@ import static dev.highlander.workloads.internal.inject.Manifests.workload;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.highlander.guard.internal.pod.StandbyObject;
+import dev.highlander.workloads.internal.pod.KeptGuard;
 import dev.highlander.workloads.internal.pod.PodContainers;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.apps.Deployment;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -50,6 +53,22 @@ class WholePodTest {
                 .allMatch(container -> container.getStartupProbe() == null);
         assertThat(pod.getInitContainers().getLast().getLivenessProbe().getExec()).isNotNull();
         assertThat(manifests.warnings).singleElement().asString().contains("volume data is a hostPath");
+    }
+
+    @Test
+    void theAgentGetsTheSeLinuxOptionsOfTheMainContainerButNotByAnUpgradeAlone() {
+        JsonNode guarded = Manifests.object(new Manifests().inject(
+                Manifests.workload("Deployment", "web", "", "securityContext: {seLinuxOptions: {level: 's0:c1,c2'}}")),
+                "Deployment");
+        assertThat(guarded.at("/spec/template/spec/initContainers").findValuesAsText("level"))
+                .containsExactly("s0:c1,c2", "s0:c1,c2");
+
+        Deployment wanted = ManifestObject.JSON.convertValue(guarded, Deployment.class);
+        Deployment earlier = ManifestObject.JSON.convertValue(guarded, Deployment.class);
+        earlier.getSpec().getTemplate().getSpec().getInitContainers()
+                .forEach(container -> container.getSecurityContext().setSeLinuxOptions(null));
+        KeptGuard.keepImage(earlier, wanted);
+        assertThat(wanted).isEqualTo(earlier);
     }
 
     @Test
