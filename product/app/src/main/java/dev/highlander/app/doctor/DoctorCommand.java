@@ -139,6 +139,8 @@ public final class DoctorCommand implements Callable<Integer> {
 
     private static void checkFailover(LoadedConfig loaded, KubernetesClient client, Report report)
             throws InterruptedException {
+        report.run("guarded", new GuardedObjectsCheck(client, loaded.config().namespace(),
+                loaded.file().map(_ -> loaded.config())));
         report.run("failover", new FailoverCheck(client, loaded.config().namespace(),
                 loaded.file().map(_ -> loaded.config()), InstantSource.system().instant()));
     }

@@ -100,6 +100,21 @@ class FailoverCheckTest {
     }
 
     @Test
+    void aGuardedObjectWithoutAControllerIsNamedEvenIfItHasNoPod() {
+        client.resource(database("StatefulSet", DISK)).withGracePeriod(0).delete();
+        GuardedObjectsCheck check = new GuardedObjectsCheck(client, "other", Optional.empty());
+        assertThat(check.run()).singleElement().asString().contains("WARN", "StatefulSet default/db has no controller",
+                "allNamespaces=true");
+        controller("[]");
+        assertThat(check.run()).extracting(Finding::level).containsExactly(Finding.Level.OK);
+        client.apps().statefulSets().inNamespace("default").withName("db")
+                .accept(set -> set.getSpec().getTemplate().getMetadata().getLabels().put(Marks.TENANT, "blue"));
+        assertThat(check.run()).singleElement().asString().contains("a controller of tenant blue");
+        assertThat(new GuardedObjectsCheck(cluster.client("user"), "default", Optional.empty()).run())
+                .extracting(Finding::level).containsExactly(Finding.Level.SKIP);
+    }
+
+    @Test
     void doctorAndDescribePrintTheParts() throws IOException {
         database("StatefulSet", DISK);
         controller("[]");

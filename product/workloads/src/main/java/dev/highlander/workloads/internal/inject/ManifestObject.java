@@ -87,7 +87,7 @@ public final class ManifestObject {
         return is(CRON_JOB) ? "/spec/jobTemplate/spec/template" : "/spec/template";
     }
 
-    Map<String, String> podLabels() {
+    public Map<String, String> podLabels() {
         return texts(template() + "/metadata/labels");
     }
 
