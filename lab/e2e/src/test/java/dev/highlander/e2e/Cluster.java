@@ -1,5 +1,6 @@
 package dev.highlander.e2e;
 
+
 import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -53,6 +54,30 @@ final class Cluster {
 
     List<String> nodes() {
         return client.nodes().list().getItems().stream().map(Cluster::name).toList();
+    }
+
+    /** Runs an action while new pods can go to one node only. */
+    void onlyOn(String node, Runnable action) {
+        String others = String.join(" ", client.nodes().list().getItems().stream()
+                .filter(other -> !name(other).equals(node) && !Boolean.TRUE.equals(other.getSpec().getUnschedulable()))
+                .map(Cluster::name).toList());
+        kubectl("cordon " + others);
+        try {
+            action.run();
+        } finally {
+            kubectl("uncordon " + others);
+        }
+    }
+
+    /** Waits until the holder of every guard's Lease in a namespace lists so many witnesses. */
+    void awaitWitnesses(String namespace, int count) {
+        await(count + " witnesses of each holder").until(() -> client.leases().inNamespace(namespace).list().getItems()
+                .stream().filter(lease -> name(lease).startsWith("guard."))
+                .allMatch(lease -> Stream.of("witnesses", "witness-quorum")
+                        .map(list -> lease.getMetadata().getAnnotations()
+                                .getOrDefault("guard.highlander.plexobject.io/" + list, ""))
+                        .flatMap(list -> Stream.of(list.split(" ", -1))).filter(entry -> entry.contains(","))
+                        .count() == count));
     }
 
     Path folder() {

@@ -13,7 +13,7 @@ final class ClusterTestbed implements Testbed, AutoCloseable {
     /** Guarded by {@code this}; installed for the first case that needs a controller. */
     private @Nullable Release release;
 
-    /** Starts one pod for all runs of {@code inject}, on the node that is never cut off. */
+    /** Starts one pod for all runs of {@code inject}. No case needs it during a cut. */
     ClusterTestbed(Cluster cluster) {
         this.cluster = cluster;
         namespace = new TestNamespace(cluster, "generated");
@@ -74,11 +74,11 @@ final class ClusterTestbed implements Testbed, AutoCloseable {
         }
     }
 
-    /** One controller on the node that is never cut off, so that no outage includes a change of leader. */
+    /** The default chart. It serves one namespace and not all, because some cases are to have no controller. */
     private synchronized Release release() {
         if (release == null) {
             release = Release.install(cluster, namespace.name() + "-served",
-                    "{replicaCount: 1, nodeSelector: {kubernetes.io/hostname: " + Cluster.NODE + "}}");
+                    "{}");
         }
         return release;
     }

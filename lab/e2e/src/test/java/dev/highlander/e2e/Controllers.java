@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.client.readiness.Readiness;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -50,6 +51,16 @@ record Controllers(Cluster cluster, String namespace, String workload, String te
         return await("a leader of tenant " + tenant).until(() -> fence("holder").map(holder -> holder.split("#", -1)[0])
                 .filter(holder -> pods().stream().map(Cluster::name).anyMatch(holder::equals)), Optional::isPresent)
                 .orElseThrow();
+    }
+
+    String leaderNode() {
+        return cluster.client().pods().inNamespace(namespace).withName(leader()).require().getSpec().getNodeName();
+    }
+
+    /** Waits until every node has a ready one. */
+    void awaitSpread() {
+        await("a controller on each node").untilAsserted(() -> assertThat(pods()).allMatch(Readiness::isPodReady)
+                .extracting(pod -> pod.getSpec().getNodeName()).containsAll(cluster.nodes()));
     }
 
     long epoch() {

@@ -71,8 +71,8 @@ final class Database implements AutoCloseable {
         }
     }
 
-    /** Starts the driver, and begins to install a controller if there is a guard. */
-    private Database(Cluster cluster, Optional<Version> guard, String accessMode) {
+    /** Starts the driver, and begins to install a controller of that version if {@code ownController} is set. */
+    private Database(Cluster cluster, Optional<Version> guard, String accessMode, String faultyNode, boolean ownController) {
         this.cluster = cluster;
         this.guard = guard;
         this.accessMode = accessMode;
@@ -81,16 +81,16 @@ final class Database implements AutoCloseable {
         leases = new Changes<>(
                 cluster.client().leases().inNamespace(namespace.name()).withName("guard.statefulset.postgres"),
                 clock);
-        disks = new DiskCluster(cluster);
+        disks = new DiskCluster(cluster, faultyNode);
         disk = disks.createDisk(namespace.name(), Mode.FENCING, accessMode);
         String name = namespace.name();
-        release = guard.map(version -> CompletableFuture.supplyAsync(
+        release = guard.filter(_ -> ownController).map(version -> CompletableFuture.supplyAsync(
                 () -> Release.install(cluster, version.chart, name, version.values()),
                 task -> Thread.ofPlatform().name("install-" + name).start(task)));
     }
 
     static Database plain(Cluster cluster) {
-        return new Database(cluster, Optional.empty(), "ReadWriteOnce");
+        return new Database(cluster, Optional.empty(), "ReadWriteOnce", FAULTY_NODE, false);
     }
 
     static Database guarded(Cluster cluster) {
@@ -98,7 +98,12 @@ final class Database implements AutoCloseable {
     }
 
     static Database guarded(Cluster cluster, Version version, String accessMode) {
-        return new Database(cluster, Optional.of(version), accessMode);
+        return new Database(cluster, Optional.of(version), accessMode, FAULTY_NODE, true);
+    }
+
+    /** For a cluster whose controllers serve all namespaces. */
+    static Database guardedOn(Cluster cluster, String faultyNode) {
+        return new Database(cluster, Optional.of(Version.CURRENT), "ReadWriteOnce", faultyNode, false);
     }
 
     /** Call it before the start. */
@@ -109,7 +114,7 @@ final class Database implements AutoCloseable {
 
     /** Starts it on the faulty node, and waits until the client commits. */
     void start() {
-        disks.onlyOn(FAULTY_NODE, () -> deploy(""));
+        disks.onlyOn(disks.faultyNode(), () -> deploy(""));
         awaitCommits();
     }
 
@@ -171,7 +176,7 @@ final class Database implements AutoCloseable {
 
     /** Begins an outage with {@code scripts/kubernetes VERB} for the faulty node, where the pod must be. */
     Outage fault(String name, String verb) {
-        assertThat(node()).isEqualTo(FAULTY_NODE);
+        assertThat(node()).isEqualTo(disks.faultyNode());
         Outage outage = beginOutage(name);
         disks.fault(verb);
         return outage;

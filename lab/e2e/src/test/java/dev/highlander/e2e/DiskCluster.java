@@ -11,19 +11,25 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A cluster of two nodes, or more that are cordoned, with the tests' CSI driver. Closing it ends any fault of the second node, and removes the disks' pods. */
+/** A cluster of two or more nodes with the tests' CSI driver. Closing it ends any fault of the faulty node, and removes the disks' pods. */
 final class DiskCluster implements AutoCloseable {
-    /** Never hit by a fault. */
+    /** Never hit by a fault, unless a test names its own faulty node. */
     static final String SAFE_NODE = Cluster.NODE;
     static final String FAULTY_NODE = "node-2";
     /** For every pod that uses a disk, and its owner. {@code scripts/e2e} removes them by it if the JVM is killed. */
     static final String LABEL = "e2e-disk";
 
     private final Cluster cluster;
+    private final String faultyNode;
     private final CsiDriver driver;
     private final List<Disk> disks = new ArrayList<>();
 
     DiskCluster(Cluster cluster) {
+        this(cluster, FAULTY_NODE);
+    }
+
+    DiskCluster(Cluster cluster, String faultyNode) {
+        this.faultyNode = faultyNode;
         assertThat(cluster.nodes()).as("the nodes of scripts/kubernetes up --nodes 2")
                 .contains(SAFE_NODE, FAULTY_NODE);
         this.cluster = cluster;
@@ -36,23 +42,22 @@ final class DiskCluster implements AutoCloseable {
         return disks.getLast();
     }
 
+    String faultyNode() {
+        return faultyNode;
+    }
+
     void awaitDriver() {
         await("the kubelets have registered the CSI driver").until(driver::isRegistered);
     }
 
     /** Runs {@code scripts/kubernetes VERB} for the faulty node. */
     void fault(String verb) {
-        cluster.script(verb, List.of(FAULTY_NODE));
+        cluster.script(verb, List.of(faultyNode));
     }
 
     /** Runs an action while new pods can go to this node only. */
     void onlyOn(String node, Runnable action) {
-        cluster.kubectl("cordon " + otherThan(node));
-        try {
-            action.run();
-        } finally {
-            cluster.kubectl("uncordon " + otherThan(node));
-        }
+        cluster.onlyOn(node, action);
     }
 
     List<VolumeAttachment> attachments(Disk disk) {
@@ -63,7 +68,7 @@ final class DiskCluster implements AutoCloseable {
     /** Waits until both nodes are ready, and the other one has nothing left of the disk. */
     void awaitOnlyOn(Disk disk, String node) {
         cluster.kubectl("wait --for=condition=Ready --timeout=3m nodes --all");
-        String other = otherThan(node);
+        String other = node.equals(faultyNode) ? SAFE_NODE : faultyNode;
         await("the disk is on " + node + " only").untilAsserted(() -> {
             assertThat(attachments(disk)).extracting(found -> found.getSpec().getNodeName()).containsExactly(node);
             assertThat(disk.attachedTo()).contains(node);
@@ -81,7 +86,7 @@ final class DiskCluster implements AutoCloseable {
     @Override
     public void close() {
         try (driver) {
-            if (cluster.isRunning(FAULTY_NODE)) {
+            if (cluster.isRunning(faultyNode)) {
                 fault("thaw");
                 fault("reconnect");
             } else {

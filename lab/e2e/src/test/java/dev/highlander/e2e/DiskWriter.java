@@ -1,7 +1,6 @@
 package dev.highlander.e2e;
 
 import static dev.highlander.e2e.Cluster.await;
-import static dev.highlander.e2e.DiskCluster.FAULTY_NODE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.e2e.csi.Disk;
@@ -22,13 +21,15 @@ final class DiskWriter {
     private final TestNamespace namespace;
     private final String name;
     private final Disk disk;
+    private final String firstNode;
     private final Path logs;
     private String firstUid = "";
 
     /** Each instance continues from the record that it finds on the disk. */
     private record Write(String instance, String node, long number) {}
 
-    private DiskWriter(TestNamespace namespace, String name, Disk disk) {
+    private DiskWriter(TestNamespace namespace, String name, Disk disk, String firstNode) {
+        this.firstNode = firstNode;
         this.namespace = namespace;
         this.name = name;
         this.disk = disk;
@@ -44,11 +45,11 @@ final class DiskWriter {
                 metadata: {name: %1$s, namespace: %2$s}
                 spec: {storageClassName: %1$s, accessModes: [ReadWriteOnce], resources: {requests: {storage: 256Mi}}}
                 """.formatted(disk.name(), namespace.name())).create();
-        return new DiskWriter(namespace, name, disk);
+        return new DiskWriter(namespace, name, disk, disks.faultyNode());
     }
 
     DiskWriter onSameClaim(String otherName) {
-        return new DiskWriter(namespace, otherName, disk);
+        return new DiskWriter(namespace, otherName, disk, firstNode);
     }
 
     String name() {
@@ -109,7 +110,7 @@ final class DiskWriter {
 
     /** Waits until it runs on the faulty node, and remembers that pod. */
     void awaitFirstWrite() {
-        await("the first write of " + name).until(() -> isReady() && starts().contains(FAULTY_NODE));
+        await("the first write of " + name).until(() -> isReady() && starts().contains(firstNode));
         firstUid = pod().orElseThrow().getMetadata().getUid();
     }
 
@@ -137,7 +138,7 @@ final class DiskWriter {
             assertThat(pod.getMetadata().getDeletionTimestamp()).isNull();
         });
         assertThat(disk.events()).as("operations on the disk of " + name).extracting(Disk.Event::node)
-                .containsOnly(FAULTY_NODE);
+                .containsOnly(firstNode);
     }
 
     /** A lost record or a second writer would repeat a number. */

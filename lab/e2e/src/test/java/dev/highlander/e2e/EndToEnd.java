@@ -24,14 +24,12 @@ final class EndToEnd implements ParameterResolver, BeforeEachCallback, AfterTest
     static final String NODES = "nodes";
     /** The tag of the tests that need four nodes, which run only when they are named. */
     static final String FOUR_NODES = "four-nodes";
-    /** The tag of the tests that need three nodes, which run only when they are named. */
+    /** The tag of the tests that need three nodes, which run only in the core or when they are named. */
     static final String THREE_NODES = "three-nodes";
     /** The tag of measurements, which run only when they are named. */
     static final String MEASUREMENT = "measurement";
-    /** The {@link Order} of a class that uses the shared release, and leaves it disturbed. */
-    static final int LAST_SHARED = Order.DEFAULT + 1;
     /** The {@link Order} of classes that reset the cluster: after those that use the shared release. */
-    static final int AFTER_SHARED = LAST_SHARED + 1;
+    static final int AFTER_SHARED = Order.DEFAULT + 1;
     private static final ExtensionContext.Namespace STORE = ExtensionContext.Namespace.create(EndToEnd.class);
 
     private final InstantSource clock = InstantSource.system();

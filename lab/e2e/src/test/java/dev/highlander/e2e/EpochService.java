@@ -50,6 +50,30 @@ final class EpochService {
                 .formatted(name, affinity(name, apart), witness.volume(), command(witness), witness.mount());
     }
 
+    /** A Service and a StatefulSet of one pod that prefers a node. Without a guard it responds with the epoch 0. */
+    static String statefulSet(String name, Witness witness, String node) {
+        return """
+                ---
+                {apiVersion: v1, kind: Service, metadata: {name: %1$s}, spec: {selector: {app: %1$s}, ports: [{port: 8000}]}}
+                ---
+                apiVersion: apps/v1
+                kind: StatefulSet
+                metadata: {name: %1$s}
+                spec:
+                  selector: {matchLabels: {app: %1$s}}
+                  template:
+                    metadata: {labels: {app: %1$s}}
+                    spec:
+                      terminationGracePeriodSeconds: 2
+                      affinity: {nodeAffinity: {preferredDuringSchedulingIgnoredDuringExecution:
+                        [{weight: 100, preference: {matchExpressions: [{key: kubernetes.io/hostname, operator: In, values: [%2$s]}]}}]}}
+                      volumes: [%3$s]
+                      containers:
+                        - {name: main, image: 'busybox:1.36', command: %4$s, volumeMounts: [%5$s],
+                           readinessProbe: {httpGet: {port: 8000}, periodSeconds: 2, timeoutSeconds: 5}}
+                """.formatted(name, node, witness.volume(), command(witness), witness.mount());
+    }
+
     /** The same as a guarded WorkloadService with a standby. */
     static String workload(String name, Witness witness, boolean apart) {
         return """
@@ -89,7 +113,7 @@ final class EpochService {
 
     private static String command(Witness witness) {
         return "[sh, -c, " + witness.command().replaceFirst("\"$",
-                "; echo \\$HIGHLANDER_EPOCH >/tmp/index.html; exec httpd -f -p 8000 -h /tmp\"") + "]";
+                "; echo \\${HIGHLANDER_EPOCH:-0} >/tmp/index.html; exec httpd -f -p 8000 -h /tmp\"") + "]";
     }
 
     private static String affinity(String name, boolean apart) {

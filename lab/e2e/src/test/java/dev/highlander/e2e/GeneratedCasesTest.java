@@ -30,7 +30,7 @@ class GeneratedCasesTest {
     @Tag(GENERATED)
     @Timeout(value = 7, unit = TimeUnit.DAYS)
     void everyCaseOfACampaignIsSafe(Cluster cluster) {
-        assertThat(cluster.nodes()).as("the nodes of scripts/kubernetes up --nodes 2").contains(Cluster.NODE, "node-2");
+        assertThat(cluster.nodes()).as("the nodes of scripts/kubernetes up --nodes 3").hasSize(3);
         String seeds = System.getProperty("e2e.seeds", "");
         assertSafe(cluster, seeds.isEmpty()
                 ? Campaign.seedsFor(Duration.ofMinutes(Long.getLong("e2e.minutes", 10)), Long.getLong("e2e.from", 1))

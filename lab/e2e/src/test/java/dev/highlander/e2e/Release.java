@@ -15,8 +15,14 @@ record Release(Cluster cluster, String name, Controllers controllers) {
     /** Two controllers with a Lease, installed on first use and left for the next test. Give workloads names that no other test has. */
     static synchronized Release shared(Cluster cluster) {
         return cluster.client().namespaces().withName(SHARED + "-system").get() == null
-                ? install(cluster, SHARED, "{}")
+                ? install(cluster, SHARED, "{replicaCount: 2}")
                 : of(cluster, SHARED, "deployment");
+    }
+
+    /** Empties the cluster, and installs the chart as the manual says: three controllers on any nodes, for all namespaces. */
+    static Release installAsDocumented(Cluster cluster) {
+        cluster.reset();
+        return install(cluster, "documented", "{allNamespaces: true}");
     }
 
     /** Installs the chart with values in YAML, and waits until a controller leads. */

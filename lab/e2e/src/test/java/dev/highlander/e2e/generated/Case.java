@@ -32,7 +32,7 @@ record Case(long seed, Shape shape, Tool tool, boolean hasController, List<Step>
                 shape:      %s
                 tool:       %s, %s a controller
                 operations: %s
-                replay:     scripts/e2e generated --seeds %1$d
-                """.formatted(seed, shape, tool, hasController ? "with" : "without", steps);
+                replay:     scripts/e2e generated --seeds %1$d --cut %s
+                """.formatted(seed, shape, tool, hasController ? "with" : "without", steps, NodeCut.NODE);
     }
 }

@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
  * cases. No case thus gets a fault that its seed does not have.
  */
 final class NodeCut {
-    static final String NODE = "node-2";
+    /** {@code scripts/e2e} chooses it for the whole campaign. */
+    static final String NODE = System.getProperty("e2e.cut", "node-2");
     /** Longer than Kubernetes takes to mark the node unreachable, and than every limit of {@link OutageLimit} for a cut. */
     static final Duration LENGTH = Duration.ofSeconds(75);
 
