@@ -125,7 +125,7 @@ public final class Agent {
             }
             GateStatus status = last.get();
             // A restarted agent does not know how much of the lease is left, so it asks the witnesses first.
-            if ((failures > 0 || heldEpoch == 0) && extend(status)) {
+            if ((failures > 0 || heldEpoch == 0) && isPresent(status) && extend(status)) {
                 return GATE_POLL_IN_TRANSITION;
             }
             if (time.nanos() - dueAt >= 0 || (failures == 0 && (isOver(status) || lease.changed()))) {
@@ -143,7 +143,17 @@ public final class Agent {
         return inTransition ? GATE_POLL_IN_TRANSITION : GATE_POLL;
     }
 
-    /** How long a request for the lease may take now: for a holder, until the witnesses must be asked, or the program stopped. For the agent's thread. */
+    /**
+     * Sends a heartbeat if one is due while {@link #step} waits for the API server, so that a dead connection delays none. To the protocol, a pending write
+     * is the same as one that has timed out. For the agent's thread.
+     */
+    public void whileWaiting() throws IOException {
+        if (heldEpoch > 0 && !refused && last.isPresent()) {
+            boolean _ = extend(last.get());
+        }
+    }
+
+    /** How long a request for the lease may take now: for a holder, until half of the lease has passed, or without witnesses until the program must stop. For the agent's thread. */
     public Duration requestTimeout() {
         Duration left = percent(hasWitnesses() ? (starved ? 35 : 50) : 80).minus(time.since(grantedAt));
         return isHolding() ? Collections.max(List.of(left, percent(10))) : duration.dividedBy(3);
@@ -260,7 +270,7 @@ public final class Agent {
     /** Asks the witnesses if that is due, and returns whether it was. It takes time, so the gate's status is to be read again. */
     private boolean extend(GateStatus status) throws IOException {
         long sent = time.nanos();
-        if (sent - extendAt < 0 || status.epoch() == 0 || status.ended() || !isPresent(status) || !hasWitnesses()) {
+        if (sent - extendAt < 0 || status.epoch() == 0 || status.ended() || !hasWitnesses()) {
             return false;
         }
         try {

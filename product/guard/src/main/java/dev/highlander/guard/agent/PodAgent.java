@@ -88,7 +88,7 @@ public final class PodAgent implements Agent.Listener {
                 new AgentTokens(PodLayout.CREDENTIALS.resolve("token"), PodLayout.POD_CREDENTIALS.resolve("token"),
                         namespace, leaseName.replaceFirst("\\.$", ""), time),
                 duration, time);
-        this.object = new RemoteLeaseObject(api.within(this::requestTimeout), namespace,
+        this.object = new RemoteLeaseObject(api.within(this::requestTimeout, this::whileWaiting), namespace,
                 PodLayout.leaseName(leaseName, name));
         KubernetesApi background = api
                 .within(() -> Collections.max(List.of(duration.multipliedBy(2).dividedBy(3), SHORTEST_TIMEOUT)));
@@ -186,6 +186,10 @@ public final class PodAgent implements Agent.Listener {
     public void starved(Duration silence) {
         log("the gate is not getting CPU, probably because the program uses up its limit; the lease is still renewed, and the watchdog enforces the deadline silentMillis="
                 + silence.toMillis());
+    }
+
+    private void whileWaiting() throws IOException {
+        parts.agent.whileWaiting();
     }
 
     private Duration requestTimeout() {

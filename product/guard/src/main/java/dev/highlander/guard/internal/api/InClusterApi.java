@@ -47,6 +47,7 @@ public final class InClusterApi implements KubernetesApi {
     private final ConnectionPool pool;
     private final AgentTokens tokens;
     private final Duration timeout;
+    private final Duration slice;
     private final TimeSource time;
     /** A request has a thread of its own, so that its caller can stop waiting even during a handshake that gets no CPU. */
     private final ExecutorService senders = new ThreadPoolExecutor(0, Integer.MAX_VALUE, IDLE_THREAD.toSeconds(),
@@ -56,6 +57,13 @@ public final class InClusterApi implements KubernetesApi {
     public interface Lines {
         /** Takes one. */
         void accept(String line) throws IOException;
+    }
+
+    /** What a caller does, on its own thread, while its request is pending. */
+    public interface Meanwhile {
+        Meanwhile NOTHING = () -> {};
+
+        void run() throws IOException;
     }
 
     private interface BodyReader<T> {
@@ -74,17 +82,23 @@ public final class InClusterApi implements KubernetesApi {
         this.pool = new ConnectionPool(host, Integer.parseInt(port), authorities);
         this.tokens = tokens;
         this.timeout = lease.multipliedBy(2).dividedBy(3);
+        this.slice = lease.dividedBy(30);
         this.time = time;
     }
 
     /** The same connections, with a timeout that is asked for at each request. */
     public KubernetesApi within(Supplier<Duration> currentTimeout) {
-        return (method, path, body) -> send(method, path, body, currentTimeout.get());
+        return within(currentTimeout, Meanwhile.NOTHING);
+    }
+
+    /** The same, with a task that runs after each thirtieth of a lease without a response. */
+    public KubernetesApi within(Supplier<Duration> currentTimeout, Meanwhile meanwhile) {
+        return (method, path, body) -> send(method, path, body, currentTimeout.get(), meanwhile);
     }
 
     @Override
     public Response send(String method, String path, String body) throws IOException {
-        return send(method, path, body, timeout);
+        return send(method, path, body, timeout, Meanwhile.NOTHING);
     }
 
     /** Requests a new token if one is due. */
@@ -116,24 +130,24 @@ public final class InClusterApi implements KubernetesApi {
         pool.close();
     }
 
-    private Response send(String method, String path, String body, Duration limit) throws IOException {
+    private Response send(String method, String path, String body, Duration limit, Meanwhile meanwhile) throws IOException {
         long start = time.nanos();
         AgentTokens.Poster inTime = (other, tokenPath, tokenRequest) -> exchange(other, "POST", tokenPath, tokenRequest,
-                limit.minus(time.since(start)));
+                limit.minus(time.since(start)), meanwhile);
         String token = tokens.current(inTime);
-        Response response = exchange(token, method, path, body, limit.minus(time.since(start)));
+        Response response = exchange(token, method, path, body, limit.minus(time.since(start)), meanwhile);
         if (response.status() == 401) {
             tokens.replace(token, inTime);
-            return exchange(tokens.current(inTime), method, path, body, limit.minus(time.since(start)));
+            return exchange(tokens.current(inTime), method, path, body, limit.minus(time.since(start)), meanwhile);
         }
         return response;
     }
 
     private Response post(String token, String path, String body) throws IOException {
-        return exchange(token, "POST", path, body, timeout);
+        return exchange(token, "POST", path, body, timeout, Meanwhile.NOTHING);
     }
 
-    private Response exchange(String token, String method, String path, String body, Duration limit)
+    private Response exchange(String token, String method, String path, String body, Duration limit, Meanwhile meanwhile)
             throws IOException {
         Duration untilRepeat = timeout.multipliedBy(PERCENT_UNTIL_REPEAT).dividedBy(100);
         CompletableFuture<Response> first = new CompletableFuture<>();
@@ -145,7 +159,7 @@ public final class InClusterApi implements KubernetesApi {
                 Call call = new Call(token, method, path, body, limit.plus(timeout));
                 calls.add(call);
                 senders.execute(() -> call.complete(first));
-                Optional<Response> response = await(first, wait);
+                Optional<Response> response = await(first, wait, meanwhile);
                 if (response.isPresent()) {
                     return response.get();
                 }
@@ -157,6 +171,17 @@ public final class InClusterApi implements KubernetesApi {
         } finally {
             calls.forEach(Call::abort);
         }
+    }
+
+    private Optional<Response> await(CompletableFuture<Response> response, Duration wait, Meanwhile meanwhile)
+            throws IOException {
+        Duration left = wait;
+        while (left.compareTo(slice) > 0 && await(response, slice).isEmpty()) {
+            long began = time.nanos();
+            meanwhile.run();
+            left = left.minus(slice).minus(time.since(began));
+        }
+        return await(response, left);
     }
 
     private static Optional<Response> await(CompletableFuture<Response> response, Duration wait) throws IOException {

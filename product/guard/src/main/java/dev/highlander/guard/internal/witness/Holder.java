@@ -150,7 +150,8 @@ public final class Holder {
     void confirm(LeaseRecord written, long sentAt) throws IOException {
         claim = written.get(Field.CLAIM);
         epoch = written.epoch();
-        validUntil = sentAt + usable(settings.lease()).toNanos();
+        // A heartbeat during the write may have granted more.
+        validUntil = sentAt + Math.max(usable(settings.lease()).toNanos(), validUntil - sentAt);
         unconfirmed = Optional.empty();
         Optional<State> before = of(claim);
         if (before.isPresent()) {

@@ -30,6 +30,7 @@ public final class Promises {
     private final long startedAt;
     /** Guarded by this. */
     private final Map<String, Claim> claims = new HashMap<>();
+    private volatile boolean retiring;
 
     /** What is known of the latest claim to one Lease. */
     private static final class Claim {
@@ -41,12 +42,15 @@ public final class Promises {
         /** When that version arrived. */
         OptionalLong renewedAt = OptionalLong.empty();
         long cleared = Long.MIN_VALUE;
+        /** The last version for which this witness has declined a heartbeat, because it retires. */
+        long declined = Long.MIN_VALUE;
         boolean deposed;
         OptionalLong deletedAt = OptionalLong.empty();
         OptionalLong promisedAt = OptionalLong.empty();
         /** The version for which the last promise was made, and when it was asked for by the holder's clock. */
         long promisedVersion;
         long askedAt;
+        boolean listed;
         String releaseHashes = "";
         Optional<String> releaseProof = Optional.empty();
 
@@ -73,6 +77,16 @@ public final class Promises {
     /** The witness that makes these promises. */
     public Witness self() {
         return self;
+    }
+
+    /** From now on it declines pings, so that holders take it off their lists. It goes on vouching and clearing. */
+    public void retire() {
+        retiring = true;
+    }
+
+    /** Whether a holder, or whoever takes over from it, may still need this witness. */
+    public synchronized boolean isListed() {
+        return claims.values().stream().anyMatch(claim -> claim.listed && !claim.deposed);
     }
 
     /** Takes the versions of a Lease in the order of a watch; empty for a deletion. */
@@ -104,6 +118,7 @@ public final class Promises {
             }
             known.epoch = Math.max(known.epoch, record.get().epoch());
             known.version = seen.version();
+            known.listed = seen.witnesses().contains(self);
             known.releaseHashes = record.get().get(Field.RELEASE_HASHES);
         }
         known.deposed = !current || seen.isForced() || record.get().get(Field.HOLDER).isEmpty()
@@ -129,7 +144,7 @@ public final class Promises {
         }
         boolean ownId = request.id().equals(self.id());
         return Optional.of(switch (request.kind()) {
-            case PING -> ownId;
+            case PING -> ownId && !retiring;
             case VOUCH -> ownId && vouch(claim, request);
             case CLEAR -> (ownId || time.since(startedAt).compareTo(claim.terms.lease()) >= 0)
                     && clear(claim, request.version());
@@ -171,6 +186,11 @@ public final class Promises {
 
     private boolean vouch(Claim claim, Request request) {
         if (claim.deposed || claim.releaseProof.isPresent() || request.version() <= claim.cleared) {
+            return false;
+        }
+        // A holder whose heartbeats succeed may send no pings. Declining one after each write makes it ping, and costs only a retry during an outage.
+        if (retiring && request.version() > claim.declined) {
+            claim.declined = request.version();
             return false;
         }
         if (claim.promisedAt.isPresent() && request.sentAt() - claim.askedAt <= 0) {

@@ -38,7 +38,7 @@ final class Selection {
         this.time = time;
     }
 
-    /** Pings all who offer themselves to this holder, and returns the chosen ones. An offer from its own node is never chosen, but must go when it is dead. */
+    /** Pings all who offer themselves to this holder, and returns the chosen ones. An offer that cannot be chosen must still go when it is dead. */
     List<Witness> probe(WitnessedLease held) throws IOException {
         Terms terms = held.terms().orElseThrow();
         List<Witness> candidates = Witness.union(held.witnesses(), held.candidates());
@@ -48,12 +48,19 @@ final class Selection {
                 settings.lease().dividedBy(10));
         missedRounds.keySet().retainAll(all);
         List<Witness> usable = new ArrayList<>();
+        List<Witness> local = new ArrayList<>();
         for (Witness witness : all) {
             boolean willing = responses.getOrDefault(witness, false);
             int missed = willing ? 0 : missedRounds.getOrDefault(witness, 0) + 1;
             missedRounds.put(witness, missed);
-            if ((willing && candidates.contains(witness)) || (!responses.containsKey(witness)
-                    && missed < ROUNDS_TO_DROP && held.witnesses().contains(witness))) {
+            boolean kept = !responses.containsKey(witness) && missed < ROUNDS_TO_DROP
+                    && held.witnesses().contains(witness);
+            if (!willing && !kept) {
+                continue;
+            }
+            if (witness.node().equals(held.record().get(Field.NODE)) && !witness.isAgent()) {
+                local.add(witness);
+            } else if (candidates.contains(witness)) {
                 usable.add(witness);
             }
         }
@@ -66,7 +73,7 @@ final class Selection {
                 .filter(witness -> !usable.isEmpty() && missedRounds.getOrDefault(witness, 0) >= ROUNDS_TO_FORGET)
                 .toList();
         gone.forEach(missedRounds::remove);
-        choice = new Choice(terms.claim(), choose(usable, held.offers()), gone);
+        choice = new Choice(terms.claim(), choose(usable, local, held.offers()), gone);
         return choice.witnesses;
     }
 
@@ -85,24 +92,34 @@ final class Selection {
     }
 
     /**
-     * Three, unless two serve better. A taker of an earlier version cannot read a list of three. And if two of three share a zone that the third is not in, the
-     * holder may be in it too, and its loss would leave too few for a clearance.
+     * Three if possible, so that the holder can lose any one of them together with the API server. A taker of version 0.3.0 cannot read a list of three.
+     *
+     * @param remote the usable witnesses on other nodes
+     * @param local the usable controllers on the holder's node. One is listed only as the third: alone, it would keep a holder running that is cut off
      */
-    static List<Witness> choose(List<Witness> usable, List<Witness> offers) {
-        List<Witness> chosen = spread(usable);
-        if (chosen.size() < Quorum.MAJORITY_OF) {
-            return chosen;
-        }
-        List<Witness> located = spread(usable.stream().filter(witness -> !witness.zone().isEmpty()).toList());
+    static List<Witness> choose(List<Witness> remote, List<Witness> local, List<Witness> offers) {
         if (offers.stream().allMatch(Witness::knowsHeartbeats)) {
-            if (zones(located) == Quorum.MAJORITY_OF) {
-                return located;
-            }
-            if (zones(chosen) == 1) {
-                return chosen;
+            List<Witness> eligible = remote.stream().filter(witness -> !witness.isOldAgent()).toList();
+            List<Witness> all = Witness.union(eligible, local);
+            for (List<Witness> pool : List.of(located(eligible), eligible, located(all), all)) {
+                List<Witness> three = spread(pool);
+                if (three.size() == Quorum.MAJORITY_OF && suitsZones(three)) {
+                    return three;
+                }
             }
         }
-        return zones(located) > 1 ? located.subList(0, 2) : chosen.subList(0, 2);
+        List<Witness> located = spread(located(remote));
+        return (zones(located) > 1 ? located : spread(remote)).stream().limit(2).toList();
+    }
+
+    /** If two of three may share a zone that the third is not in, the holder may be in it too, and its loss would leave too few for a clearance. */
+    private static boolean suitsZones(List<Witness> three) {
+        return zones(three) == 1 || zones(located(three)) == Quorum.MAJORITY_OF;
+    }
+
+    /** Those whose zone is known. */
+    private static List<Witness> located(List<Witness> witnesses) {
+        return witnesses.stream().filter(witness -> !witness.zone().isEmpty()).toList();
     }
 
     private static long zones(List<Witness> witnesses) {

@@ -254,9 +254,11 @@ public final class Takeover {
                 terms.lease().dividedBy(15));
         Network.agreeing(responses).forEach(witness -> current.clearedBy.add(witness.place()));
         current.cleared = enough.test(Set.of());
-        // Waiting for silent witnesses takes a worker of the leader, so they are asked less often.
-        current.askAt = time.nanos() + (responses.size() < witnesses.size() ? terms.lease().toNanos() / 5 : 0);
         obstacle = responses.containsValue(false) ? Obstacle.VOUCHED : Obstacle.NO_RESPONSE;
+        // Waiting for silent witnesses takes a worker of the leader, so they are asked less often. But once one has cleared, the promise of another is about to end.
+        boolean endsSoon = obstacle == Obstacle.VOUCHED && responses.containsValue(true);
+        current.askAt = time.nanos()
+                + (responses.size() < witnesses.size() && !endsSoon ? terms.lease().toNanos() / 5 : 0);
         return current.cleared;
     }
 

@@ -18,7 +18,9 @@ import java.util.stream.Stream;
  */
 public record Witness(String name, String place, String id, String host, int port, String node, String zone) {
     private static final int PARTS = 7;
-    private static final String AGENT = "agent-";
+    private static final String AGENT = "pod-";
+    /** What the ids of agents began with until version 0.4.0. */
+    private static final String OLD_AGENT = "agent-";
     /** In the id, because earlier versions drop further parts of an offer when they add their own. */
     private static final String KNOWS_HEARTBEATS = "-m";
     private static final Pattern SEPARATOR = Pattern.compile("[\\s,]");
@@ -47,7 +49,12 @@ public record Witness(String name, String place, String id, String host, int por
 
     /** Whether it is known to be a pod in the Lease's namespace. */
     public boolean isAgent() {
-        return id.startsWith(AGENT);
+        return id.startsWith(AGENT) || isOldAgent();
+    }
+
+    /** A standby of version 0.4.0 takes the removal of such a witness's pod as proof that the holder has stopped, even if two others still vouch. */
+    boolean isOldAgent() {
+        return id.startsWith(OLD_AGENT);
     }
 
     /** Reads what {@link #format} wrote, without entries that are malformed. */

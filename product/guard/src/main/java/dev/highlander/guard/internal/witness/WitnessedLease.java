@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** What a Lease says about witnesses. */
@@ -30,6 +31,17 @@ public record WitnessedLease(LeaseRecord record) {
     /** Those that may vouch for its holder. */
     public List<Witness> witnesses() {
         return toClear().members();
+    }
+
+    /** Whether the holder can run on its witnesses after losing any one of them. */
+    public boolean toleratesLossOfOne() {
+        return toClear().needed() > 1;
+    }
+
+    /** Whether a takeover need not wait for the outage tolerance if these nodes are lost. */
+    public boolean isClearableWithout(Set<String> nodes) {
+        return witnesses().isEmpty() || toClear().needed() <= witnesses().stream()
+                .filter(witness -> !nodes.contains(witness.node())).count();
     }
 
     /** The clearances that a taker needs. A holder needs all witnesses of a plain list, which in version 0.3.0 can have three. */

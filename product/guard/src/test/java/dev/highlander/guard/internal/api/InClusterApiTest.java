@@ -93,6 +93,17 @@ class InClusterApiTest {
     }
 
     @Test
+    void theCallersTaskRunsOnItsThreadWhileARequestHangs() throws IOException {
+        api.close();
+        api = connect(Duration.ofMillis(500));
+        hangs.set(1);
+        List<Thread> runs = new ArrayList<>();
+        assertThat(api.within(() -> LONG, () -> runs.add(Thread.currentThread())).send("GET", "/", "").status())
+                .isEqualTo(200);
+        assertThat(runs).containsOnly(Thread.currentThread());
+    }
+
+    @Test
     void aNewConnectionResumesTheTlsSession() throws IOException {
         for (int i = 0; i < 4; i++) {
             assertThat(api.send("GET", "/close", "").status()).isEqualTo(200);

@@ -184,8 +184,13 @@ abstract class Host implements Network {
         return result;
     }
 
+    /** Lets time pass while a request to the API server is pending. */
+    void awaitResponse(Duration span) throws IOException {
+        world.pass(span);
+    }
+
     void travel() throws IOException {
-        delay();
+        awaitResponse(nextDelay());
         if (!reachesApi() || isLost()) {
             throw new IOException("no response");
         }
@@ -200,9 +205,11 @@ abstract class Host implements Network {
     }
 
     private void delay() {
-        if (slow && world.random.nextInt(8) == 0) {
-            world.pass(Duration.ofMillis(world.random.nextInt(8000)));
-        }
+        world.pass(nextDelay());
+    }
+
+    private Duration nextDelay() {
+        return Duration.ofMillis(slow && world.random.nextInt(8) == 0 ? world.random.nextInt(8000) : 0);
     }
 
     private Request planted(Request request, Promises witness) {

@@ -50,6 +50,7 @@ final class SimulatedPod extends Host implements Gate, LeaseObject, Holder.Memor
     Consumer<LeaseRecord> afterWrite = _ -> {};
     private final Kind kind;
     private boolean terminated;
+    private boolean stepping;
     private Optional<Agent> agent = Optional.empty();
     private Optional<AgentWitnessing> witnessing = Optional.empty();
     private String saved = "";
@@ -191,7 +192,9 @@ final class SimulatedPod extends Host implements Gate, LeaseObject, Holder.Memor
     void step() throws IOException {
         // One tick later, so that witnesses have seen a new holder's key. The real network sends a ping again instead.
         boolean woken = witnessing.filter(AgentWitnessing::needsMaintenance).isPresent();
+        stepping = true;
         Duration _ = agent.orElseThrow().step();
+        stepping = false;
         if (witnessing.isPresent() && (world.millis() >= maintainAt || woken)) {
             maintainAt = world.millis() + LEASE.toMillis() / 6;
             witnessing.get().maintain(promises.map(Promises::self));
@@ -208,10 +211,20 @@ final class SimulatedPod extends Host implements Gate, LeaseObject, Holder.Memor
     @Override
     void travel() throws IOException {
         if (hangs && !reachesApi()) {
-            world.pass(agent.orElseThrow().requestTimeout());
+            awaitResponse(agent.orElseThrow().requestTimeout());
             throw new IOException("timed out");
         }
         super.travel();
+    }
+
+    @Override
+    void awaitResponse(Duration span) throws IOException {
+        for (long end = world.millis() + span.toMillis(); world.millis() < end;) {
+            world.pass(Duration.ofMillis(Math.min(end - world.millis(), LEASE.toMillis() / 30)));
+            if (stepping && kind == Kind.CURRENT) {
+                agent.orElseThrow().whileWaiting();
+            }
+        }
     }
 
     @Override
