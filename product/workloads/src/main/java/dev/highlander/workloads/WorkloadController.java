@@ -32,7 +32,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -92,6 +94,25 @@ public final class WorkloadController implements AutoCloseable {
             context.leases.start();
         }
         return witness;
+    }
+
+    /**
+     * Lets a new term count the time for which this controller has seen a Lease unchanged as a standby.
+     *
+     * @param since since when it has reached the API server without a break, by {@link TimeSource#nanos}
+     */
+    public void trackConnection(LongSupplier since) {
+        context.watchedLeases.trackConnection(since);
+    }
+
+    /** Lets the expected outage of a workload take into account where the pods of the tenant's controllers run. */
+    public void trackControllers(Supplier<List<Pod>> pods) {
+        context.controllerPods = pods;
+    }
+
+    /** Whether the leader sees a guarded holder that does not write its Lease, so that it or its successor depends on every witness. */
+    public boolean hasSilentHolder() {
+        return context.guards.hasSilentHolder();
     }
 
     /** Lets guarded workloads go without a command. Call it before {@link #lead}; its parameter's type is no API. */

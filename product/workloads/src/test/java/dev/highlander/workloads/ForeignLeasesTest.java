@@ -11,6 +11,7 @@ import dev.highlander.guard.lease.LeaseRecord.Field;
 import dev.highlander.ownership.time.SystemTime;
 import dev.highlander.testkit.TestCluster;
 import dev.highlander.workloads.guard.LeaseWatch;
+import dev.highlander.workloads.internal.apply.ApiReader;
 import dev.highlander.workloads.internal.failover.lease.ControllerWitness;
 import io.fabric8.kubernetes.api.model.coordination.v1.LeaseBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -43,7 +44,7 @@ class ForeignLeasesTest {
         Promises promises = new Promises(new Witness("self", "here", "id-1", "127.0.0.1", 1, "node", ""), time);
 
         try (LeaseWatch watch = new LeaseWatch(client, time, own, CompletableFuture.completedFuture(null));
-                ControllerWitness witness = new ControllerWitness(client, watch, own, promises, time)) {
+                ControllerWitness witness = new ControllerWitness(new ApiReader(client)::leaseObject, watch, own, promises, time)) {
             witness.start();
             watch.start();
             await().atMost(Duration.ofMinutes(1)).until(watch::synced);

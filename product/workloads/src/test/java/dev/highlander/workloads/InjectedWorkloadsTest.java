@@ -18,10 +18,12 @@ import dev.highlander.workloads.guard.GuardSettings;
 import dev.highlander.workloads.guard.GuardedPod;
 import dev.highlander.workloads.history.HolderHistory;
 import dev.highlander.workloads.history.Tenure;
+import dev.highlander.workloads.internal.failover.NodeMarkers;
 import dev.highlander.workloads.internal.pod.InjectedMarks;
 import dev.highlander.workloads.render.Marks;
 import dev.highlander.workloads.report.PodFacts;
 import io.fabric8.kubernetes.api.model.Event;
+import io.fabric8.kubernetes.api.model.NodeBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.Service;
@@ -65,6 +67,10 @@ class InjectedWorkloadsTest {
                     .contains(pod.getMetadata().getName());
             assertThatThrownBy(() -> cluster.leader().orders().suspend(WEB)).hasMessageContaining("kubectl or Helm");
 
+            cluster.client.resource(new NodeBuilder().withNewMetadata().withName("other")
+                    .addToLabels("kubernetes.io/os", "linux").endMetadata().withNewStatus().addNewCondition()
+                    .withType("Ready").withStatus("True").endCondition().endStatus().build()).create();
+            cluster.client.nodes().withName("other").accept(node -> node.getSpec().setTaints(List.of()));
             // From here the kubelet is silent, as on a lost node.
             await().atMost(Duration.ofMinutes(1)).until(() -> {
                 cluster.pass(Duration.ofSeconds(3));
@@ -72,6 +78,8 @@ class InjectedWorkloadsTest {
             });
             assertThat(pods(cluster, InjectedMarks.LOST_NODE, "true")).singleElement()
                     .extracting(marker -> marker.getSpec().getNodeName()).isEqualTo(pod.getSpec().getNodeName());
+            assertThat(pod.getMetadata().getLabels()).containsAllEntriesOf(
+                    NodeMarkers.selectorOf(pods(cluster, InjectedMarks.LOST_NODE, "true").getFirst()));
             cluster.pass(Duration.ofMinutes(3));
             await().atMost(Duration.ofMinutes(1)).until(() -> pods(cluster, InjectedMarks.LOST_NODE, "true").isEmpty());
         }

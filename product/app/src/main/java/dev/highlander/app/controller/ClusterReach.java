@@ -23,6 +23,8 @@ final class ClusterReach implements AutoCloseable {
     private static final Duration RETRY = Duration.ofMillis(500);
     /** A busy API server is no reason to change leaders, however short the lease. */
     private static final Duration SHORTEST_LIMIT = Duration.ofSeconds(5);
+    /** The client retries by itself, so a short outage shows only as a probe that takes longer than this. */
+    private static final Duration SLOW_PROBE = Duration.ofSeconds(3);
 
     private final Supplier<CompletionStage<?>> probe;
     private final TimeSource time;
@@ -35,6 +37,8 @@ final class ClusterReach implements AutoCloseable {
     /** Runs from the first probe that has not succeeded yet. */
     private TimeSource.@Nullable Cancellable deadline;
     private String failure = "";
+    private long lastSuccess;
+    private long connectedSince;
     private boolean closed;
 
     private volatile String trouble = "";
@@ -53,10 +57,17 @@ final class ClusterReach implements AutoCloseable {
         // A dead connection is replaced within one lease, which is to be tried first.
         this.limit = Collections.max(List.of(leader.lockTtl().multipliedBy(4).dividedBy(3), SHORTEST_LIMIT));
         this.unreachable = unreachable;
+        this.lastSuccess = time.nanos();
+        this.connectedSince = lastSuccess;
     }
 
     synchronized void start() {
         next = time.after(interval, this::probe);
+    }
+
+    /** Since when all probes have succeeded in time, by {@link TimeSource#nanos}; the present during an outage. */
+    synchronized long connectedSince() {
+        return time.since(lastSuccess).compareTo(interval.plus(SLOW_PROBE)) > 0 ? time.nanos() : connectedSince;
     }
 
     /** Why the cluster counts as unreachable; empty while it does not. */
@@ -85,7 +96,9 @@ final class ClusterReach implements AutoCloseable {
     }
 
     private synchronized void probed(@Nullable Throwable failed) {
+        connectedSince = failed == null ? connectedSince() : time.nanos();
         if (failed == null) {
+            lastSuccess = time.nanos();
             clearDeadline();
             if (!trouble.isEmpty()) {
                 LOG.info("event=cluster-reachable");

@@ -28,10 +28,16 @@ final class PeerControllers implements AutoCloseable {
         this.pods = informers.watch(client, Pod.class).withLabel(ControllerPods.TENANT_LABEL, tenant).start();
     }
 
+    /** Their pods; none if this controller runs outside the cluster. */
+    List<Pod> pods() {
+        List<Pod> all = pods.list();
+        return all.stream().anyMatch(pod -> pod.getMetadata().getName().equals(self)) ? all : List.of();
+    }
+
     /** All of them as standbys, this one and the leader included. */
     List<Controller> list() {
-        List<Pod> all = pods.list();
-        if (all.stream().noneMatch(pod -> pod.getMetadata().getName().equals(self))) {
+        List<Pod> all = pods();
+        if (all.isEmpty()) {
             return registered.get().stream().distinct().map(id -> new Controller(id, "standby", false,
                     "registered at its start; not checked since, so it may have crashed")).toList();
         }

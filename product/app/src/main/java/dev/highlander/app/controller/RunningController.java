@@ -179,17 +179,23 @@ public final class RunningController implements AutoCloseable {
                         record(events, config, mismatch.isPresent(),
                                 mismatch.isPresent() ? "ConfigurationMismatch" : "ConfigurationMatches", line);
                     }));
-            view.standbys(afterHandOver
-                    .add("standbys",
-                            new PeerControllers(client, config.tenant(), config.id(), peers::registered))::list);
+            PeerControllers standbys = afterHandOver.add("standbys",
+                    new PeerControllers(client, config.tenant(), config.id(), peers::registered));
+            view.standbys(standbys::list);
+            controller.workloads().trackControllers(standbys::pods);
+            closing.add("controller-spread", Periodic.start("controller-spread", ControllerSpread.PERIOD, time,
+                    new ControllerSpread(client, config.id(), standbys::pods,
+                            () -> controller.ownership().isPresent() && !controller.workloads().hasSilentHolder(),
+                            time, clock)));
         }
     }
 
     /** Makes it a witness for guarded workloads. Not for a controller in the API server's process, which would be lost with it. */
     void serveAsWitness(String id, TimeSource time) {
-        afterHandOver.add("witness",
-                new WitnessPort(id, () -> WitnessPort.locate(id, client), controller.workloads()::serveAsWitness, time))
-                .open();
+        WitnessPort port = afterHandOver.add("witness",
+                new WitnessPort(id, () -> WitnessPort.locate(id, client), controller.workloads()::serveAsWitness, time));
+        controller.afterHandOver(() -> port.retire().join());
+        port.open();
     }
 
     /** In the cluster the tenant's fence stands for it: a file has no events. */

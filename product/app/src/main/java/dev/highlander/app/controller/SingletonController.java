@@ -45,6 +45,7 @@ public final class SingletonController implements AutoCloseable {
     private final Optional<ActiveClusterWatch> clusters;
     private final LeaderlessWatch leaderless;
     private final ClusterReach reach;
+    private volatile Runnable afterHandOver = () -> {};
 
     private SingletonController(WorkloadController workloads, Elector elector, LeadershipHistory history,
             OwnershipStore store, Optional<ActiveClusterWatch> clusters, LeaderlessWatch leaderless,
@@ -125,6 +126,7 @@ public final class SingletonController implements AutoCloseable {
                     started.get().ifPresent(self -> self.yieldToStandby(announce));
                     changed.run();
                 });
+        workloads.trackConnection(reach::connectedSince);
         // Taking the lease without being able to act would only keep it from a controller that can.
         LeaseStore candidacy = new FollowerLeases(clusters.<LeaseStore>map(ActiveClusterWatch::affinity).orElse(leases),
                 config.leader().renewInterval(), () -> reach.trouble().isPresent());
@@ -197,6 +199,11 @@ public final class SingletonController implements AutoCloseable {
         if (config.removesUnlisted()) {
             workloads.pruneFileWorkloads(true);
         }
+    }
+
+    /** Sets what {@link #close} does once leadership is handed over, while the caches still follow the cluster. */
+    void afterHandOver(Runnable step) {
+        afterHandOver = step;
     }
 
     WorkloadController workloads() {
@@ -294,6 +301,7 @@ public final class SingletonController implements AutoCloseable {
         if (led) {
             leaderless.markUnlessSucceeded(store.type() == StorageType.MEMORY);
         }
+        afterHandOver.run();
         workloads.close();
     }
 }

@@ -16,6 +16,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -24,6 +25,9 @@ import org.slf4j.LoggerFactory;
 /** Makes a controller a witness for guarded workloads, at its pod's address, or outside a pod at the one from which it reaches the API server. */
 final class WitnessPort implements AutoCloseable {
     static final Duration RETRY = Duration.ofSeconds(10);
+    /** Longer than the default lease, and shorter than the default grace period. */
+    static final Duration RETIREMENT_TIMEOUT = Duration.ofSeconds(20);
+    private static final Duration RETIREMENT_POLL = Duration.ofMillis(100);
     private static final Logger LOG = LoggerFactory.getLogger(WitnessPort.class);
     private static final String ZONE_LABEL = "topology.kubernetes.io/zone";
 
@@ -34,6 +38,7 @@ final class WitnessPort implements AutoCloseable {
     private final Closing closing = new Closing();
     // Guarded by this.
     private boolean closed;
+    private Optional<Promises> witness = Optional.empty();
     private String lastError = "";
     private TimeSource.Cancellable retry = () -> {};
 
@@ -61,11 +66,30 @@ final class WitnessPort implements AutoCloseable {
         }
     }
 
+    /** Has holders take this controller off their lists. Completes when none lists it any more, or after {@link #RETIREMENT_TIMEOUT}. */
+    synchronized CompletableFuture<Void> retire() {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        witness.ifPresent(Promises::retire);
+        awaitUnlisted(time.nanos(), done);
+        return done;
+    }
+
     @Override
     public synchronized void close() {
         closed = true;
         retry.cancel();
         closing.close();
+    }
+
+    private synchronized void awaitUnlisted(long began, CompletableFuture<Void> done) {
+        if (witness.filter(Promises::isListed).isEmpty()) {
+            done.complete(null);
+        } else if (time.since(began).compareTo(RETIREMENT_TIMEOUT) >= 0) {
+            LOG.warn("stopping, although a guarded workload still lists this controller as its witness");
+            done.complete(null);
+        } else {
+            TimeSource.Cancellable _ = time.after(RETIREMENT_POLL, () -> awaitUnlisted(began, done));
+        }
     }
 
     private synchronized void listen(Location here) throws IOException {
@@ -78,6 +102,7 @@ final class WitnessPort implements AutoCloseable {
         Promises promises = new Promises(new Witness(id, place, Witness.controllerId(Datagrams.random()), server.host(),
                 server.port(), here.node, here.zone), time);
         server.start(promises, e -> LOG.warn("cannot respond as a witness error=\"{}\"", e.getMessage()));
+        witness = Optional.of(promises);
         closing.add("witness", serve.apply(promises));
         LOG.info("listening as a witness address={} udpPort={}", server.host(), server.port());
     }

@@ -18,6 +18,23 @@ class ClusterReachTest {
             new HighlanderConfig.Leader(Duration.ofSeconds(15), Duration.ofSeconds(5)), time, () -> yields++);
 
     @Test
+    void aSlowProbeCountsAsAnOutageWhileItLastsAndAfterwards() {
+        long start = time.nanos();
+        reach.start();
+        time.pass(Duration.ofMinutes(1));
+        assertThat(reach.connectedSince()).isEqualTo(start);
+
+        CompletableFuture<Void> late = new CompletableFuture<>();
+        answer = () -> late;
+        time.pass(Duration.ofSeconds(10));
+        long end = time.nanos();
+        assertThat(reach.connectedSince()).isEqualTo(end);
+        late.complete(null);
+        time.pass(Duration.ofMinutes(1));
+        assertThat(reach.connectedSince()).isEqualTo(end);
+    }
+
+    @Test
     void aClusterThatStaysSilentIsUnreachableWithinTwoLeases() {
         reach.start();
         time.pass(Duration.ofMinutes(1));

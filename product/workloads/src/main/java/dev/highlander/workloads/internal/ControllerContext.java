@@ -75,6 +75,8 @@ public final class ControllerContext implements AutoCloseable {
     public final InjectedReports injectedReports;
     public final OutageEstimates outages;
     private final ReferencedResources references;
+    /** Empty if this controller runs outside the cluster. */
+    public volatile Supplier<List<Pod>> controllerPods = List::of;
     /** Set before the controller leads, if it may ask any. */
     public volatile ImageConfig.Source registries = (_, _) -> {
         throw new IOException("this controller asks no registry");
@@ -120,7 +122,7 @@ public final class ControllerContext implements AutoCloseable {
         injectedReports = new InjectedReports(injected, guards, watchedLeases, holders, clock);
         outages = new OutageEstimates(key -> new OutageReader(client, clock.instant()).estimate(
                 injected.get(key).isPresent() ? injected.target(key) : snapshots.guardTarget(key),
-                new OutageFacts.Controller.Present(VolumeClassifier.of(settings.guard()))), time);
+                new OutageFacts.Controller.Present(VolumeClassifier.of(settings.guard()), controllerPods.get())), time);
         var _ = CompletableFuture.allOf(cache.whenObjectsKnown(), injected.whenSynced())
                 .thenRun(() -> objectsKnown.complete(null));
     }

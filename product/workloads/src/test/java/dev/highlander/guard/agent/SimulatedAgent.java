@@ -49,7 +49,7 @@ public final class SimulatedAgent implements Agent.Listener, AgentHost {
         }
     }
 
-    public SimulatedAgent(Host host) throws IOException {
+    public SimulatedAgent(Host host, String witnessId) throws IOException {
         String name = host.get(Variable.POD_NAME);
         String namespace = host.get(Variable.POD_NAMESPACE);
         String leaseName = host.get(Variable.GUARD_LEASE);
@@ -58,7 +58,7 @@ public final class SimulatedAgent implements Agent.Listener, AgentHost {
         this.duration = Duration.ofMillis(Long.parseLong(host.get(Variable.GUARD_LEASE_MILLIS)));
         this.qualifiedName = namespace + "/" + leaseName;
         this.promises = new Promises(
-                new Witness(name, name, Witness.agentId(host.ids.get()), /* host= */ name, 1,
+                new Witness(name, name, witnessId, /* host= */ name, 1,
                         /* node= */ host.get(Variable.NODE_NAME), ""),
                 host.time);
         this.parts = new AgentParts(host.environment,

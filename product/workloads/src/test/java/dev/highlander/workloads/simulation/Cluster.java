@@ -36,6 +36,7 @@ final class Cluster implements TimeSource {
     /** Longer than the two minutes for which the leader distrusts what it sees after an outage. */
     private static final long AFTERMATH = 150_000;
 
+    final Scenario scenario;
     final Shape shape;
     final List<Fault> faults;
     final Mistake mistake;
@@ -62,6 +63,7 @@ final class Cluster implements TimeSource {
 
     Cluster(Scenario scenario, long seed, Mistake mistake, Path folder, Statistics statistics) {
         this.random = new SplittableRandom(seed);
+        this.scenario = scenario;
         this.shape = scenario.shape(random);
         this.faults = scenario.faults(shape, random);
         this.mistake = mistake;
@@ -178,12 +180,13 @@ final class Cluster implements TimeSource {
         return Optional.of(stored);
     }
 
-    LeaseObject leaseFrom(Machine node, String name) {
+    /** An {@code oldAgent} is one of version 0.4.0. */
+    LeaseObject leaseFrom(Machine node, String name, boolean oldAgent) {
         return new LeaseObject() {
             @Override
             public Optional<LeaseRecord> read() throws IOException {
                 node.connect();
-                return Optional.ofNullable(leases.get(name)).map(found -> mistake.decorate(found, node, Cluster.this));
+                return Optional.ofNullable(leases.get(name)).map(found -> mistake.decorate(found, node, oldAgent, Cluster.this));
             }
 
             @Override

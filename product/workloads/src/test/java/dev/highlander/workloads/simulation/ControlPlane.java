@@ -31,6 +31,8 @@ final class ControlPlane {
     final class Replica {
         final String group;
         final Shape.Placement placement;
+        /** Whether its pods are of version 0.4.0. */
+        boolean old;
         /** Where its next pod lands, if a fault has chosen that. */
         Optional<Machine> nextNode = Optional.empty();
         private final long wantedFrom;
@@ -72,7 +74,7 @@ final class ControlPlane {
     ControlPlane(Cluster cluster) {
         this.cluster = cluster;
         Shape shape = cluster.shape;
-        for (int i = 0; shape.controller() && i < 2; i++) {
+        for (int i = 0; shape.controller() && i < cluster.scenario.controllers(); i++) {
             replicas.add(new Replica("controller", Shape.Placement.FREE, 0, own -> new ControllerPod(cluster, own)));
         }
         replicas.add(new Replica("twin", shape.placement(), 0, own -> new PodModel(cluster, own)));
@@ -81,6 +83,10 @@ final class ControlPlane {
             replicas.add(new Replica("web", shape.placement(), wantedFrom,
                     own -> new GuardedPodModel(cluster, own, template)));
             wantedFrom += 10_000;
+        }
+        if (cluster.scenario == Scenario.MIXED_VERSIONS) {
+            replicas.getFirst().old = true;
+            replicas.getLast().old = true;
         }
     }
 

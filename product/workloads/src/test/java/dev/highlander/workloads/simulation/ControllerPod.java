@@ -60,6 +60,7 @@ final class ControllerPod extends PodModel implements ClusterReads {
     private int pauses;
     /** When it last could not read the Lease, or did not lead. */
     private long blindAt;
+    private long connectedSince;
 
     private record Term(GuardObserver observer, GuardCache cache) {}
 
@@ -70,6 +71,9 @@ final class ControllerPod extends PodModel implements ClusterReads {
     void beginTerm() {
         WatchedLeases watch = new WatchedLeases(_ -> seen, cluster);
         watch.witness(promises.orElseThrow());
+        if (!replica.old) {
+            watch.trackConnection(() -> connectedSince);
+        }
         WorkloadMemory memory = new WorkloadMemory();
         term = Optional.of(new Term(
                 new GuardObserver(
@@ -104,6 +108,7 @@ final class ControllerPod extends PodModel implements ClusterReads {
         if (runs() && node().reachesApi()) {
             watch();
         } else {
+            connectedSince = cluster.nanos();
             blindAt = cluster.now();
         }
         if (runs() && cluster.controlPlane.leader().equals(Optional.of(this))
@@ -120,7 +125,7 @@ final class ControllerPod extends PodModel implements ClusterReads {
 
     @Override
     public LeaseObject lease(String namespace, String lease) {
-        return cluster.leaseFrom(node(), lease);
+        return cluster.leaseFrom(node(), lease, false);
     }
 
     @Override
@@ -202,13 +207,16 @@ final class ControllerPod extends PodModel implements ClusterReads {
                 pod.getSpec().setSchedulingGates(List.of());
             }
             case GuardAction.RemovePod remove -> {
-                remove.marker().filter(_ -> cluster.webhookOutages == 0).ifPresent(marker -> {
-                    marker.getMetadata().setCreationTimestamp(Cluster.timestamp(cluster.now()));
-                    cluster.markers.add(marker);
-                });
+                if (cluster.webhookOutages == 0) {
+                    remove.marker().getMetadata().setCreationTimestamp(Cluster.timestamp(cluster.now()));
+                    cluster.markers.add(remove.marker());
+                }
                 GuardedPodModel pod = cluster.guarded(remove.pod().getMetadata().getName()).orElseThrow();
                 cluster.checker.removed(pod);
                 pod.remove();
+            }
+            case GuardAction.RequestNode _ -> {
+                // The model has no autoscaler.
             }
             default -> throw new AssertionError("no simulated shape calls for " + action);
         }

@@ -4,6 +4,7 @@ import dev.highlander.guard.agent.PodLayout;
 import dev.highlander.guard.agent.SimulatedAgent;
 import dev.highlander.guard.internal.witness.Holder;
 import dev.highlander.guard.internal.witness.Promises;
+import dev.highlander.guard.internal.witness.Witness;
 import dev.highlander.guard.lease.Json;
 import dev.highlander.guard.lease.KubernetesApi;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
@@ -72,10 +73,11 @@ final class GuardedPodModel extends PodModel {
             if (sidecar.start()) {
                 Files.writeString(Files.createDirectories(folder).resolve("started"), "");
                 agent = Optional.of(new SimulatedAgent(new SimulatedAgent.Host(object.environment(), this::send,
-                        lease -> cluster.leaseFrom(node(), lease), cluster.networkFrom(node()), gate, folder,
+                        lease -> cluster.leaseFrom(node(), lease, replica.old), cluster.networkFrom(node()), gate, folder,
                         file -> memory.computeIfAbsent(file, _ -> new Memory()), node().bootId, cluster::unique,
                         cluster,
-                        cluster.clock, line -> cluster.log(name + ": " + line))));
+                        cluster.clock, line -> cluster.log(name + ": " + line)),
+                        replica.old ? Mistake.OLD_AGENT + cluster.unique() + "-m" : Witness.agentId(cluster.unique())));
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -12,6 +12,7 @@ import dev.highlander.workloads.internal.failover.lease.LeaseView;
 import dev.highlander.workloads.internal.failover.lease.ObservedLease;
 import dev.highlander.workloads.internal.failover.placement.Nodes;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodBuilder;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -33,6 +34,9 @@ enum Mistake {
     /** A replaced standby counts as evidence, although the two other witnesses are a majority. */
     ONE_OF_THREE_IS_EVIDENCE;
 
+    /** An agent of version 0.4.0 makes that last mistake, for the witnesses whose ids begin like its own. */
+    static final String OLD_AGENT = "agent-";
+
     GuardSnapshot decorate(GuardSnapshot real) {
         GuardTarget target = real.target();
         return new GuardSnapshot(
@@ -53,13 +57,13 @@ enum Mistake {
     }
 
     /** The Lease as it is read from a node. With the mistake, a deleted standby of that node looks like the only witness. */
-    LeaseRecord decorate(LeaseRecord real, Machine node, Cluster cluster) {
-        if (this != ONE_OF_THREE_IS_EVIDENCE) {
+    LeaseRecord decorate(LeaseRecord real, Machine node, boolean oldAgent, Cluster cluster) {
+        if (this != ONE_OF_THREE_IS_EVIDENCE && !oldAgent) {
             return real;
         }
         for (Witness witness : new WitnessedLease(real).witnesses()) {
             boolean deleted = cluster.pods.stream().noneMatch(pod -> pod.name.equals(witness.name()) && !pod.deleted);
-            if (deleted && witness.node().equals(node.name)) {
+            if (deleted && (!oldAgent || witness.id().startsWith(OLD_AGENT)) && witness.node().equals(node.name)) {
                 String entry = Stream.of(real.get(Field.WITNESS_QUORUM).split(" ", -1))
                         .filter(listed -> listed.startsWith(witness.name() + ",")).findFirst().orElse("");
                 return entry.isEmpty() ? real : real.with(Field.WITNESS_QUORUM, "").with(Field.WITNESSES, entry);
@@ -93,7 +97,7 @@ enum Mistake {
     private Optional<GuardAction> action(Nodes nodes, ObservedLease lease, Pod pod) {
         LeaseView view = lease.view();
         int silent = nodes.census().map(Nodes.Census::silent).orElse(0);
-        Optional<GuardAction> removal = Optional.of(new GuardAction.RemovePod(pod, false, Optional.empty()));
+        Optional<GuardAction> removal = Optional.of(new GuardAction.RemovePod(pod, false, new PodBuilder(pod).build()));
         return switch (this) {
             case REMOVES_PODS_OF_SILENT_CLUSTER ->
                 removal.filter(_ -> silent > 1 && silent == nodes.census().orElseThrow().all() && view.isHeldBy(pod));

@@ -12,19 +12,40 @@ enum Scenario {
      * A standby and two controllers on nodes without zones, so a holder may list three witnesses and needs two. It is cut off with some of them,
      * and then something happens that a taker could regard as evidence.
      */
-    MAJORITY;
+    MAJORITY,
+    /** The same faults with three controllers on three or four nodes, while the standby and one controller are of version 0.4.0. */
+    MIXED_VERSIONS,
+    /** Any workload and faults with the default install: three controllers on three nodes, so a holder lists the one beside it. */
+    THREE_MACHINES,
+    /** The same install loses the API server together with a node that is not the holder's. */
+    BYSTANDER;
+
+    int controllers() {
+        return this == GENERAL || this == MAJORITY ? 2 : 3;
+    }
 
     Shape shape(RandomGenerator random) {
         return switch (this) {
             case GENERAL -> Shape.of(random);
             case MAJORITY -> new Shape(random.nextBoolean(), true, Shape.Placement.FREE, 0, true, 6, false);
+            case MIXED_VERSIONS ->
+                new Shape(random.nextBoolean(), true, Shape.Placement.FREE, 0, true, 3 + random.nextInt(2), false);
+            case THREE_MACHINES, BYSTANDER -> {
+                Shape any = Shape.of(random);
+                yield new Shape(any.injected(), any.standby(), any.placement(), 0, true, 3, random.nextBoolean());
+            }
         };
     }
 
     List<Fault> faults(Shape shape, RandomGenerator random) {
         return switch (this) {
-            case GENERAL -> Fault.of(shape, random);
-            case MAJORITY -> partitionAndEvidence(shape, random);
+            case BYSTANDER -> {
+                int at = 60 + random.nextInt(60);
+                yield List.of(new Fault(Kind.API_SERVER, at, 120, 0),
+                        new Fault(Kind.POWER_LOSS, at, 120, 1 + random.nextInt(2)));
+            }
+            case GENERAL, THREE_MACHINES -> Fault.of(shape, random);
+            case MAJORITY, MIXED_VERSIONS -> partitionAndEvidence(shape, random);
         };
     }
 

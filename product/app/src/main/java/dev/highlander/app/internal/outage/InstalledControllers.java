@@ -33,7 +33,7 @@ public final class InstalledControllers {
     /** Why there may be others. */
     private final List<String> gaps = new ArrayList<>();
 
-    private record Settings(String tenant, String namespace, boolean allNamespaces, VolumeClassifier classifier) {
+    private record Settings(String tenant, String namespace, boolean allNamespaces, VolumeClassifier classifier, Optional<Pod> runsIn) {
         boolean serves(Pod pod) {
             String label = new MarkedObject(pod).label(Marks.TENANT);
             return label.isEmpty()
@@ -53,13 +53,15 @@ public final class InstalledControllers {
                         .forEach(pod -> read(client, pod)),
                 () -> gaps.add("this account may not list the pods of all namespaces"));
         given.ifPresent(config -> known.add(new Settings(config.tenant(), config.namespace(), config.allNamespaces(),
-                VolumeClassifier.of(config.guard()))));
+                VolumeClassifier.of(config.guard()), Optional.empty())));
     }
 
     /** The one that serves a guarded pod. */
     public Controller of(Pod pod) {
-        return known.stream().filter(settings -> settings.serves(pod)).findFirst()
-                .<Controller>map(settings -> new Controller.Present(settings.classifier))
+        List<Settings> serving = known.stream().filter(settings -> settings.serves(pod)).toList();
+        List<Pod> pods = serving.stream().flatMap(settings -> settings.runsIn.stream()).toList();
+        return serving.stream().findFirst()
+                .<Controller>map(settings -> new Controller.Present(settings.classifier, pods))
                 .orElseGet(() -> gaps.isEmpty()
                         ? new Controller.Absent()
                         : new Controller.Unknown(
@@ -84,7 +86,7 @@ public final class InstalledControllers {
                 new VolumeClassifier(setting(pod, Setting.GUARD_MOVE_VOLUMES).map(Boolean::parseBoolean)
                         .orElse(file.at("/guard/moveVolumes").asBoolean(true)),
                         setting(pod, Setting.GUARD_FENCING_DRIVERS).map(list -> List.copyOf(PodContainers.split(list)))
-                                .orElseGet(() -> drivers(file.at("/guard/fencingDrivers")))))));
+                                .orElseGet(() -> drivers(file.at("/guard/fencingDrivers")))), Optional.of(pod))));
     }
 
     /** The config file, where the Helm chart and the manifests mount it. */

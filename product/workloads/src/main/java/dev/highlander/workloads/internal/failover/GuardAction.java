@@ -17,9 +17,9 @@ public sealed interface GuardAction {
     /**
      * Force-deletes a pod that holds no lease, so that it is replaced.
      *
-     * @param marker to create first; see {@link NodeMarkers}
+     * @param marker to create first, if another node accepts the pod; see {@link NodeMarkers}
      */
-    record RemovePod(Pod pod, boolean expired, Optional<Pod> marker) implements GuardAction {}
+    record RemovePod(Pod pod, boolean expired, Pod marker) implements GuardAction {}
 
     /** Deletes a pod gracefully whose init containers ran before another pod held the lease. */
     record ReplacePod(Pod pod) implements GuardAction {}
@@ -32,6 +32,9 @@ public sealed interface GuardAction {
 
     /** Creates one of the {@link NodeMarkers}, unless it exists. */
     record MarkStaleMount(Pod marker) implements GuardAction {}
+
+    /** Creates one of the {@link Placeholders}, unless it exists. */
+    record RequestNode(Pod placeholder) implements GuardAction {}
 
     /** Why a Lease is written. */
     enum Purpose {

@@ -6,7 +6,9 @@ import dev.highlander.workloads.internal.apply.ApiErrors;
 import dev.highlander.workloads.internal.apply.ApiWriter;
 import dev.highlander.workloads.internal.apply.EventRecorder;
 import dev.highlander.workloads.internal.apply.PodPlacement;
+import dev.highlander.workloads.internal.cache.ObjectName;
 import dev.highlander.workloads.internal.failover.lease.Volumes;
+import dev.highlander.workloads.internal.failover.placement.NodeFit;
 import dev.highlander.workloads.internal.reason.Reason;
 import dev.highlander.workloads.internal.snapshot.EventSubject;
 import dev.highlander.workloads.report.Fault;
@@ -67,8 +69,10 @@ public record GuardExecutor(ApiWriter api, EventRecorder events, PodPlacement pl
                 placement.steer(key, pod.getSpec());
                 api.openGate(pod);
             }
-            case GuardAction.RemovePod(Pod pod, boolean expired, Optional<Pod> marker) -> {
-                marker.ifPresent(this::markNode);
+            case GuardAction.RemovePod(Pod pod, boolean expired, Pod marker) -> {
+                if (cache.nodes().filter(nodes -> NodeFit.othersAccepting(pod, nodes).isEmpty()).isEmpty()) {
+                    markNode(marker);
+                }
                 api.forceDeleteGuarded(pod);
                 events.warning(subject, Reason.PodLost, "removed pod " + pod.getMetadata().getName() + " of node "
                         + pod.getSpec().getNodeName() + ": "
@@ -80,6 +84,7 @@ public record GuardExecutor(ApiWriter api, EventRecorder events, PodPlacement pl
                         + ": another pod has held the lease since its init containers ran, and only a new pod runs them again");
             }
             case GuardAction.MarkStaleMount(Pod marker) -> markNode(marker);
+            case GuardAction.RequestNode(Pod placeholder) -> requestNode(placeholder, subject);
             case GuardAction.MoveVolume move -> moveVolume(move.attachment(), subject);
         }
     }
@@ -105,6 +110,19 @@ public record GuardExecutor(ApiWriter api, EventRecorder events, PodPlacement pl
         events.warning(subject, Reason.DetachRequested,
                 "deleted the VolumeAttachment of " + attachment.subject() + " on node "
                         + node + ": the program has stopped there, and the node is not ready");
+    }
+
+    /** The holder runs on meanwhile, so a rejection is only a warning. */
+    private void requestNode(Pod placeholder, EventSubject subject) {
+        try {
+            if (cache.direct().json(ObjectName.of(placeholder).path()).isEmpty()) {
+                api.createIfAbsent(placeholder, false);
+                log.info("created a placeholder for an autoscaler pod=\"{}\"", ObjectName.of(placeholder));
+            }
+        } catch (KubernetesClientException e) {
+            events.warning(subject, Reason.WriteFailed,
+                    "cannot create the placeholder pod that asks an autoscaler for a node: " + ApiErrors.message(e));
+        }
     }
 
     /** A failover goes on even if the node cannot be marked, as under a full quota. */

@@ -84,14 +84,15 @@ public final class GuardObserver {
     }
 
     /** A dry run can take a webhook's whole timeout, so this is left out where a standby takes over or nothing is moved. */
-    private Optional<String> whyNoNewPod(ObservedLease lease, Nodes around, Volumes storage) {
+    private Optional<ObservedLease.NoNewPod> whyNoNewPod(ObservedLease lease, Nodes around, Volumes storage) {
         Pod holder = lease.strandedHolder(around).orElse(null);
         if (holder == null || around.census().map(Nodes.Census::isMostlySilent).orElse(true)
                 || lease.hasReadyStandby(around)) {
             return Optional.empty();
         }
         return NodeFit.whyNoOtherNode(holder, storage.of(holder), cache.nodes().orElse(List.of()), cache::podsOn)
-                .or(() -> cache.direct().admissionFailure(holder).map(error -> "no pod can be created: " + error));
+                .map(reason -> new ObservedLease.NoNewPod(reason, true))
+                .or(() -> cache.direct().admissionFailure(holder).map(error -> new ObservedLease.NoNewPod("no pod can be created: " + error, false)));
     }
 
     /** NetworkPolicies are suspected once a pod has waited at its gate for a whole lease that nobody holds. */

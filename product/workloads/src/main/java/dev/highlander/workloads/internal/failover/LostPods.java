@@ -29,7 +29,7 @@ import java.util.stream.Stream;
  * <li>Standbys on that node are removed when a pod on another node holds the lease. Until then one of them may be taking over.
  * <li>A pod without the lease is removed at once if it keeps a volume on a lost node for which another pod waits.
  * <li>Other pods on a silent node are removed once it is clear that this node alone is silent.
- * <li>A holder that still renews there is asked to hand over first, and only if a successor can run.
+ * <li>A holder that still renews there is asked to hand over first, and only if a successor can run. If no node can take one, an autoscaler is asked for one.
  * <li>Nothing moves while most nodes are silent. A pod with {@link UnguardedWriters} is never removed.
  * <li>A pod with an unfenced volume is left alone until its node is out of service. It is not even deleted gracefully, as a ReplicaSet would replace it.
  * </ol>
@@ -64,9 +64,8 @@ final class LostPods {
         if (!expired && silentNode(snapshot, pod).isEmpty()) {
             return GuardPlan.NONE;
         }
-        Optional<Pod> marker = snapshot.target().injected().map(_ -> NodeMarkers.lostNode(snapshot.target(), pod));
-        return reasonToWait(snapshot, lease, pod, expired)
-                .orElse(GuardPlan.of(new GuardAction.RemovePod(pod, expired, marker)));
+        return reasonToWait(snapshot, lease, pod, expired).orElseGet(() -> GuardPlan
+                .of(new GuardAction.RemovePod(pod, expired, NodeMarkers.lostNode(snapshot.target(), pod))));
     }
 
     /** The plan for a lost pod that must stay for now. */
@@ -166,19 +165,29 @@ final class LostPods {
         if (lease.view().isAskedToHandOver()) {
             return GuardPlan.NONE;
         }
-        return whyNoSuccessor(snapshot, lease, holder)
-                .map(obstacle -> GuardPlan.blocked(Reason.NoSuccessor, "pod " + holder.getMetadata().getName()
-                        + " runs on, although node " + holder.getSpec().getNodeName() + " is silent, because "
-                        + obstacle))
-                .orElseGet(
-                        () -> GuardPlanner.write(lease, lease.view().askedToHandOver(), GuardAction.Purpose.HAND_OVER));
+        if (!lease.hasReadyStandby(snapshot.nodes())) {
+            Optional<String> obstacle = whyNotReplaceable(snapshot, holder);
+            if (obstacle.isPresent()) {
+                return runsOn(holder, obstacle.get());
+            }
+            if (lease.noNewPod().isPresent()) {
+                GuardPlan wait = runsOn(holder, lease.noNewPod().get().reason());
+                return lease.noNewPod().get().needsNode()
+                        ? wait.and(GuardPlan.of(new GuardAction.RequestNode(
+                                Placeholders.of(snapshot.target(), holder, snapshot.volumes().of(holder)))))
+                        : wait;
+            }
+        }
+        return GuardPlanner.write(lease, lease.view().askedToHandOver(), GuardAction.Purpose.HAND_OVER);
     }
 
-    /** Why the holder's program could run neither in a standby nor in a new pod, as the end of a sentence. */
-    private static Optional<String> whyNoSuccessor(GuardSnapshot snapshot, ObservedLease lease, Pod holder) {
-        if (lease.hasReadyStandby(snapshot.nodes())) {
-            return Optional.empty();
-        }
+    private static GuardPlan runsOn(Pod holder, String because) {
+        return GuardPlan.blocked(Reason.NoSuccessor, "pod " + holder.getMetadata().getName() + " runs on, although node "
+                + holder.getSpec().getNodeName() + " is silent, because " + because);
+    }
+
+    /** Why no new pod could take the holder's place even on an empty node, as the end of a sentence. */
+    private static Optional<String> whyNotReplaceable(GuardSnapshot snapshot, Pod holder) {
         if (UnguardedWriters.areIn(holder)) {
             return Optional.of("a pod with an unguarded container that can write a volume is not replaced");
         }
@@ -192,7 +201,7 @@ final class LostPods {
         }
         return snapshot.target().pinned().getAsBoolean()
                 ? Optional.of("its template names that node")
-                : lease.noNewPod();
+                : Optional.empty();
     }
 
 }

@@ -15,9 +15,12 @@ import dev.highlander.workloads.render.PodTemplates;
 import dev.highlander.workloads.report.Timestamps;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.LabelSelector;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
+import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.ObjectReference;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
+import io.fabric8.kubernetes.api.model.PodSpecBuilder;
 import io.fabric8.kubernetes.api.model.PodStatus;
 import io.fabric8.kubernetes.api.model.Toleration;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
@@ -33,7 +36,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Pods that the leader binds to a node to keep a workload off it.
+ * Pods that the leader binds to a node to keep a workload off it. Their required anti-affinity binds the scheduler, whatever the new pod prefers.
  *
  * <ul>
  * <li>The scheduler takes a lost node for healthy for most of a minute, and prefers it once it is empty. So the node is marked before the lost pod is
@@ -57,12 +60,11 @@ public final class NodeMarkers {
 
     /** The marker for the node of a pod that is about to be removed. */
     static Pod lostNode(GuardTarget target, Pod lost) {
-        return new PodBuilder().withNewMetadataLike(HelperPods.metadata(InjectedMarks.LOST_NODE, "true"))
-                .withNamespace(lost.getMetadata().getNamespace())
+        return new PodBuilder().withNewMetadataLike(metadata(lost, InjectedMarks.LOST_NODE, "true"))
                 .withName("highlander-lost-node-" + lost.getMetadata().getUid())
                 .addToLabels(Marks.TENANT, tenantOf(target, lost)).endMetadata()
-                .withSpec(HelperPods.script(lost.getSpec(), "marker", "exit 0")
-                        .withNodeName(lost.getSpec().getNodeName()).withRestartPolicy("Never").build())
+                .withSpec(spec(target, lost, "exit 0").withNodeName(lost.getSpec().getNodeName())
+                        .withRestartPolicy("Never").build())
                 .build();
     }
 
@@ -71,27 +73,10 @@ public final class NodeMarkers {
         PodVolume volume = attachment.volume().volume();
         String node = attachment.node().name();
         PodBuilder marker = new PodBuilder()
-                .withNewMetadataLike(HelperPods.metadata(STALE_MOUNT, tenantOf(target, waiting)))
-                .withNamespace(waiting.getMetadata().getNamespace()).withName(name(attachment.entry(), node))
-                .addToAnnotations(VOLUME, attachment.entry().uniqueName())
-                // The marker must not keep an autoscaler from removing its node.
-                .addToAnnotations("cluster-autoscaler.kubernetes.io/safe-to-evict", "true").endMetadata()
-                .withSpec(HelperPods.script(waiting.getSpec(), "marker", HelperPods.IDLE).withNodeName(node)
-                        .withRestartPolicy("Always").withTerminationGracePeriodSeconds(1L)
-                        // Neither an eviction nor a preemption may remove it.
-                        .withTolerations(Stream.concat(Stream.of("unreachable", "not-ready")
-                                .map(taint -> new Toleration("NoExecute", "node.kubernetes.io/" + taint, "Exists", null,
-                                        null)),
-                                waiting.getSpec().getTolerations().stream()
-                                        .filter(own -> own.getTolerationSeconds() == null))
-                                .toList())
-                        .withPriorityClassName(waiting.getSpec().getPriorityClassName())
-                        .withNewAffinity().withNewPodAntiAffinity()
-                        .addNewRequiredDuringSchedulingIgnoredDuringExecution()
-                        .withTopologyKey("kubernetes.io/hostname").withNewLabelSelector()
-                        .withMatchLabels(selector(target, waiting)).endLabelSelector()
-                        .endRequiredDuringSchedulingIgnoredDuringExecution().endPodAntiAffinity().endAffinity()
-                        .build());
+                .withNewMetadataLike(metadata(waiting, STALE_MOUNT, tenantOf(target, waiting)))
+                .withName(name(attachment.entry(), node)).addToAnnotations(VOLUME, attachment.entry().uniqueName())
+                .endMetadata().withSpec(spec(target, waiting, HelperPods.IDLE).withNodeName(node)
+                        .withRestartPolicy("Always").build());
         volume.bound().map(found -> found.getSpec().getClaimRef()).map(ObjectReference::getUid)
                 .ifPresent(uid -> marker.editMetadata().addNewOwnerReference().withApiVersion("v1")
                         .withKind("PersistentVolumeClaim").withName(volume.claim().orElseThrow()).withUid(uid)
@@ -129,7 +114,28 @@ public final class NodeMarkers {
                 && pod.getMetadata().getOwnerReferences().stream().noneMatch(owner -> "Job".equals(owner.getKind()));
     }
 
-    private static String tenantOf(GuardTarget target, Pod pod) {
+    /** For a pod in the namespace of a guarded one, which must not keep an autoscaler from removing its node. */
+    static ObjectMeta metadata(Pod guarded, String label, String value) {
+        return new ObjectMetaBuilder(HelperPods.metadata(label, value))
+                .withNamespace(guarded.getMetadata().getNamespace())
+                .addToAnnotations("cluster-autoscaler.kubernetes.io/safe-to-evict", "true").build();
+    }
+
+    /** Neither a taint nor a preemption may remove a marker. */
+    private static PodSpecBuilder spec(GuardTarget target, Pod guarded, String script) {
+        return HelperPods.script(guarded.getSpec(), "marker", script).withTerminationGracePeriodSeconds(1L)
+                .withTolerations(Stream.concat(Stream.of("unreachable", "not-ready")
+                        .map(taint -> new Toleration("NoExecute", "node.kubernetes.io/" + taint, "Exists", null, null)),
+                        guarded.getSpec().getTolerations().stream().filter(own -> own.getTolerationSeconds() == null))
+                        .toList())
+                .withPriorityClassName(guarded.getSpec().getPriorityClassName())
+                .withNewAffinity().withNewPodAntiAffinity().addNewRequiredDuringSchedulingIgnoredDuringExecution()
+                .withTopologyKey("kubernetes.io/hostname").withNewLabelSelector()
+                .withMatchLabels(selector(target, guarded)).endLabelSelector()
+                .endRequiredDuringSchedulingIgnoredDuringExecution().endPodAntiAffinity().endAffinity();
+    }
+
+    static String tenantOf(GuardTarget target, Pod pod) {
         return target.injected().map(GuardTarget.Injected::tenant).orElse(new MarkedObject(pod).label(Marks.TENANT));
     }
 

@@ -11,6 +11,7 @@ import dev.highlander.workloads.internal.outage.OutagePart.Rest;
 import dev.highlander.workloads.internal.pod.GatedProbes;
 import dev.highlander.workloads.internal.pod.PodContainers;
 import dev.highlander.workloads.internal.pod.UnguardedWriters;
+import dev.highlander.workloads.report.PodFacts;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Toleration;
@@ -56,6 +57,16 @@ public final class OutageEstimator {
             return new OutagePart(Kind.LEASE, Delay.INDEFINITE, true,
                     "the workload is paused, so its lease is kept for the lost pod", "run `highlander unpause`");
         }
+        if (facts.hostsApiServer()) {
+            return new OutagePart(Kind.LEASE, Delay.INDEFINITE, true,
+                    "the only API server runs on the holder's node, and nothing fails over without one",
+                    "keep the pod off that node, or run three API servers");
+        }
+        if (!facts.clearable()) {
+            return new OutagePart(Kind.LEASE, Delay.of(GuardedPod.outageTolerance(facts.holder())), true,
+                    "too few of the holder's witnesses are on other nodes that are ready, so the outage tolerance has to pass",
+                    "repair the nodes that are not ready");
+        }
         return new OutagePart(Kind.LEASE, GuardedPod.leaseDuration(facts.holder()).map(Delay::of).orElse(Delay.UNKNOWN),
                 false, "the lost holder's lease has to expire",
                 facts.injected()
@@ -89,18 +100,35 @@ public final class OutageEstimator {
                     "install one that serves this namespace or tenant"));
             case Controller.Unknown(String why) -> parts.add(new OutagePart(Kind.REPLACEMENT, Delay.UNKNOWN, false,
                     "only a controller removes the lost pod at once, and " + why, ""));
-            case Controller.Present _ -> {
-            }
+            case Controller.Present present -> lostController(facts, present.pods()).ifPresent(parts::add);
         }
         return parts;
     }
 
-    /** Only a ReplicaSet replaces a pod that is still terminating. A declared workload's new pod then waits for a controller. */
+    /** If every ready controller is lost with the holder, the failover waits until Kubernetes has replaced one. */
+    private static Optional<OutagePart> lostController(OutageFacts facts, List<Pod> controllers) {
+        String node = facts.holder().getSpec().getNodeName();
+        List<Pod> ready = controllers.stream().filter(pod -> new PodFacts(pod).ready() && !pod.isMarkedForDeletion())
+                .toList();
+        if (ready.isEmpty() || !ready.stream().allMatch(pod -> node.equals(pod.getSpec().getNodeName()))) {
+            return Optional.empty();
+        }
+        return Optional.of(new OutagePart(Kind.REPLACEMENT, eviction(ready.getFirst()), true,
+                "every ready controller runs on the holder's node " + node + ", so Kubernetes must first replace one",
+                "run controllers on other nodes too"));
+    }
+
+    /** Until Kubernetes replaces the holder. A declared workload's new pod then waits for a controller. */
     static Delay eviction(OutageFacts facts) {
-        Pod pod = facts.holder();
+        return facts.injected() || !(facts.controller() instanceof Controller.Absent)
+                ? eviction(facts.holder())
+                : Delay.INDEFINITE;
+    }
+
+    /** Only a ReplicaSet replaces a pod that is still terminating. */
+    private static Delay eviction(Pod pod) {
         boolean replaced = pod.getMetadata().getOwnerReferences().stream()
-                .anyMatch(owner -> "ReplicaSet".equals(owner.getKind()))
-                && (facts.injected() || !(facts.controller() instanceof Controller.Absent));
+                .anyMatch(owner -> "ReplicaSet".equals(owner.getKind()));
         List<Toleration> tolerations = pod.getSpec().getTolerations().stream()
                 .filter(toleration -> List.of("", UNREACHABLE).contains(requireNonNullElse(toleration.getKey(), ""))
                         && List.of("", "NoExecute").contains(requireNonNullElse(toleration.getEffect(), "")))

@@ -17,9 +17,17 @@ import java.util.Set;
  * @param injected whether Kubernetes replaces the pod without a controller
  * @param pinned whether its template names a node
  * @param storage what is known of the holder's volumes
+ * @param hostsApiServer whether the only API server is known to run on the holder's node
+ * @param clearable whether enough of its witnesses are on other nodes that are ready
  */
 public record OutageFacts(Pod holder, Optional<Pod> standby, boolean injected, boolean paused, boolean pinned,
-        Controller controller, Storage storage, Candidates candidates) {
+        Controller controller, Storage storage, Candidates candidates, boolean hostsApiServer, boolean clearable) {
+    /** For a pod that does not run yet. */
+    public OutageFacts(Pod holder, Optional<Pod> standby, boolean injected, boolean paused, boolean pinned,
+            Controller controller, Storage storage, Candidates candidates) {
+        this(holder, standby, injected, paused, pinned, controller, storage, candidates, false, true);
+    }
+
     /** The controller that serves the workload. */
     public sealed interface Controller {
         /** How it classifies volumes; with the defaults if that is not known. */
@@ -35,7 +43,8 @@ public record OutageFacts(Pod holder, Optional<Pod> standby, boolean injected, b
             return unfenced.unknown();
         }
 
-        record Present(VolumeClassifier classifier) implements Controller {}
+        /** The pods are those of its tenant's controllers; none if it runs outside the cluster. */
+        record Present(VolumeClassifier classifier, List<Pod> pods) implements Controller {}
 
         record Absent() implements Controller {}
 

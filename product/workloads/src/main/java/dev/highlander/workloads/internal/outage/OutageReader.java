@@ -10,12 +10,14 @@ import dev.highlander.workloads.internal.failover.StorageReader;
 import dev.highlander.workloads.internal.failover.lease.GuardTarget;
 import dev.highlander.workloads.internal.failover.lease.LeaseView;
 import dev.highlander.workloads.internal.failover.placement.NodeFit;
+import dev.highlander.workloads.internal.failover.placement.NodeView;
 import dev.highlander.workloads.internal.outage.OutageFacts.Candidates;
 import dev.highlander.workloads.internal.outage.OutageFacts.Controller;
 import dev.highlander.workloads.internal.storage.ClassifiedVolume;
 import dev.highlander.workloads.internal.storage.PodStorage;
 import dev.highlander.workloads.report.PodFacts;
 import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.NodeAddress;
 import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -35,11 +37,16 @@ public final class OutageReader {
     private final KubernetesClient client;
     private final Instant now;
     private final Optional<List<Node>> nodes;
+    private final List<String> apiServers;
 
     public OutageReader(KubernetesClient client, Instant now) {
         this.client = client;
         this.now = now;
-        this.nodes = ApiErrors.ifAllowed(() -> ClusterReads.of(new ApiReader(client)).nodes(MOST_NODES));
+        ClusterReads reads = ClusterReads.of(new ApiReader(client));
+        this.nodes = ApiErrors.ifAllowed(() -> reads.nodes(MOST_NODES));
+        this.apiServers = reads.jsonIfAllowed("/apis/discovery.k8s.io/v1/namespaces/default/endpointslices/kubernetes")
+                .stream().flatMap(slice -> slice.path("endpoints").valueStream())
+                .map(endpoint -> endpoint.at("/addresses/0").asText()).toList();
     }
 
     /** The estimate for a workload's holder, or the longest for a persistent set. Empty without a guarded pod on a node, and for a cron job. */
@@ -74,7 +81,24 @@ public final class OutageReader {
                 target.pause().isPresent()
                         || lease.filter(view -> !view.record().get(LeaseRecord.Field.PAUSED).isEmpty()).isPresent(),
                 target.pinned().getAsBoolean(), controller, storage(holder, volumes, accepting),
-                candidates(accepting, volumes)));
+                candidates(accepting, volumes), hostsApiServer(holder),
+                lease.isEmpty() || lease.get().witnessed().isClearableWithout(lostWith(holder))));
+    }
+
+    /** The holder's node, and those that are silent already. */
+    private Set<String> lostWith(Pod holder) {
+        Set<String> lost = new HashSet<>(Set.of(holder.getSpec().getNodeName()));
+        listedNodes().stream().map(NodeView::of).filter(NodeView::isSilent).forEach(node -> lost.add(node.name()));
+        return lost;
+    }
+
+    /** The nodes of an embedded cluster all have one address. */
+    private boolean hostsApiServer(Pod holder) {
+        List<String> hosts = listedNodes().stream()
+                .filter(node -> node.getStatus() != null && !apiServers.isEmpty() && node.getStatus().getAddresses()
+                        .stream().map(NodeAddress::getAddress).toList().containsAll(apiServers))
+                .map(node -> node.getMetadata().getName()).toList();
+        return listedNodes().size() > 1 && hosts.equals(List.of(holder.getSpec().getNodeName()));
     }
 
     private OutageFacts.Storage storage(Pod holder, PodStorage volumes, List<Node> accepting) {

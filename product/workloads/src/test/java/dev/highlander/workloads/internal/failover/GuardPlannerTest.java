@@ -1,5 +1,6 @@
 package dev.highlander.workloads.internal.failover;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.guard.internal.witness.Takeover.Obstacle;
@@ -19,6 +20,7 @@ import dev.highlander.workloads.internal.failover.lease.Volumes;
 import dev.highlander.workloads.internal.failover.placement.NodeFit;
 import dev.highlander.workloads.internal.failover.placement.NodeView;
 import dev.highlander.workloads.internal.failover.placement.Nodes;
+import dev.highlander.workloads.internal.failover.placement.PodUsage;
 import dev.highlander.workloads.internal.storage.PodVolume;
 import dev.highlander.workloads.internal.storage.VolumeClassifier;
 import dev.highlander.workloads.report.Fault;
@@ -63,6 +65,27 @@ class GuardPlannerTest {
     private boolean listed = true;
     private boolean recovering;
     private boolean pinned;
+    private List<GuardAction> actions = List.of();
+
+    @Test
+    void withoutANodeAPlaceholderAsksForOneOfTheHoldersSizeInItsVolumesZone() {
+        volume = "csi: {driver: listed, volumeHandle: v}, nodeAffinity: {required: {nodeSelectorTerms:"
+                + " [{matchExpressions: [{key: zone, operator: In, values: [b]}]}]}}";
+        stranded(CLAIM + MAIN);
+        assertThat(plan()).isEqualTo("NoSuccessor");
+        Pod placeholder = ((GuardAction.RequestNode) actions.getFirst()).placeholder();
+        assertThat(placeholder.getSpec().getNodeName()).isNull();
+        assertThat(placeholder.getSpec().getVolumes()).isEmpty();
+        assertThat(PodUsage.of(placeholder, "cpu")).isEqualTo(PodUsage.of(pods.getFirst(), "cpu"));
+        Node other = requireNonNull(nodes.get("node-2")).node().orElseThrow();
+        assertThat(NodeFit.accepts(other, placeholder)).isFalse();
+
+        other.getMetadata().getLabels().put("zone", "b");
+        assertThat(NodeFit.accepts(other, placeholder)).isTrue();
+        admissionFailure = Optional.of("a webhook is down");
+        assertThat(plan()).isEqualTo("NoSuccessor");
+        assertThat(actions).as("a further node would not help").isEmpty();
+    }
 
     @Test
     void whileTheLeaseIsFreeAStandbyOnTheLostNodeMayStillTakeOver() {
@@ -366,7 +389,7 @@ class GuardPlannerTest {
                 """.formatted(name, ready, fields), Node.class)), Duration.ofMinutes(1)));
     }
 
-    /** The actions, and the reason for leaving a pod where it is. */
+    /** The actions other than a placeholder, and the reason for leaving a pod where it is. */
     private String plan() {
         GuardTarget target = new GuardTarget(new WorkloadKey(WorkloadKind.SERVICE, "default", "web"), pods,
                 Optional.empty(),
@@ -376,12 +399,14 @@ class GuardPlannerTest {
                 List.of(new ObservedLease(lease.getKey(), lease.getValue(), view, false, outOfServiceFor,
                         NodeFit.whyNoOtherNode(pods.getFirst(), volumes().of(pods.getFirst()),
                                 nodes.values().stream().flatMap(node -> node.node().stream()).toList(), _ -> neighbours)
-                                .or(() -> admissionFailure),
+                                .map(reason -> new ObservedLease.NoNewPod(reason, true))
+.or(() -> admissionFailure.map(reason -> new ObservedLease.NoNewPod(reason, false))),
                         Duration.ofSeconds(1))),
                 new Nodes(nodes, Optional.of(Nodes.Census.of(nodes.values(), recovering)).filter(_ -> listed)),
                 volumes(),
                 List.of(), Optional.empty(), NOW));
-        return Stream.concat(plan.actions().stream().map(action -> switch (action) {
+        actions = plan.actions();
+        return Stream.concat(actions.stream().filter(action -> !(action instanceof GuardAction.RequestNode)).map(action -> switch (action) {
             case GuardAction.WriteLease free when free.evidence().isPresent() && free.record().isFree() -> "free";
             case GuardAction.WriteLease write -> write.purpose().name();
             case GuardAction.RemovePod remove -> "remove " + remove.pod().getMetadata().getName();

@@ -54,6 +54,13 @@ public final class GuardCache {
         return of(snapshot.target().key());
     }
 
+    /** Whether any holder is silent, or runs on its witnesses alone. */
+    public boolean hasSilentHolder() {
+        return entries.keySet().stream().flatMap(key -> recent(key).stream())
+                .anyMatch(report -> report.status().protection().equals(Protection.State.OnWitnesses.name())
+                        || report.failover().filter(now -> now.phase() == FailoverPhase.Silent).isPresent());
+    }
+
     public List<String> suspectNodes() {
         return suspects.names();
     }

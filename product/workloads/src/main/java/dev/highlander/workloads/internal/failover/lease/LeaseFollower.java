@@ -31,7 +31,8 @@ import java.util.function.Function;
  * Follows one Lease as a taker does, for one term. Not thread-safe.
  *
  * <p>A Lease whose renewals arrive by the watch or as heartbeats costs no request. One that has been quiet for half its duration is polled, so nothing depends
- * on the watch. A leader that does not hear the heartbeats asks the witnesses instead.
+ * on the watch. A leader that does not hear the heartbeats asks the witnesses instead. What the watch has seen before the term counts, so a
+ * new leader does not wait for the whole lease again.
  * An outage of the API server is no node loss: the holder gets a whole lease to renew after it, and kubelets two minutes to report.
  */
 public final class LeaseFollower {
@@ -52,7 +53,7 @@ public final class LeaseFollower {
     /** Kept when the Node is deleted, which is what usually follows. */
     private record OutOfService(LeaseView.Holder holder, long since) {}
 
-    /** A term may have begun because the API server was away, so {@code termStart} counts as the end of an outage. */
+    /** A term may have begun because the API server was away, so {@code termStart} counts as the end of an outage unless the controller knows better. */
     public LeaseFollower(String namespace, String name, Function<String, LeaseObject> leases, WatchedLeases watch,
             Network network, long termStart, TimeSource time) {
         this.qualifiedName = namespace + "/" + name;
@@ -62,7 +63,7 @@ public final class LeaseFollower {
         this.time = time;
         this.observer = new LeaseObserver(time);
         this.takeover = new Takeover(qualifiedName, network, time);
-        this.recoveredAt = termStart;
+        this.recoveredAt = watch.connectedSince().orElse(termStart);
     }
 
     /** Reads the Lease. If it has been unchanged for its duration, this asks its witnesses for a clearance. */
@@ -122,8 +123,9 @@ public final class LeaseFollower {
         }
         LeaseRecord record = found.get();
         LeaseRecord shortened = takeover.observe(record);
-        Duration left = watched.isPresent()
-                ? observer.observe(shortened, duration, watched.get().at())
+        Optional<Long> changedAt = watched.map(LeaseWatch.Seen::at).or(() -> unchangedSince(record));
+        Duration left = changedAt.isPresent()
+                ? observer.observe(shortened, duration, changedAt.get())
                 : observer.observe(shortened, duration);
         Optional<LeaseRecord> released = watch.released(qualifiedName, record, now)
                 .filter(_ -> takeover.isCurrent(record));
@@ -131,6 +133,13 @@ public final class LeaseFollower {
             return new Reading(new LeaseView(State.RELEASED, released.get(), Obstacle.NONE), poll);
         }
         return judge(record, left, duration, poll, now);
+    }
+
+    /** If the watch has delivered the very version that was just read: when it did, or the end of a later outage. */
+    private Optional<Long> unchangedSince(LeaseRecord record) {
+        return watch.latest(qualifiedName).filter(seen -> seen.record().version().equals(record.version())
+                && seen.record().time(Field.RENEWED).equals(record.time(Field.RENEWED)))
+                .map(seen -> seen.at() - recoveredAt > 0 ? seen.at() : recoveredAt);
     }
 
     /** For how much longer the watch's version can stand for a read. */

@@ -19,8 +19,11 @@ import java.util.Optional;
  * @param pollAfter when to read it again, if the watch reports nothing
  */
 public record ObservedLease(String name, List<Pod> pods, LeaseView view, boolean recovering, Duration outOfServiceFor,
-        Optional<String> noNewPod, Duration pollAfter) {
+        Optional<NoNewPod> noNewPod, Duration pollAfter) {
     private static final Duration DEFAULT_DURATION = Duration.ofSeconds(2);
+
+    /** A reason as the end of a sentence, and whether a further node could remove it. */
+    public record NoNewPod(String reason, boolean needsNode) {}
 
     /** For a status only. */
     public ObservedLease(String name, List<Pod> pods, LeaseView view) {

@@ -10,6 +10,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** Whether the holder of one Lease would outlast an outage of the API server. */
 public record Protection(State state, String message, List<String> witnesses) {
@@ -33,7 +34,7 @@ public record Protection(State state, String message, List<String> witnesses) {
             case MISSING, HELD, SILENT, EXPIRED, RELEASED, FREE -> observed.holderPod().map(
                     holder -> names.isEmpty()
                             ? withoutWitnesses(lease, holder)
-                            : new Protection(State.Protected, "", names));
+                            : new Protection(State.Protected, weakness(lease), names));
         };
     }
 
@@ -43,6 +44,15 @@ public record Protection(State state, String message, List<String> witnesses) {
                 .map(worst -> status.withProtection(worst.state.name(), worst.message,
                         leases.stream().flatMap(lease -> lease.witnesses.stream()).distinct().sorted().toList()))
                 .orElse(status);
+    }
+
+    private static String weakness(WitnessedLease lease) {
+        if (lease.toleratesLossOfOne()) {
+            return "";
+        }
+        return "the program stops if the API server is lost together with node "
+                + lease.witnesses().stream().map(Witness::node).collect(Collectors.joining(" or "))
+                + "; it would run on with controllers on three nodes, in one zone or three";
     }
 
     private static Protection withoutWitnesses(WitnessedLease lease, Pod holder) {

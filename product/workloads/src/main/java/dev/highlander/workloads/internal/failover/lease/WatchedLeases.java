@@ -10,12 +10,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 
 /** What a controller knows of Leases without a request: the watch, and its own promises as a witness. Thread-safe. */
 public final class WatchedLeases {
     private final Function<String, Optional<LeaseWatch.Seen>> watch;
     private final TimeSource time;
     private volatile Optional<Promises> witness = Optional.empty();
+    private volatile Optional<LongSupplier> connectedSince = Optional.empty();
 
     /** The watch gives the newest version of a Lease by {@code namespace/name}. */
     public WatchedLeases(Function<String, Optional<LeaseWatch.Seen>> watch, TimeSource time) {
@@ -26,6 +28,16 @@ public final class WatchedLeases {
     /** This controller is a witness from now on. */
     public void witness(Promises promises) {
         witness = Optional.of(promises);
+    }
+
+    /** From now on this tells since when the controller has reached the API server without a break, by {@link TimeSource#nanos}. */
+    public void trackConnection(LongSupplier since) {
+        connectedSince = Optional.of(since);
+    }
+
+    /** When the last outage of the API server ended; empty if that is not known. */
+    Optional<Long> connectedSince() {
+        return connectedSince.map(LongSupplier::getAsLong);
     }
 
     /** A snapshot for a status. It lacks the Leases that the watch has not delivered. */

@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The leader follows a holder that has written its Lease at time zero, and then sends heartbeats to one witness. */
@@ -41,7 +42,19 @@ class LeaseFollowerTest implements TimeSource, LeaseObject, Network {
     private LeaseView view = LeaseView.at(WRITTEN, Instant.EPOCH);
     private final Promises witness = new Promises(new Witness("w", "w", "id", "host", 1, "node", ""), this);
     private final WatchedLeases watch = new WatchedLeases(_ -> Optional.of(new LeaseWatch.Seen(WRITTEN, 0)), this);
-    private final LeaseFollower follower = new LeaseFollower("default", "web", _ -> this, watch, this, 0, this);
+    private LeaseFollower follower = new LeaseFollower("default", "web", _ -> this, watch, this, 0, this);
+
+    @ParameterizedTest
+    @CsvSource({"0, 1", "50, 11"})
+    void aNewLeaderCountsTheLeaseAgainOnlyFromTheEndOfAnOutage(int connectedSince, int untilExpiry) {
+        watch.witness(witness);
+        watch.trackConnection(() -> Duration.ofSeconds(connectedSince).toNanos());
+        pass(40, true);
+        pass(14, false);
+        follower = new LeaseFollower("default", "web", _ -> this, watch, this, nanos(), this);
+        assertThat(pass(untilExpiry - 1, false)).doesNotContain(State.EXPIRED);
+        assertThat(pass(1, false)).contains(State.EXPIRED);
+    }
 
     @Test
     void aLeaderThatHearsTheHeartbeatsMakesNoRequestAndLearnsOfTheirEnd() {
