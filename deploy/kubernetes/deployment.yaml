@@ -1,4 +1,4 @@
-# Two controllers that keep singletons running, for `kubectl apply -f`. In namespace k8-highlander, which must be there, with their
+# Three controllers that keep singletons running, for `kubectl apply -f`. In namespace k8-highlander, which must be there, with their
 # configuration in ConfigMap k8-highlander-config: docs/install.md.
 #
 # Made of the chart in ../helm; to write it anew:
@@ -24,6 +24,7 @@ spec:
     # Guarded pods of any namespace ask the controllers to be their witnesses. Requests are authenticated.
     - ports:
         - {port: 24816, protocol: UDP}
+        - {port: 24816, protocol: TCP}
 ---
 # Who empties nodes takes one pod at a time.
 apiVersion: policy/v1
@@ -80,6 +81,11 @@ rules:
   - apiGroups: [""]
     resources: ["nodes"]
     verbs: ["get", "list"]
+  # Whether a guarded pod shares its node with the only API server.
+  - apiGroups: ["discovery.k8s.io"]
+    resources: ["endpointslices"]
+    resourceNames: ["kubernetes"]
+    verbs: ["get"]
   # Whether a policy confines the pods that may request an agent's tokens.
   - apiGroups: ["admissionregistration.k8s.io"]
     resources: ["validatingadmissionpolicybindings"]
@@ -252,6 +258,20 @@ subjects:
     name: k8-highlander
     namespace: k8-highlander
 ---
+# To move controllers apart that a drain has left on one node.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: k8-highlander:k8-highlander:spread
+  namespace: k8-highlander
+  labels:
+    app.kubernetes.io/name: k8-highlander
+    app.kubernetes.io/instance: k8-highlander
+rules:
+  - apiGroups: [""]
+    resources: ["pods/eviction"]
+    verbs: ["create"]
+---
 # The group's fence, which is the cluster's memory of its epochs; what operators have told (`highlander suspend`); its Lease.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
@@ -285,6 +305,23 @@ rules:
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata:
+  name: k8-highlander:k8-highlander:spread
+  namespace: k8-highlander
+  labels:
+    app.kubernetes.io/name: k8-highlander
+    app.kubernetes.io/instance: k8-highlander
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: k8-highlander:k8-highlander:spread
+subjects:
+  - kind: ServiceAccount
+    name: k8-highlander
+    namespace: k8-highlander
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
   name: k8-highlander:k8-highlander
   namespace: default
   labels:
@@ -309,7 +346,7 @@ metadata:
     app.kubernetes.io/name: k8-highlander
     app.kubernetes.io/instance: k8-highlander
 spec:
-  replicas: 2
+  replicas: 3
   selector:
     matchLabels:
       app: k8-highlander
@@ -327,6 +364,8 @@ spec:
         app: k8-highlander
         app.kubernetes.io/instance: k8-highlander
         highlander.plexobject.io/controls: "default"
+        # Otherwise that emptyDir would keep cluster-autoscaler from removing the node.
+        cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: tmp
     spec:
       serviceAccountName: k8-highlander
       # Of other Services' variables none is read.
@@ -346,6 +385,14 @@ spec:
             - weight: 100
               podAffinityTerm:
                 topologyKey: kubernetes.io/hostname
+                labelSelector:
+                  matchLabels:
+                    app: k8-highlander
+                    app.kubernetes.io/instance: k8-highlander
+                    highlander.plexobject.io/controls: "default"
+            - weight: 50
+              podAffinityTerm:
+                topologyKey: topology.kubernetes.io/zone
                 labelSelector:
                   matchLabels:
                     app: k8-highlander

@@ -1,6 +1,6 @@
 # Where the controller's configuration has a name for something (docs/configuration.md), it has the same name here.
 
-# -- How many controllers; one acts, the others stand by. Empty: 2, or 3 with storageType raft, where the number must be odd.
+# -- How many controllers; one leads, and all are witnesses (docs/machines.md). Empty: 3. With storageType raft the number must be odd.
 replicaCount:
 
 image:
@@ -176,10 +176,12 @@ fencing:
 podDisruptionBudget:
   enabled: true
 networkPolicy:
-  # -- Who may connect to the controllers: anybody to the console and the witnesses' UDP port, only controllers of the same group to Raft's port.
+  # -- Who may connect to the controllers: anybody to the console and the witnesses' port, only controllers of the same group to Raft's port.
   enabled: true
   # -- Who may reach the console, as in a NetworkPolicy's ingress.from; empty: anybody.
   consoleFrom: []
+  # -- Whether port 15008 is open, through which Istio's ambient mode sends all TCP. That bypasses consoleFrom, so use Istio's own policies then.
+  istioAmbient: false
   # -- What the controllers may reach, as in a NetworkPolicy's egress; empty: anything. They need DNS, the API server, the store, each other.
   egress: []
 
@@ -205,11 +207,14 @@ resources:
     memory: 320Mi
   limits:
     memory: 512Mi
+# -- Whether the cluster chooses the pods' user and groups, instead of 65532. On OpenShift that is so by itself, unless the chart is rendered
+#    without a cluster.
+arbitraryUser: false
 podAnnotations: {}
 podLabels: {}
 nodeSelector: {}
 tolerations: []
-# -- Empty: on different machines where there are.
+# -- Empty: on different nodes and in different zones where there are enough.
 affinity: {}
 priorityClassName: ""
 terminationGracePeriodSeconds: 30

@@ -56,7 +56,7 @@ workloads and existingConfigMap.
 {{- end }}
 
 {{- define "k8-highlander.replicas" -}}
-{{- if kindIs "invalid" .Values.replicaCount }}{{ ternary 3 2 (eq (include "k8-highlander.storageType" .) "raft") }}
+{{- if kindIs "invalid" .Values.replicaCount }}3
 {{- else }}{{ .Values.replicaCount }}
 {{- end }}
 {{- end }}

@@ -13,6 +13,8 @@ metadata:
   annotations:
     # Workloads are followed while running; for other settings the pods are replaced.
     checksum/settings: {{ printf "%s%s%s%s%v" (include "k8-highlander.settings" .) $values.redis.password $values.redis.uri $values.databaseURL (default "" $values.redis.sentinelPassword) | sha256sum }}
+    # Otherwise that emptyDir would keep cluster-autoscaler from removing the node.
+    cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: tmp
     {{- with $values.podAnnotations }}
     {{- toYaml . | nindent 4 }}
     {{- end }}
@@ -31,9 +33,11 @@ spec:
   {{- end }}
   securityContext:
     runAsNonRoot: true
+    {{- if not (or $values.arbitraryUser ($root.Capabilities.APIVersions.Has "security.openshift.io/v1")) }}
     runAsUser: 65532
     runAsGroup: 65532
     fsGroup: 65532
+    {{- end }}
     seccompProfile:
       type: RuntimeDefault
   {{- with $values.nodeSelector }}
@@ -54,6 +58,12 @@ spec:
         - weight: 100
           podAffinityTerm:
             topologyKey: kubernetes.io/hostname
+            labelSelector:
+              matchLabels:
+                {{- include "k8-highlander.selector" . | nindent 16 }}
+        - weight: 50
+          podAffinityTerm:
+            topologyKey: topology.kubernetes.io/zone
             labelSelector:
               matchLabels:
                 {{- include "k8-highlander.selector" . | nindent 16 }}

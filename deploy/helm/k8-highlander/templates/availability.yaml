@@ -38,6 +38,10 @@ spec:
     # Guarded pods of any namespace ask the controllers to be their witnesses. Requests are authenticated.
     - ports:
         - {port: 24816, protocol: UDP}
+        - {port: 24816, protocol: TCP}
+        {{- if $.Values.networkPolicy.istioAmbient }}
+        - {port: 15008, protocol: TCP}
+        {{- end }}
     {{- if include "k8-highlander.consoleReachable" $ }}
     - ports:
         - port: console
@@ -59,6 +63,10 @@ spec:
     # The leader asks witnesses before it frees a lease.
     - ports:
         - {port: 24816, protocol: UDP}
+        - {port: 24816, protocol: TCP}
+        {{- if $.Values.networkPolicy.istioAmbient }}
+        - {port: 15008, protocol: TCP}
+        {{- end }}
     {{- toYaml . | nindent 4 }}
   {{- end }}
 {{- end }}

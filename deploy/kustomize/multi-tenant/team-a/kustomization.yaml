@@ -33,6 +33,7 @@ patches:
                     value: team-a
   - target:
       kind: Role
+      name: k8-highlander:k8-highlander
     patch: |-
       - op: replace
         path: /rules/0/resourceNames/0

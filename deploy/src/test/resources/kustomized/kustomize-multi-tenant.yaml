@@ -1,5 +1,5 @@
 # Rendered by `kubectl kustomize` from files with this digest; with -Dhighlander.deploy=write the test does it anew.
-# 6d08bae37d709cdf77f73b9a8de0acb767c9f6666838dcdf0b17f2cbc6a47cb1
+# 7f29994666287f74372612dc01df738cd87cf0e2f63f25a44488fb0d40320a07
 apiVersion: v1
 kind: Namespace
 metadata:
@@ -91,6 +91,22 @@ metadata:
   labels:
     app.kubernetes.io/instance: k8-highlander
     app.kubernetes.io/name: k8-highlander
+  name: k8-highlander:k8-highlander:spread-team-a
+  namespace: team-a
+rules:
+- apiGroups:
+  - ""
+  resources:
+  - pods/eviction
+  verbs:
+  - create
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  labels:
+    app.kubernetes.io/instance: k8-highlander
+    app.kubernetes.io/name: k8-highlander
   name: k8-highlander:k8-highlander-team-b
   namespace: team-b
 rules:
@@ -135,6 +151,22 @@ rules:
   - coordination.k8s.io
   resources:
   - leases
+  verbs:
+  - create
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  labels:
+    app.kubernetes.io/instance: k8-highlander
+    app.kubernetes.io/name: k8-highlander
+  name: k8-highlander:k8-highlander:spread-team-b
+  namespace: team-b
+rules:
+- apiGroups:
+  - ""
+  resources:
+  - pods/eviction
   verbs:
   - create
 ---
@@ -197,6 +229,14 @@ rules:
   verbs:
   - get
   - list
+- apiGroups:
+  - discovery.k8s.io
+  resourceNames:
+  - kubernetes
+  resources:
+  - endpointslices
+  verbs:
+  - get
 - apiGroups:
   - admissionregistration.k8s.io
   resourceNames:
@@ -308,6 +348,14 @@ rules:
   verbs:
   - get
   - list
+- apiGroups:
+  - discovery.k8s.io
+  resourceNames:
+  - kubernetes
+  resources:
+  - endpointslices
+  verbs:
+  - get
 - apiGroups:
   - admissionregistration.k8s.io
   resourceNames:
@@ -779,12 +827,46 @@ metadata:
   labels:
     app.kubernetes.io/instance: k8-highlander
     app.kubernetes.io/name: k8-highlander
+  name: k8-highlander:k8-highlander:spread-team-a
+  namespace: team-a
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: k8-highlander:k8-highlander:spread-team-a
+subjects:
+- kind: ServiceAccount
+  name: k8-highlander-team-a
+  namespace: team-a
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  labels:
+    app.kubernetes.io/instance: k8-highlander
+    app.kubernetes.io/name: k8-highlander
   name: k8-highlander:k8-highlander-team-b
   namespace: team-b
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
   name: k8-highlander:k8-highlander-team-b
+subjects:
+- kind: ServiceAccount
+  name: k8-highlander-team-b
+  namespace: team-b
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  labels:
+    app.kubernetes.io/instance: k8-highlander
+    app.kubernetes.io/name: k8-highlander
+  name: k8-highlander:k8-highlander:spread-team-b
+  namespace: team-b
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: k8-highlander:k8-highlander:spread-team-b
 subjects:
 - kind: ServiceAccount
   name: k8-highlander-team-b
@@ -886,7 +968,7 @@ metadata:
   name: k8-highlander-team-a
   namespace: team-a
 spec:
-  replicas: 2
+  replicas: 3
   selector:
     matchLabels:
       app: k8-highlander
@@ -902,6 +984,7 @@ spec:
       labels:
         app: k8-highlander
         app.kubernetes.io/instance: k8-highlander
+        cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: tmp
         highlander.plexobject.io/controls: default
     spec:
       affinity:
@@ -915,6 +998,14 @@ spec:
                   highlander.plexobject.io/controls: default
               topologyKey: kubernetes.io/hostname
             weight: 100
+          - podAffinityTerm:
+              labelSelector:
+                matchLabels:
+                  app: k8-highlander
+                  app.kubernetes.io/instance: k8-highlander
+                  highlander.plexobject.io/controls: default
+              topologyKey: topology.kubernetes.io/zone
+            weight: 50
       containers:
       - args:
         - controller
@@ -1025,7 +1116,7 @@ metadata:
   name: k8-highlander-team-b
   namespace: team-b
 spec:
-  replicas: 2
+  replicas: 3
   selector:
     matchLabels:
       app: k8-highlander
@@ -1041,6 +1132,7 @@ spec:
       labels:
         app: k8-highlander
         app.kubernetes.io/instance: k8-highlander
+        cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: tmp
         highlander.plexobject.io/controls: default
     spec:
       affinity:
@@ -1054,6 +1146,14 @@ spec:
                   highlander.plexobject.io/controls: default
               topologyKey: kubernetes.io/hostname
             weight: 100
+          - podAffinityTerm:
+              labelSelector:
+                matchLabels:
+                  app: k8-highlander
+                  app.kubernetes.io/instance: k8-highlander
+                  highlander.plexobject.io/controls: default
+              topologyKey: topology.kubernetes.io/zone
+            weight: 50
       containers:
       - args:
         - controller
@@ -1199,6 +1299,8 @@ spec:
   - ports:
     - port: 24816
       protocol: UDP
+    - port: 24816
+      protocol: TCP
   podSelector:
     matchLabels:
       app: k8-highlander
@@ -1220,6 +1322,8 @@ spec:
   - ports:
     - port: 24816
       protocol: UDP
+    - port: 24816
+      protocol: TCP
   podSelector:
     matchLabels:
       app: k8-highlander

@@ -1,5 +1,5 @@
 # Rendered by `kubectl kustomize` from files with this digest; with -Dhighlander.deploy=write the test does it anew.
-# 6d08bae37d709cdf77f73b9a8de0acb767c9f6666838dcdf0b17f2cbc6a47cb1
+# 7f29994666287f74372612dc01df738cd87cf0e2f63f25a44488fb0d40320a07
 apiVersion: v1
 kind: Namespace
 metadata:
@@ -70,6 +70,22 @@ rules:
   - create
 ---
 apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  labels:
+    app.kubernetes.io/instance: k8-highlander
+    app.kubernetes.io/name: k8-highlander
+  name: k8-highlander:k8-highlander:spread
+  namespace: k8-highlander
+rules:
+- apiGroups:
+  - ""
+  resources:
+  - pods/eviction
+  verbs:
+  - create
+---
+apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
   labels:
@@ -128,6 +144,14 @@ rules:
   verbs:
   - get
   - list
+- apiGroups:
+  - discovery.k8s.io
+  resourceNames:
+  - kubernetes
+  resources:
+  - endpointslices
+  verbs:
+  - get
 - apiGroups:
   - admissionregistration.k8s.io
   resourceNames:
@@ -396,6 +420,23 @@ subjects:
   namespace: k8-highlander
 ---
 apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  labels:
+    app.kubernetes.io/instance: k8-highlander
+    app.kubernetes.io/name: k8-highlander
+  name: k8-highlander:k8-highlander:spread
+  namespace: k8-highlander
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: k8-highlander:k8-highlander:spread
+subjects:
+- kind: ServiceAccount
+  name: k8-highlander
+  namespace: k8-highlander
+---
+apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
 metadata:
   labels:
@@ -448,7 +489,7 @@ metadata:
   name: k8-highlander
   namespace: k8-highlander
 spec:
-  replicas: 2
+  replicas: 3
   selector:
     matchLabels:
       app: k8-highlander
@@ -464,6 +505,7 @@ spec:
       labels:
         app: k8-highlander
         app.kubernetes.io/instance: k8-highlander
+        cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: tmp
         highlander.plexobject.io/controls: default
     spec:
       affinity:
@@ -477,6 +519,14 @@ spec:
                   highlander.plexobject.io/controls: default
               topologyKey: kubernetes.io/hostname
             weight: 100
+          - podAffinityTerm:
+              labelSelector:
+                matchLabels:
+                  app: k8-highlander
+                  app.kubernetes.io/instance: k8-highlander
+                  highlander.plexobject.io/controls: default
+              topologyKey: topology.kubernetes.io/zone
+            weight: 50
       containers:
       - args:
         - controller
@@ -612,6 +662,8 @@ spec:
   - ports:
     - port: 24816
       protocol: UDP
+    - port: 24816
+      protocol: TCP
   podSelector:
     matchLabels:
       app: k8-highlander

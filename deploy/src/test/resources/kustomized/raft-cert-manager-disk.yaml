@@ -1,5 +1,5 @@
 # Rendered by `kubectl kustomize` from files with this digest; with -Dhighlander.deploy=write the test does it anew.
-# 6d08bae37d709cdf77f73b9a8de0acb767c9f6666838dcdf0b17f2cbc6a47cb1
+# 7f29994666287f74372612dc01df738cd87cf0e2f63f25a44488fb0d40320a07
 apiVersion: v1
 kind: Namespace
 metadata:

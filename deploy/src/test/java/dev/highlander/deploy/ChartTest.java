@@ -67,6 +67,14 @@ class ChartTest {
         cluster.close();
     }
 
+    @ParameterizedTest
+    @CsvSource({"false, true", "true, false"})
+    void theClusterCanChooseTheUser(boolean arbitrary, boolean fixed) {
+        String manifest = new Helm(HelmRelease.CHART).template().withKubeVersion("1.34.0").set("arbitraryUser", arbitrary).call();
+        assertThat(manifest).contains("runAsNonRoot: true");
+        assertThat(manifest.contains(": 65532")).isEqualTo(fixed);
+    }
+
     @Test
     void helmFindsNothingToMendInIt() throws Exception {
         LintResult result = new Helm(HelmRelease.CHART).lint().strict().call();

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class PlainManifestTest {
     private static final Path FILE = Path.of("kubernetes", "deployment.yaml");
     private static final String HEAD = """
-            # Two controllers that keep singletons running, for `kubectl apply -f`. In namespace k8-highlander, which must be there, with their
+            # Three controllers that keep singletons running, for `kubectl apply -f`. In namespace k8-highlander, which must be there, with their
             # configuration in ConfigMap k8-highlander-config: docs/install.md.
             #
             # Made of the chart in ../helm; to write it anew:
