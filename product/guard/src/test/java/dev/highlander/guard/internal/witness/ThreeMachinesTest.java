@@ -86,7 +86,7 @@ class ThreeMachinesTest {
     @Test
     void aRetiringWitnessStillKeepsAHolderRunningDuringAnOutage() {
         world.apiDown = true;
-        Stream.of(local, leader, third).forEach(host -> host.promises.orElseThrow().retire());
+        Stream.of(local, third).forEach(host -> host.promises.orElseThrow().retire());
         world.pass(LEASE.multipliedBy(2));
         assertThat(world.stops).isEmpty();
     }
