@@ -90,6 +90,7 @@ final class ControllerPod extends PodModel implements ClusterReads {
     @Override
     void startContainers() {
         if (main.start()) {
+            cluster.checker.controllerStarted();
             promises = Optional.of(new Promises(
                     new Witness(name, name, Witness.controllerId(cluster.unique()), name, 1, node().name,
                             cluster.shape.zoneLabels() ? "zone-" + node().zone : ""),
