@@ -10,6 +10,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** Whether the holder of one Lease would outlast an outage of the API server. */
 public record Protection(State state, String message, List<String> witnesses) {
@@ -33,7 +34,7 @@ public record Protection(State state, String message, List<String> witnesses) {
             case MISSING, HELD, SILENT, EXPIRED, RELEASED, FREE -> observed.holderPod().map(
                     holder -> names.isEmpty()
                             ? withoutWitnesses(lease, holder)
-                            : new Protection(State.Protected, "", names));
+                            : new Protection(State.Protected, weakness(lease), names));
         };
     }
 
@@ -45,13 +46,23 @@ public record Protection(State state, String message, List<String> witnesses) {
                 .orElse(status);
     }
 
+    private static String weakness(WitnessedLease lease) {
+        if (lease.toleratesLossOfOne()) {
+            return "";
+        }
+        return "the program stops if the API server is lost together with node "
+                + lease.witnesses().stream().map(Witness::node).collect(Collectors.joining(" or "))
+                + "; it would run on with controllers on three nodes, in one zone or three";
+    }
+
     private static Protection withoutWitnesses(WitnessedLease lease, Pod holder) {
         if (lease.wantsWitnesses()) {
             List<String> candidates = lease.candidates().stream().map(Witness::name).toList();
             return unprotected(candidates.isEmpty()
                     ? "no standby or controller on another node has offered to be a witness; add one"
                     : "the holder has not reached " + String.join(" or ", candidates)
-                            + "; if this lasts, check that NetworkPolicies allow UDP port " + WitnessServer.PORT);
+                            + "; if this lasts, check that NetworkPolicies and the nodes' firewalls or security groups"
+                            + " allow TCP or UDP port " + WitnessServer.PORT);
         }
         return GuardedPod.outageTolerance(holder).isZero() && !GateVersion.isBash(holder)
                 ? new Protection(State.Off, "", List.of())
