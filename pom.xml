@@ -26,6 +26,7 @@
     <module>libraries/postgres</module>
     <module>libraries/ownership-postgres</module>
     <module>libraries/ownership-mysql</module>
+    <module>libraries/fabric8-transport</module>
     <module>libraries/ownership-kubernetes</module>
     <module>libraries/ownership-raft</module>
     <module>lab/simulator</module>
@@ -223,8 +224,8 @@
         <!-- The modules of this build choose their transport themselves. -->
         <exclusions>
           <exclusion>
-            <groupId>io.fabric8</groupId>
-            <artifactId>kubernetes-httpclient-vertx</artifactId>
+            <groupId>dev.highlander</groupId>
+            <artifactId>highlander-fabric8-transport</artifactId>
           </exclusion>
         </exclusions>
       </dependency>
@@ -310,8 +311,8 @@
         <!-- The modules of this build choose their transport themselves. -->
         <exclusions>
           <exclusion>
-            <groupId>io.fabric8</groupId>
-            <artifactId>kubernetes-httpclient-vertx</artifactId>
+            <groupId>dev.highlander</groupId>
+            <artifactId>highlander-fabric8-transport</artifactId>
           </exclusion>
         </exclusions>
       </dependency>
@@ -459,11 +460,6 @@
       <dependency>
         <groupId>io.fabric8</groupId>
         <artifactId>kubernetes-httpclient-jdk</artifactId>
-        <version>${fabric8.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.fabric8</groupId>
-        <artifactId>kubernetes-httpclient-vertx</artifactId>
         <version>${fabric8.version}</version>
       </dependency>
       <dependency>
