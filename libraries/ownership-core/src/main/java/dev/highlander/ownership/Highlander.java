@@ -209,7 +209,8 @@ public final class Highlander implements AutoCloseable {
 
         /** As {@link Highlander#connect(DataSource)}, with these settings. */
         public Highlander connect(DataSource dataSource) {
-            return probed(open(time -> PrefixedLeaseStore.of(StoreLocator.open(dataSource, restartWait, time), keyPrefix)));
+            return probed(
+                    open(time -> PrefixedLeaseStore.of(StoreLocator.open(dataSource, restartWait, time), keyPrefix)));
         }
 
         /**

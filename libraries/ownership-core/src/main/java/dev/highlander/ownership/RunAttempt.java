@@ -174,7 +174,8 @@ final class RunAttempt {
             begin(lock, List.of(RunRepeats.recordCrashes(names.lease(), scheduled, crashes)));
         } else if (lock.ownership().isHeld()) {
             orFail(send(List.of(names.recordEnd(scheduled, false))).thenRun(() -> {
-                log.error("lease={} scheduled={} event=gave-up reason=\"{} runs for this time crashed, timed out or lost their connection\"",
+                log.error(
+                        "lease={} scheduled={} event=gave-up reason=\"{} runs for this time crashed, timed out or lost their connection\"",
                         names.lease(), scheduled, crashes);
                 lock.elector().stop().thenRun(() -> skip(RunOutcome.GAVE_UP));
             }), lock);

@@ -103,7 +103,8 @@ class RunRepeatsTest {
 
     @Test
     void aDatabaseThatStaysDownUsesUpNoTries() throws Exception {
-        for (Exception failure : List.of(new SQLException("refused", "08001"), new SQLTransientConnectionException("pool timeout"),
+        for (Exception failure : List.of(new SQLException("refused", "08001"),
+                new SQLTransientConnectionException("pool timeout"),
                 new SQLException("link failure", "08S01", new SocketTimeoutException("Connect timed out")))) {
             failRepeatedly(7, failure);
         }

@@ -34,7 +34,8 @@ final class SimulatedScheduler implements TimeSource, LeaseStore {
     }
 
     RunAttempt attempt(Instant scheduled, boolean repeatAbandoned) {
-        return leases.runAttempt("job", scheduled, repeatAbandoned ? OptionalInt.of(RunRepeats.MOST) : OptionalInt.empty());
+        return leases.runAttempt("job", scheduled,
+                repeatAbandoned ? OptionalInt.of(RunRepeats.MOST) : OptionalInt.empty());
     }
 
     void pause(Duration length) {

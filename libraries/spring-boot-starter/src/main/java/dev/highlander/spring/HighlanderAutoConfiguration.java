@@ -27,7 +27,8 @@ import org.springframework.core.env.Environment;
  * application may replace the first three with its own, and add a {@link Fence} bean, which is raised before each owner acts.
  */
 @AutoConfiguration
-@EnableConfigurationProperties({HighlanderProperties.class, JobProperties.class, StartupProperties.class, RedisStartupProperties.class})
+@EnableConfigurationProperties({HighlanderProperties.class, JobProperties.class, StartupProperties.class,
+    RedisStartupProperties.class})
 @Import({RunOnceConfiguration.class, TransactionConfiguration.class, EndpointConfiguration.class,
     MetricsConfiguration.class, Boot3HealthConfiguration.class,
     Boot4HealthConfiguration.class})
@@ -89,11 +90,13 @@ public final class HighlanderAutoConfiguration {
     }
 
     @Bean
-    JobRunner highlanderJobRunner(Ownerships ownerships, LeaseStore store, LeaseNames names, RunWatch watch, BlockedJobs blocked,
+    JobRunner highlanderJobRunner(Ownerships ownerships, LeaseStore store, LeaseNames names, RunWatch watch,
+            BlockedJobs blocked,
             HighlanderProperties properties, JobProperties jobs, ObjectProvider<RunListener> listeners,
             TimeSource time) {
         return new JobRunner(
-                new Backlog(ownerships, new JobRecords(store, names, properties.ttl()), jobs.catchUpLimit()), watch, blocked,
+                new Backlog(ownerships, new JobRecords(store, names, properties.ttl()), jobs.catchUpLimit()), watch,
+                blocked,
                 jobs.alwaysRunDirectCalls(), listeners.stream().toList(), time, InstantSource.system());
     }
 

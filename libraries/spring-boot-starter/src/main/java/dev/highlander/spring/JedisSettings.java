@@ -15,7 +15,8 @@ final class JedisSettings {
     static void copy(JedisConnectionFactory factory, RedisLeaseStoreConfig.Builder store) {
         // The factory has no getter for the customized settings.
         DirectFieldAccessor fields = new DirectFieldAccessor(factory);
-        if (fields.isReadableProperty("clientConfig") && fields.getPropertyValue("clientConfig") instanceof JedisClientConfig client
+        if (fields.isReadableProperty("clientConfig")
+                && fields.getPropertyValue("clientConfig") instanceof JedisClientConfig client
                 && client.getCredentialsProvider() != null
                 && client.getPassword() != null) {
             // A provider for Jedis may block, which Lettuce's threads must not.

@@ -47,7 +47,8 @@ final class JobRunner {
     private final ThreadLocal<Boolean> catchingUp;
     private volatile boolean stopping;
 
-    JobRunner(Backlog backlog, RunWatch watch, BlockedJobs blocked, boolean alwaysRunDirectCalls, List<RunListener> listeners,
+    JobRunner(Backlog backlog, RunWatch watch, BlockedJobs blocked, boolean alwaysRunDirectCalls,
+            List<RunListener> listeners,
             TimeSource time,
             InstantSource clock) {
         this.leases = backlog.leases();

@@ -143,9 +143,11 @@ final class Jobs implements BeanPostProcessor {
     }
 
     private Job parse(Method method) {
-        if (Arrays.stream(method.getParameterTypes()).anyMatch(type -> type.getName().equals("kotlin.coroutines.Continuation"))) {
-            throw new IllegalArgumentException("it is a suspend function, which would return at its first suspension and so"
-                    + " release the lease; expected a plain function that calls runBlocking");
+        if (Arrays.stream(method.getParameterTypes())
+                .anyMatch(type -> type.getName().equals("kotlin.coroutines.Continuation"))) {
+            throw new IllegalArgumentException(
+                    "it is a suspend function, which would return at its first suspension and so"
+                            + " release the lease; expected a plain function that calls runBlocking");
         }
         int modifiers = method.getModifiers();
         if (Modifier.isPrivate(modifiers) || Modifier.isStatic(modifiers) || Modifier.isFinal(modifiers)) {

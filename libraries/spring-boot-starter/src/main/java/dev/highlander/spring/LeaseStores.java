@@ -27,7 +27,8 @@ final class LeaseStores {
     private final StartupProperties startup;
     private final RedisStartupProperties redisStartup;
 
-    LeaseStores(ApplicationContext context, HighlanderProperties properties, StartupProperties startup, RedisStartupProperties redisStartup) {
+    LeaseStores(ApplicationContext context, HighlanderProperties properties, StartupProperties startup,
+            RedisStartupProperties redisStartup) {
         this.context = context;
         this.properties = properties;
         this.startup = startup;
@@ -81,7 +82,8 @@ final class LeaseStores {
     }
 
     private LeaseStore postgres(TimeSource time) {
-        PostgresLeaseStoreConfig.Builder config = PostgresLeaseStoreConfig.using(dataSource(Store.POSTGRES)).restartWait(startup.restartWait());
+        PostgresLeaseStoreConfig.Builder config = PostgresLeaseStoreConfig.using(dataSource(Store.POSTGRES))
+                .restartWait(startup.restartWait());
         String schema = properties.postgres().schema();
         return PostgresLeaseStore.open((schema == null ? config : config.schema(schema)).build(), time);
     }
@@ -109,8 +111,10 @@ final class LeaseStores {
             }
         } catch (LeaseStoreException e) {
             store.close();
-            throw new IllegalStateException("highlander.store: " + e.getMessage() + "; to start while the store is down, set "
-                    + (ofRedis != null ? "highlander.redis" : "highlander") + ".startup-timeout=0", e);
+            throw new IllegalStateException(
+                    "highlander.store: " + e.getMessage() + "; to start while the store is down, set "
+                            + (ofRedis != null ? "highlander.redis" : "highlander") + ".startup-timeout=0",
+                    e);
         }
     }
 

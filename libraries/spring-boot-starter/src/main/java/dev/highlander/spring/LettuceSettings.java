@@ -10,7 +10,8 @@ import org.springframework.data.redis.connection.lettuce.LettuceClientConfigurat
 final class LettuceSettings {
     private LettuceSettings() {}
 
-    static void copy(LettuceClientConfiguration client, RedisConfiguration servers, RedisLeaseStoreConfig.Builder store) {
+    static void copy(LettuceClientConfiguration client, RedisConfiguration servers,
+            RedisLeaseStoreConfig.Builder store) {
         store.verifyMode(client.getVerifyMode());
         client.getClientOptions().ifPresent(store::clientOptions);
         client.getClientResources().ifPresent(store::clientResources);

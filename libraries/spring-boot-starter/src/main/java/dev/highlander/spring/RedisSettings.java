@@ -52,7 +52,8 @@ final class RedisSettings {
             SslManagerBundle managers = context.getBean(SslBundles.class).getBundle(bundle).getManagers();
             servers.forEach(server -> server.tls(managers.getKeyManagerFactory(), managers.getTrustManagerFactory()));
         }
-        List<RedisLeaseStoreConfig> configs = servers.stream().map(server -> server.keyPrefix(keyPrefix).restartWait(restartWait).build())
+        List<RedisLeaseStoreConfig> configs = servers.stream()
+                .map(server -> server.keyPrefix(keyPrefix).restartWait(restartWait).build())
                 .toList();
         return configs.size() == 1 ? RedisLeaseStore.open(configs.getFirst(), time) : primaryAmong(configs, time);
     }

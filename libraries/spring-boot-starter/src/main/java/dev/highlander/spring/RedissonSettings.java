@@ -62,7 +62,8 @@ record RedissonSettings(Object config, Object topology) {
     List<RedisLeaseStoreConfig.Builder> servers() {
         String database = "/" + Objects.requireNonNullElse(field(topology, "database"), 0);
         if (field(topology, "sentinelAddresses") instanceof List<?> sentinels) {
-            RedisLeaseStoreConfig.Builder store = store("-sentinel", sentinels, database + "#" + field(topology, "masterName"));
+            RedisLeaseStoreConfig.Builder store = store("-sentinel", sentinels,
+                    database + "#" + field(topology, "masterName"));
             if (setting("sentinelPassword") instanceof String password) {
                 store.sentinelCredentials((String) setting("sentinelUsername"), password);
             } else if (setting("username") == null && setting("password") instanceof String password) {
@@ -91,7 +92,8 @@ record RedissonSettings(Object config, Object topology) {
         RedisLeaseStoreConfig.Builder store = RedisLeaseStoreConfig
                 .builder("redis" + first.group(1) + kind + "://" + first.group(2) + hosts + path);
         if (first.group(2).isEmpty()) {
-            InetSocketAddress server = InetSocketAddress.createUnresolved(first.group(3), Integer.parseInt(first.group(4)));
+            InetSocketAddress server = InetSocketAddress.createUnresolved(first.group(3),
+                    Integer.parseInt(first.group(4)));
             store.credentialsProvider(() -> Mono.fromCompletionStage(() -> login(server)));
         }
         if (!first.group(1).isEmpty()) {
@@ -108,7 +110,9 @@ record RedissonSettings(Object config, Object topology) {
             login = login.thenCombine((CompletionStage<?>) call(resolver, "resolve", server), (fixed, resolved) -> {
                 String user = field(resolved, "username") instanceof String name ? name : fixed.getUsername();
                 return RedisCredentials.just(user,
-                        field(resolved, "password") instanceof String password ? password.toCharArray() : fixed.getPassword());
+                        field(resolved, "password") instanceof String password
+                                ? password.toCharArray()
+                                : fixed.getPassword());
             });
         }
         return login;

@@ -15,7 +15,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 record StartupProperties(@DefaultValue("15s") Duration startupTimeout, @DefaultValue("true") boolean restartWait) {
     StartupProperties {
         if (startupTimeout.isNegative()) {
-            throw new IllegalArgumentException("highlander.startup-timeout: " + startupTimeout + ", expected zero or more");
+            throw new IllegalArgumentException(
+                    "highlander.startup-timeout: " + startupTimeout + ", expected zero or more");
         }
     }
 }

@@ -20,7 +20,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The health check, apart from Boot's health API, whose package differs between 3 and 4. A replica that does not lead is healthy. */
-record StoreCheck(LeaseStore store, LeaseNames names, Duration ttl, Jobs jobs, RunWatch runs, BlockedJobs blocked, @Nullable Leadership leadership) {
+record StoreCheck(LeaseStore store, LeaseNames names, Duration ttl, Jobs jobs, RunWatch runs, BlockedJobs blocked,
+        @Nullable Leadership leadership) {
     private static final int TIMEOUT_SECONDS = 3;
 
     /**

@@ -58,7 +58,8 @@ class RealStoresTest {
     @Test
     void eachClientsTokenIsUsedAlsoAfterItHasChanged(@TempDir Path folder) {
         // The default user administers, and has no keys.
-        try (RedisServer server = RedisServer.start(folder, "--user", "default", "on", "nopass", "resetkeys", "+@all")) {
+        try (RedisServer server = RedisServer.start(folder, "--user", "default", "on", "nopass", "resetkeys",
+                "+@all")) {
             RedisStandaloneConfiguration address = new RedisStandaloneConfiguration(HOST, server.port());
             RedisCredentialsProviderFactory tokens = new RedisCredentialsProviderFactory() {
                 @Override
@@ -67,12 +68,16 @@ class RealStoresTest {
                 }
             };
             Config redisson = redisson(server.uri())
-                    .setCredentialsResolver(ignored -> CompletableFuture.completedFuture(new Credentials("shop", token.get())));
+                    .setCredentialsResolver(
+                            ignored -> CompletableFuture.completedFuture(new Credentials("shop", token.get())));
 
             for (RedisConnectionFactory factory : List.<RedisConnectionFactory>of(
-                    new LettuceConnectionFactory(address, LettuceClientConfiguration.builder().redisCredentialsProviderFactory(tokens).build()),
+                    new LettuceConnectionFactory(address,
+                            LettuceClientConfiguration.builder().redisCredentialsProviderFactory(tokens).build()),
                     new JedisConnectionFactory(address, JedisClientConfiguration.builder()
-                            .customize(client -> client.credentialsProvider(() -> new DefaultRedisCredentials("shop", token.get()))).build()),
+                            .customize(client -> client
+                                    .credentialsProvider(() -> new DefaultRedisCredentials("shop", token.get())))
+                            .build()),
                     new RedissonConnectionFactory(redisson))) {
                 issue(server, "first");
                 with(factory).run(context -> {
@@ -90,10 +95,14 @@ class RealStoresTest {
         String pem = folder.resolve("redis.pem").toString();
         int port = Ports.next();
         assumeTrue(RedisServer.knowsTls(folder), "this redis-server is built without TLS");
-        try (RedisServer ignored = RedisServer.startEncrypted(port, folder, "--tls-cert-file", pem, "--tls-key-file", pem, "--tls-ca-cert-file", pem)) {
-            SslOptions tls = SslOptions.builder().truststore(keys, KEY_PASSWORD).keystore(keys, KEY_PASSWORD.toCharArray()).build();
-            with(new LettuceConnectionFactory(new RedisStandaloneConfiguration(HOST, port), LettuceClientConfiguration.builder()
-                    .clientOptions(ClientOptions.builder().sslOptions(tls).build()).useSsl().verifyPeer(SslVerifyMode.CA).build()))
+        try (RedisServer ignored = RedisServer.startEncrypted(port, folder, "--tls-cert-file", pem, "--tls-key-file",
+                pem, "--tls-ca-cert-file", pem)) {
+            SslOptions tls = SslOptions.builder().truststore(keys, KEY_PASSWORD)
+                    .keystore(keys, KEY_PASSWORD.toCharArray()).build();
+            with(new LettuceConnectionFactory(new RedisStandaloneConfiguration(HOST, port),
+                    LettuceClientConfiguration.builder()
+                            .clientOptions(ClientOptions.builder().sslOptions(tls).build()).useSsl()
+                            .verifyPeer(SslVerifyMode.CA).build()))
                     .run(RealStoresTest::assertLocks);
             with(new RedissonConnectionFactory(redisson("rediss://" + HOST + ":" + port).setSslTruststore(keys)
                     .setSslTruststorePassword(KEY_PASSWORD).setSslKeystore(keys).setSslKeystorePassword(KEY_PASSWORD)
@@ -104,7 +113,8 @@ class RealStoresTest {
     @Test
     void healthIsNotUpWhileTheServerRespondsButGrantsNothing(@TempDir Path folder) {
         try (RedisServer server = RedisServer.start(folder)) {
-            with(new LettuceConnectionFactory(HOST, server.port())).withPropertyValues("highlander.restart-wait=true", "highlander.ttl=5m")
+            with(new LettuceConnectionFactory(HOST, server.port()))
+                    .withPropertyValues("highlander.restart-wait=true", "highlander.ttl=5m")
                     .run(context -> assertThat(health(context)).isEqualTo("WAITING"));
             with(new LettuceConnectionFactory(HOST, server.port())).run(context -> {
                 assertThat(health(context)).isEqualTo("UP");
@@ -124,7 +134,8 @@ class RealStoresTest {
         source.setUser("unprivileged");
 
         application.withBean(DataSource.class, () -> source).withPropertyValues("highlander.startup-timeout=3s")
-                .run(context -> assertThat(context).getFailure().hasMessageContainingAll("permission denied", "highlander.startup-timeout=0"));
+                .run(context -> assertThat(context).getFailure().hasMessageContainingAll("permission denied",
+                        "highlander.startup-timeout=0"));
     }
 
     private ApplicationContextRunner with(RedisConnectionFactory factory) {
@@ -140,7 +151,8 @@ class RealStoresTest {
     private void issue(RedisServer server, String next) {
         token.set(next);
         server.raw(raw -> {
-            raw.aclSetuser("shop", AclSetuserArgs.Builder.reset().on().addPassword(next).allKeys().allChannels().allCommands());
+            raw.aclSetuser("shop",
+                    AclSetuserArgs.Builder.reset().on().addPassword(next).allKeys().allChannels().allCommands());
             return raw.clientKill(KillArgs.Builder.user("shop"));
         });
     }
@@ -156,9 +168,12 @@ class RealStoresTest {
     /** A key store with a self-signed certificate, which is also written with its key to {@code redis.pem}. */
     private static URL certificateOfAnotherHost(Path folder) throws Exception {
         Path file = folder.resolve("keys.p12");
-        assertThat(new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "keytool").toString(), "-genkeypair",
-                "-alias", "redis", "-keyalg", "EC", "-dname", "CN=elsewhere.example", "-ext", "bc=ca:true", "-keystore", file.toString(),
-                "-storepass", KEY_PASSWORD).start().waitFor()).isZero();
+        assertThat(
+                new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "keytool").toString(), "-genkeypair",
+                        "-alias", "redis", "-keyalg", "EC", "-dname", "CN=elsewhere.example", "-ext", "bc=ca:true",
+                        "-keystore", file.toString(),
+                        "-storepass", KEY_PASSWORD).start().waitFor())
+                .isZero();
         KeyStore keys = KeyStore.getInstance(file.toFile(), KEY_PASSWORD.toCharArray());
         Files.writeString(folder.resolve("redis.pem"), pem("CERTIFICATE", keys.getCertificate("redis").getEncoded())
                 + pem("PRIVATE KEY", keys.getKey("redis", KEY_PASSWORD.toCharArray()).getEncoded()));
@@ -166,6 +181,7 @@ class RealStoresTest {
     }
 
     private static String pem(String kind, byte[] content) {
-        return "-----BEGIN " + kind + "-----\n" + Base64.getMimeEncoder().encodeToString(content) + "\n-----END " + kind + "-----\n";
+        return "-----BEGIN " + kind + "-----\n" + Base64.getMimeEncoder().encodeToString(content) + "\n-----END " + kind
+                + "-----\n";
     }
 }

@@ -89,9 +89,11 @@ class RedisSettingsTest {
         primary.useMasterSlaveServers().setMasterAddress("redis://127.0.0.4:7000");
 
         assertThat(Stream.of(single, sentinels, cluster, replicated, primary)
-                .flatMap(config -> RedisSettings.of(new RedissonConnectionFactory(config)).stream()).map(server -> server.build().uri()))
+                .flatMap(config -> RedisSettings.of(new RedissonConnectionFactory(config)).stream())
+                .map(server -> server.build().uri()))
                 .containsExactly("rediss://shop:***@127.0.0.2:7000/3", "redis-sentinel://127.0.0.2:26379#main",
-                        "redis-cluster://127.0.0.2:7000,[::1]:7001", "redis://127.0.0.2:7000", "redis://127.0.0.3:7000", "redis://127.0.0.4:7000");
+                        "redis-cluster://127.0.0.2:7000,[::1]:7001", "redis://127.0.0.2:7000", "redis://127.0.0.3:7000",
+                        "redis://127.0.0.4:7000");
     }
 
     @Test

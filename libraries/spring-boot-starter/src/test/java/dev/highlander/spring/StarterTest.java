@@ -202,7 +202,8 @@ class StarterTest {
 
     @Test
     void theKindOfDatabaseDecidesAndAnUnknownOneStopsTheStart() {
-        ApplicationContextRunner quiet = application.withPropertyValues("highlander.leadership.enabled=false", "highlander.startup-timeout=0");
+        ApplicationContextRunner quiet = application.withPropertyValues("highlander.leadership.enabled=false",
+                "highlander.startup-timeout=0");
         ApplicationContextRunner mariaDb = quiet.withBean(DataSource.class, () -> database("MariaDB"));
 
         mariaDb.run(context -> assertThat(context.getBean(LeaseStore.class)).isInstanceOf(MySqlLeaseStore.class));
@@ -407,13 +408,14 @@ class StarterTest {
         scheduler.setWaitForTasksToCompleteOnShutdown(true);
         scheduler.setAwaitTerminationSeconds(60);
 
-        replica.withBean(ThreadPoolTaskScheduler.class, () -> scheduler).withBean(Yearly.class, () -> new Yearly(run -> {
-            runs.add(run);
-            shuttingDown.join();
-        })).run(context -> {
-            scheduler.execute(context.getBean(Yearly.class)::write);
-            await().atMost(BOUND).until(() -> !runs.isEmpty());
-        });
+        replica.withBean(ThreadPoolTaskScheduler.class, () -> scheduler)
+                .withBean(Yearly.class, () -> new Yearly(run -> {
+                    runs.add(run);
+                    shuttingDown.join();
+                })).run(context -> {
+                    scheduler.execute(context.getBean(Yearly.class)::write);
+                    await().atMost(BOUND).until(() -> !runs.isEmpty());
+                });
 
         assertThat(lastYearlyRun().status()).isEqualTo(LastRun.Status.SUCCEEDED);
         assertThat(shared.read(LeaseName.of("shop/jobs/yearly")).toCompletableFuture().join().isFree()).isTrue();

@@ -66,9 +66,11 @@ public record FailoverWait(Cause cause, Duration elapsed) {
     /** Logs why a server that has just started grants nothing; says nothing once every wait is over. */
     public static void logRestart(Logger log, String store, Duration uptime) {
         if (uptime.compareTo(LONGEST) < 0) {
-            log.warn("store={} event=restart-wait uptime={}s reason=\"the server is new or may have lost leases that are still"
-                    + " held\" effect=\"a lease is granted once the server has been up for its TTL, or for {} minutes\""
-                    + " hint=\"in tests, set -D{}=false\"", store, uptime.toSeconds(), LONGEST.toMinutes(), RESTART_PROPERTY);
+            log.warn(
+                    "store={} event=restart-wait uptime={}s reason=\"the server is new or may have lost leases that are still"
+                            + " held\" effect=\"a lease is granted once the server has been up for its TTL, or for {} minutes\""
+                            + " hint=\"in tests, set -D{}=false\"",
+                    store, uptime.toSeconds(), LONGEST.toMinutes(), RESTART_PROPERTY);
         }
     }
 

@@ -66,7 +66,8 @@ public enum RunFailure {
     private static boolean isFailureToConnect(Throwable failure) {
         return hasState(failure, "0800[14]|57P03") || failure instanceof ConnectException
                 || failure instanceof NoRouteToHostException || failure instanceof UnknownHostException
-                || (failure instanceof SocketTimeoutException && "connect timed out".equalsIgnoreCase(failure.getMessage()))
+                || (failure instanceof SocketTimeoutException
+                        && "connect timed out".equalsIgnoreCase(failure.getMessage()))
                 || (failure instanceof SQLTransientConnectionException && !(failure.getCause() instanceof IOException));
     }
 

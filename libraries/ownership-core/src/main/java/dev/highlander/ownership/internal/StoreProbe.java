@@ -61,7 +61,9 @@ public final class StoreProbe {
         try {
             for (Duration left = timeout; left.isPositive(); left = timeout.minus(time.since(start))) {
                 try {
-                    takeAndRelease(store, lease, claim, ElectorConfig.DEFAULT_TTL).thenCompose(response -> store.submit(reads)).toCompletableFuture().get(left.toNanos(), TimeUnit.NANOSECONDS);
+                    takeAndRelease(store, lease, claim, ElectorConfig.DEFAULT_TTL)
+                            .thenCompose(response -> store.submit(reads)).toCompletableFuture()
+                            .get(left.toNanos(), TimeUnit.NANOSECONDS);
                     return;
                 } catch (TimeoutException e) {
                     break;
@@ -92,7 +94,8 @@ public final class StoreProbe {
         return takeAndRelease(store, lease, newClaim(), ttl);
     }
 
-    private static CompletionStage<LeaseAnswer> takeAndRelease(LeaseStore store, LeaseName lease, HolderId claim, Duration ttl) {
+    private static CompletionStage<LeaseAnswer> takeAndRelease(LeaseStore store, LeaseName lease, HolderId claim,
+            Duration ttl) {
         return store.acquire(lease, claim, ttl).thenCompose(response -> {
             if (response instanceof LeaseAnswer.Granted(Epoch epoch)) {
                 return store.release(lease, claim, epoch).thenApply(released -> response);

@@ -21,7 +21,8 @@ class DefaultTransportTest {
         Semaphore finish = new Semaphore(0);
         try (World world = new World()) {
             KubernetesLeaseStore store = world.keep(new KubernetesLeaseStore(world.client(world.network()),
-                    KubernetesLeaseOptions.in(World.NAMESPACE).withRequestTimeout(Duration.ofSeconds(30)), world.time(), InstantSource.system()));
+                    KubernetesLeaseOptions.in(World.NAMESPACE).withRequestTimeout(Duration.ofSeconds(30)), world.time(),
+                    InstantSource.system()));
             try {
                 for (int i = 0; i < workers; i++) {
                     ForkJoinPool.commonPool().execute(() -> {
@@ -31,7 +32,8 @@ class DefaultTransportTest {
                 }
                 busy.await();
 
-                assertThat(World.granted(World.acquire(store, LeaseName.of("indexer"), "ann#1", Duration.ofMinutes(2)))).isOne();
+                assertThat(World.granted(World.acquire(store, LeaseName.of("indexer"), "ann#1", Duration.ofMinutes(2))))
+                        .isOne();
             } finally {
                 finish.release(workers);
             }

@@ -139,7 +139,8 @@ class NetworkTest {
         Config stranger = new ConfigBuilder(Config.fromKubeconfig(world.cluster.kubeconfig().toFile()))
                 .withClientCertData(null).withClientKeyData(null).withClientCertFile(null).withClientKeyFile(null)
                 .withOauthToken("not-a-token").withRequestRetryBackoffLimit(0).build();
-        KubernetesLeaseStore unknown = world.store(world.keep(new KubernetesClientBuilder().withConfig(stranger).build()), time, time.clock());
+        KubernetesLeaseStore unknown = world
+                .store(world.keep(new KubernetesClientBuilder().withConfig(stranger).build()), time, time.clock());
         assertThatThrownBy(() -> call(unknown.read(lease))).isInstanceOf(LeaseStoreException.class)
                 .hasMessageContaining(": 401").hasMessageContaining("credentials")
                 .hasMessageContaining("resource 'leases'")

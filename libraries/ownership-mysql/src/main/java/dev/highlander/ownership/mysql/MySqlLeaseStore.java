@@ -68,7 +68,8 @@ public final class MySqlLeaseStore implements JdbcLeaseStore {
     private volatile boolean connected;
     private volatile boolean closed;
 
-    private MySqlLeaseStore(@Nullable DataSource source, StoreConnections connections, boolean restartWait, TimeSource time) {
+    private MySqlLeaseStore(@Nullable DataSource source, StoreConnections connections, boolean restartWait,
+            TimeSource time) {
         this.primary = new PrimaryRecord(restartWait);
         this.source = source;
         this.connections = connections;
@@ -91,7 +92,8 @@ public final class MySqlLeaseStore implements JdbcLeaseStore {
 
     /** As {@link #open(DataSource, TimeSource)}, with or without the {@linkplain dev.highlander.ownership.Highlander.Builder#restartWait restart wait}. */
     public static MySqlLeaseStore open(DataSource dataSource, boolean restartWait, TimeSource time) {
-        return new MySqlLeaseStore(dataSource, new StoreConnections(dataSource, CONNECTIONS, TIMEOUT, ISOLATION), restartWait, time);
+        return new MySqlLeaseStore(dataSource, new StoreConnections(dataSource, CONNECTIONS, TIMEOUT, ISOLATION),
+                restartWait, time);
     }
 
     /**

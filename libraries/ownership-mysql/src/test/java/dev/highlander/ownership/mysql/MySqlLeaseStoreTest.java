@@ -165,15 +165,18 @@ class MySqlLeaseStoreTest extends JdbcLeaseStoreContract {
         LeaseName lease = LeaseName.of("restart");
         Duration hours = Duration.ofHours(2);
         server.execute("create database emptied");
-        try (MySqlLeaseStore waiting = MySqlLeaseStore.open(server.url().replaceFirst("(:[0-9]+)/[^?]*", "$1/emptied"), true, time)) {
+        try (MySqlLeaseStore waiting = MySqlLeaseStore.open(server.url().replaceFirst("(:[0-9]+)/[^?]*", "$1/emptied"),
+                true, time)) {
             // The first request records the start, and the second reads that record.
             for (int i = 0; i < 2; i++) {
                 assertThat(waiting.acquire(lease, ANN, hours).toCompletableFuture().join()).isInstanceOfSatisfying(
-                        LeaseAnswer.Held.class, held -> assertThat(held.lease().successor()).isEqualTo("store-restart"));
+                        LeaseAnswer.Held.class,
+                        held -> assertThat(held.lease().successor()).isEqualTo("store-restart"));
             }
             server.execute("update emptied.highlander_leases set until_micros = until_micros - 300000000");
 
-            assertThat(waiting.acquire(lease, ANN, hours).toCompletableFuture().join()).isInstanceOf(LeaseAnswer.Granted.class);
+            assertThat(waiting.acquire(lease, ANN, hours).toCompletableFuture().join())
+                    .isInstanceOf(LeaseAnswer.Granted.class);
         }
     }
 

@@ -127,7 +127,8 @@ class FailoverTest {
 
     /** The store tells servers apart by the second of their start. */
     private static void restart(Server server, String database) throws IOException {
-        await().until(() -> server.query(database, "select (now() - pg_postmaster_start_time() > '1 second')::text").equals(List.of("true")));
+        await().until(() -> server.query(database, "select (now() - pg_postmaster_start_time() > '1 second')::text")
+                .equals(List.of("true")));
         server.stop();
         server.startAgain();
     }

@@ -65,7 +65,8 @@ final class HolderProcess implements AutoCloseable {
     /** The process itself. */
     public static void main(String[] arguments) throws InterruptedException {
         SystemTime time = new SystemTime("timer");
-        PostgresLeaseStore store = PostgresLeaseStore.open(PostgresLeaseStoreConfig.builder(arguments[0]).restartWait(false).build(), time);
+        PostgresLeaseStore store = PostgresLeaseStore
+                .open(PostgresLeaseStoreConfig.builder(arguments[0]).restartWait(false).build(), time);
         Elector elector = Elector.runWhileOwner(
                 ElectorConfig.builder(arguments[1], "process").ttl(Duration.parse(arguments[2])).build(),
                 Surroundings.of(store, time), ownership -> {

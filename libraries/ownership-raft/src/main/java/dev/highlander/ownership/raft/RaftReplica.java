@@ -58,7 +58,8 @@ public final class RaftReplica {
     private static final long SHORTEST_TRANSFER_MILLIS = 1_000;
     /** How Ratis refuses a transfer during a membership change; it has no exception type or query for that. */
     private static final String RECONFIGURING = "reconfiguration in progress";
-    private static final Executor AFTER_REFUSAL = CompletableFuture.delayedExecutor(20, TimeUnit.MILLISECONDS, LeaderRoute.RETRIES);
+    private static final Executor AFTER_REFUSAL = CompletableFuture.delayedExecutor(20, TimeUnit.MILLISECONDS,
+            LeaderRoute.RETRIES);
 
     private final String name;
     private final RaftGroupId id;

@@ -127,7 +127,9 @@ final class Connecting {
 
     private static SslOptions ssl(RedisLeaseStoreConfig config) {
         ClientOptions application = config.clientOptions();
-        SslOptions.Builder ssl = application == null ? SslOptions.builder().jdkSslProvider() : application.getSslOptions().mutate();
+        SslOptions.Builder ssl = application == null
+                ? SslOptions.builder().jdkSslProvider()
+                : application.getSslOptions().mutate();
         ssl.handshakeTimeout(config.connectTimeout());
         Path trusted = config.trustedCertificates();
         if (trusted != null) {
@@ -169,7 +171,8 @@ final class Connecting {
         for (RedisAddress.Host host : address.hosts()) {
             builder.withSentinel(sentinel(config, host));
         }
-        return common(config, builder, address.user(), address.password(), config.credentialsProvider()).withDatabase(address.database()).build();
+        return common(config, builder, address.user(), address.password(), config.credentialsProvider())
+                .withDatabase(address.database()).build();
     }
 
     static RedisURI sentinel(RedisLeaseStoreConfig config, RedisAddress.Host host) {

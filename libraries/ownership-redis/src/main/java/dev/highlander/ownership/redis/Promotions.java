@@ -82,13 +82,15 @@ final class Promotions {
     /** Makes a call that acquires leases of one group, with the wait that applies to their server. */
     <T> CompletionStage<T> call(StatefulConnection<String, String> connection, int group,
             Function<FailoverWait, CompletionStage<T>> call) {
-        return server(connection, group).thenCompose(before -> call.apply(new FailoverWait(before.cause(), time.since(before.since())))
-                .thenCompose(result -> server(connection, group).thenApply(after -> {
-                    if (!after.equals(before)) {
-                        throw new LeaseStoreException("another server has become the primary meanwhile, or it has restarted");
-                    }
-                    return result;
-                })));
+        return server(connection, group)
+                .thenCompose(before -> call.apply(new FailoverWait(before.cause(), time.since(before.since())))
+                        .thenCompose(result -> server(connection, group).thenApply(after -> {
+                            if (!after.equals(before)) {
+                                throw new LeaseStoreException(
+                                        "another server has become the primary meanwhile, or it has restarted");
+                            }
+                            return result;
+                        })));
     }
 
     private CompletableFuture<Server> server(StatefulConnection<String, String> connection, int group) {
@@ -126,7 +128,8 @@ final class Promotions {
         Server server = known.get(id);
         return server != null
                 ? CompletableFuture.completedFuture(server)
-                : age(connection, id, Duration.ZERO).thenApply(age -> known.computeIfAbsent(id, key -> noticed(id, age)));
+                : age(connection, id, Duration.ZERO)
+                        .thenApply(age -> known.computeIfAbsent(id, key -> noticed(id, age)));
     }
 
     private CompletionStage<Server> started(StatefulConnection<String, String> connection, Map<String, String> info) {
@@ -140,9 +143,10 @@ final class Promotions {
         }
         Duration uptime = uptime(info);
         // In a cluster the key may be on another node, and says nothing about this one.
-        CompletionStage<Duration> withData = "1".equals(info.get("aof_enabled")) && !"1".equals(info.get("cluster_enabled"))
-                ? age(connection, "first-start", uptime)
-                : CompletableFuture.completedFuture(uptime);
+        CompletionStage<Duration> withData = "1".equals(info.get("aof_enabled"))
+                && !"1".equals(info.get("cluster_enabled"))
+                        ? age(connection, "first-start", uptime)
+                        : CompletableFuture.completedFuture(uptime);
         return withData.thenApply(elapsed -> known.computeIfAbsent(id, key -> {
             FailoverWait.logRestart(log, where, elapsed);
             return elapsed.compareTo(FailoverWait.LONGEST) < 0
@@ -169,9 +173,11 @@ final class Promotions {
     private CompletionStage<Duration> age(StatefulConnection<String, String> connection, String id, Duration initial) {
         String key = markPrefix + id;
         return servers.commands(connection, servers.group(key), false)
-                .thenCompose(commands -> commands.set(key, "mark", SetArgs.Builder.nx().px(MARK_MILLIS - initial.toMillis()))
-                        .thenCompose(ignored -> commands.pttl(key)))
-                .thenApply(left -> Duration.ofMillis(Math.max(initial.toMillis(), left < 0 ? 0 : MARK_MILLIS - left - 1)))
+                .thenCompose(
+                        commands -> commands.set(key, "mark", SetArgs.Builder.nx().px(MARK_MILLIS - initial.toMillis()))
+                                .thenCompose(ignored -> commands.pttl(key)))
+                .thenApply(
+                        left -> Duration.ofMillis(Math.max(initial.toMillis(), left < 0 ? 0 : MARK_MILLIS - left - 1)))
                 .exceptionally(failure -> {
                     requireRefusal(failure);
                     log.warn("store={} key={} event=not-permitted reason='{}'", where, key, Causes.text(failure));

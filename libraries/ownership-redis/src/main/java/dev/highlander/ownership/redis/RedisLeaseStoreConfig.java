@@ -168,19 +168,23 @@ public final class RedisLeaseStoreConfig {
         return trustManagers;
     }
 
-    @Nullable RedisCredentialsProvider credentialsProvider() {
+    @Nullable
+    RedisCredentialsProvider credentialsProvider() {
         return credentialsProvider;
     }
 
-    @Nullable RedisCredentialsProvider sentinelCredentialsProvider() {
+    @Nullable
+    RedisCredentialsProvider sentinelCredentialsProvider() {
         return sentinelCredentialsProvider;
     }
 
-    @Nullable ClientOptions clientOptions() {
+    @Nullable
+    ClientOptions clientOptions() {
         return clientOptions;
     }
 
-    @Nullable ClientResources clientResources() {
+    @Nullable
+    ClientResources clientResources() {
         return clientResources;
     }
 

@@ -227,8 +227,10 @@ class RedisAccessTest {
                 return tokens.asFlux();
             }
         };
-        try (RedisServer server = RedisServer.start(folder, "--user", "first", "on", ">one", "~*", "+@all", "--user", "second", "on", ">two", "~*", "+@all");
-                RedisLeaseStore store = RedisLeaseStore.open(forSlowHandshake(server.uri()).credentialsProvider(provider).build(), time)) {
+        try (RedisServer server = RedisServer.start(folder, "--user", "first", "on", ">one", "~*", "+@all", "--user",
+                "second", "on", ">two", "~*", "+@all");
+                RedisLeaseStore store = RedisLeaseStore
+                        .open(forSlowHandshake(server.uri()).credentialsProvider(provider).build(), time)) {
             assertThat(Waiting.get(store.acquire(lease, ann, TTL))).isInstanceOf(LeaseAnswer.Granted.class);
 
             tokens.tryEmitNext(RedisCredentials.just("second", "two")).orThrow();

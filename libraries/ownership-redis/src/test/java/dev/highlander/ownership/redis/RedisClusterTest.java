@@ -110,7 +110,8 @@ class RedisClusterTest extends LeaseStoreContract {
             endpoint.raw(raw -> raw.clusterAddSlots(IntStream.range(0, SLOTS).toArray()));
             await().atMost(LONG).until(() -> endpoint.raw(raw -> raw.clusterInfo()).contains("cluster_state:ok"));
             try (RedisLeaseStore plain = RedisLeaseStore.open(
-                    RedisLeaseStoreConfig.builder(endpoint.uri()).commandTimeout(Duration.ofSeconds(20)).build(), time)) {
+                    RedisLeaseStoreConfig.builder(endpoint.uri()).commandTimeout(Duration.ofSeconds(20)).build(),
+                    time)) {
                 assertThat(Waiting.get(plain.submit(List.of(new LeaseRequest.Acquire(LeaseName.of("a"), ann, LONG),
                         new LeaseRequest.Acquire(LeaseName.of("b"), ann, LONG)))))
                         .hasSize(2).containsOnly(new LeaseAnswer.Granted(new Epoch(1)));
@@ -121,9 +122,11 @@ class RedisClusterTest extends LeaseStoreContract {
     @Test
     void oneOfSeveralNodesIsRefusedWithTheRightScheme() {
         try (RedisLeaseStore plain = RedisLeaseStore.open(
-                RedisLeaseStoreConfig.builder(nodes.getFirst().uri()).commandTimeout(Duration.ofSeconds(20)).build(), time)) {
+                RedisLeaseStoreConfig.builder(nodes.getFirst().uri()).commandTimeout(Duration.ofSeconds(20)).build(),
+                time)) {
             // The slot of "a" is 15495, on the third node.
-            assertThatThrownBy(() -> Waiting.getOrThrow(plain.read(LeaseName.of("a")))).hasMessageContaining("use redis-cluster://");
+            assertThatThrownBy(() -> Waiting.getOrThrow(plain.read(LeaseName.of("a"))))
+                    .hasMessageContaining("use redis-cluster://");
         }
     }
 

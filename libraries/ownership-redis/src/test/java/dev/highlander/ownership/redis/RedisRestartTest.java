@@ -72,7 +72,8 @@ class RedisRestartTest {
     void theUptimeIsNeverOverstated() {
         assertThat(Promotions.uptime(Map.of("uptime_in_seconds", "3", "server_time_usec", "1700000000250000")))
                 .isEqualTo(Duration.ofMillis(2250));
-        assertThat(Promotions.uptime(Map.of("uptime_in_seconds", "0", "server_time_usec", "1700000000999000"))).isZero();
+        assertThat(Promotions.uptime(Map.of("uptime_in_seconds", "0", "server_time_usec", "1700000000999000")))
+                .isZero();
     }
 
     private RedisLeaseStore open(RedisServer server) {
@@ -88,6 +89,7 @@ class RedisRestartTest {
 
     /** The first response once the store has connected. */
     private static LeaseAnswer acquire(RedisLeaseStore store) {
-        return await().ignoreExceptions().until(() -> Waiting.get(store.acquire(LEASE, HolderId.of("ann", "1"), HOURS)), Objects::nonNull);
+        return await().ignoreExceptions().until(() -> Waiting.get(store.acquire(LEASE, HolderId.of("ann", "1"), HOURS)),
+                Objects::nonNull);
     }
 }

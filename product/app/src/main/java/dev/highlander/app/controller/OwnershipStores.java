@@ -170,7 +170,8 @@ public final class OwnershipStores {
         }
         // MariaDB's driver also speaks to MySQL.
         MySqlLeaseStore store = MySqlLeaseStore.open("jdbc:mariadb://" + url.hosts() + "/" + url.database()
-                + (url.parameters().isEmpty() ? "" : "?" + url.parameters()), url.user(), url.password().reveal(), RESTART_WAIT, time);
+                + (url.parameters().isEmpty() ? "" : "?" + url.parameters()), url.user(), url.password().reveal(),
+                RESTART_WAIT, time);
         return new OwnershipStore(store, fence, StorageType.DATABASE, url.toString(), store::isConnected);
     }
 

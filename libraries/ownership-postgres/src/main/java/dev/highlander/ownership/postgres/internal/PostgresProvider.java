@@ -15,14 +15,16 @@ public final class PostgresProvider implements LeaseStoreProvider {
     @Override
     public Optional<LeaseStore> open(String url, String keyPrefix, boolean restartWait, TimeSource time) {
         return Stream.of("postgres://", "postgresql://", "jdbc:postgresql:").anyMatch(url::startsWith)
-                ? Optional.of(PrefixedLeaseStore.of(PostgresLeaseStore.open(PostgresLeaseStoreConfig.builder(url).restartWait(restartWait).build(), time), keyPrefix))
+                ? Optional.of(PrefixedLeaseStore.of(PostgresLeaseStore
+                        .open(PostgresLeaseStoreConfig.builder(url).restartWait(restartWait).build(), time), keyPrefix))
                 : Optional.empty();
     }
 
     @Override
     public Optional<LeaseStore> open(DataSource source, String product, boolean restartWait, TimeSource time) {
         return product.equals("PostgreSQL")
-                ? Optional.of(PostgresLeaseStore.open(PostgresLeaseStoreConfig.using(source).restartWait(restartWait).build(), time))
+                ? Optional.of(PostgresLeaseStore
+                        .open(PostgresLeaseStoreConfig.using(source).restartWait(restartWait).build(), time))
                 : Optional.empty();
     }
 }

@@ -15,7 +15,8 @@ public final class RedisProvider implements LeaseStoreProvider {
     public Optional<LeaseStore> open(String url, String keyPrefix, boolean restartWait, TimeSource time) {
         return url.startsWith("redis")
                 ? Optional
-                        .of(RedisLeaseStore.open(RedisLeaseStoreConfig.builder(url).keyPrefix(keyPrefix).restartWait(restartWait).build(), time))
+                        .of(RedisLeaseStore.open(RedisLeaseStoreConfig.builder(url).keyPrefix(keyPrefix)
+                                .restartWait(restartWait).build(), time))
                 : Optional.empty();
     }
 }
