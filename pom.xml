@@ -377,6 +377,13 @@
         <groupId>com.github.codemonstur</groupId>
         <artifactId>embedded-redis</artifactId>
         <version>${embedded-redis.version}</version>
+        <!-- Only its server binary is used. Its Jedis is older than the one that the starter is compiled against. -->
+        <exclusions>
+          <exclusion>
+            <groupId>redis.clients</groupId>
+            <artifactId>jedis</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>com.github.docker-java</groupId>
