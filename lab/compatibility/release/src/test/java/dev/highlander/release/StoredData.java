@@ -56,6 +56,8 @@ final class StoredData {
     private StoredData() {}
 
     public static void main(String[] arguments) {
+        // The test has just started the server.
+        System.setProperty("highlander.restart-wait", "false");
         try {
             write(new Stores(Path.of(arguments[0]), Integer.parseInt(arguments[1]), Integer.parseInt(arguments[2]),
                     Integer.parseInt(arguments[3]), Path.of(arguments[4])), Release.valueOf(arguments[5]));

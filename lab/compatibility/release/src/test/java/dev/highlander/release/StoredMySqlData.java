@@ -11,6 +11,8 @@ final class StoredMySqlData {
     private StoredMySqlData() {}
 
     public static void main(String[] arguments) throws Exception {
+        // The test has just started the server.
+        System.setProperty("highlander.restart-wait", "false");
         try (SystemTime time = new SystemTime("mysql"); LeaseStore leases = MySqlLeaseStore.open(arguments[0], time)) {
             StoredData.writeLeases(leases);
             Files.write(Path.of(arguments[1]), StoredData.describe(leases));
