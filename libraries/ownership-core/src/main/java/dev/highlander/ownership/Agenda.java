@@ -6,7 +6,6 @@ final class Agenda {
 
     /** Waiting: ask for the lease. */
     long ask = NEVER;
-
     /** Releasing: repeat a release that failed. */
     long release = NEVER;
     /** Holding: renew. */
@@ -15,7 +14,6 @@ final class Agenda {
     long raise = NEVER;
     /** Raising: leave the lease to others. */
     long giveWay = NEVER;
-
     /** Releasing and lost: stop waiting for what is in flight. */
     long endDrain = NEVER;
     /** Holding: the ownership is over. */

@@ -9,7 +9,6 @@ import java.util.Optional;
 
 /** Opens {@code redis://} and its variants for TLS, sentinels and clusters. */
 public final class RedisProvider implements LeaseStoreProvider {
-
     /** The prefix is the store's own, as in the Spring Boot starter, so the two can share leases. */
     @Override
     public Optional<LeaseStore> open(String url, String keyPrefix, boolean restartWait, TimeSource time) {
