@@ -46,7 +46,8 @@ void init_report(int directory, int namespace_error) {
     if (namespace_error == 0) {
         snprintf(message, sizeof message,
                  "%s has failed, probably because it is not PID 1. It gets a PID namespace of its own when this container "
-                 "restarts; set the variable HIGHLANDER_PID_NAMESPACE=true to have that from the first start",
+                 "restarts; set the variable HIGHLANDER_PID_NAMESPACE=true to have that from the first start. "
+                 "Without SYS_ADMIN, ping and ports below 1024 may fail there",
                  process_name);
     } else {
         snprintf(message, sizeof message,

@@ -9,8 +9,6 @@ import dev.highlander.workloads.internal.inject.ManifestObject;
 import dev.highlander.workloads.internal.inject.RelatedObjects;
 import dev.highlander.workloads.internal.outage.OutageFacts.Controller;
 import dev.highlander.workloads.render.Marks;
-import io.fabric8.kubernetes.api.model.Pod;
-import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.IOException;
 import java.time.Duration;
@@ -64,10 +62,8 @@ record GuardedObjectsCheck(KubernetesClient client, String namespace, Optional<H
     }
 
     private static Optional<Finding> checkController(ManifestObject object, InstalledControllers controllers) {
-        Pod pod = new PodBuilder().withNewMetadata().withNamespace(object.namespace()).withLabels(object.podLabels())
-                .endMetadata().build();
         String tenant = object.podLabels().getOrDefault(Marks.TENANT, "");
-        return switch (controllers.of(pod)) {
+        return switch (controllers.of(object)) {
             case Controller.Present _ -> Optional.empty();
             case Controller.Unknown(String why) -> Optional.of(Finding.skip(why,
                     "pass the controller's file as --config, or run this in the controller's pod"));

@@ -1,26 +1,28 @@
 package dev.highlander.app.doctor;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.app.UserError;
+import dev.highlander.app.internal.outage.InstalledControllers;
+import dev.highlander.app.lifecycle.Printable;
 import dev.highlander.app.operate.Table;
 import dev.highlander.guard.internal.pod.StandbyObject;
 import dev.highlander.resources.GuardRules;
 import dev.highlander.resources.schema.Spans;
 import dev.highlander.workloads.guard.ClientApi;
+import dev.highlander.workloads.internal.inject.EgressCheck;
 import dev.highlander.workloads.internal.inject.MainContainer;
 import dev.highlander.workloads.internal.inject.ManifestException;
 import dev.highlander.workloads.internal.inject.ManifestObject;
+import dev.highlander.workloads.internal.inject.Preflight;
+import dev.highlander.workloads.internal.inject.RelatedObjects;
 import dev.highlander.workloads.internal.inject.Selection;
+import dev.highlander.workloads.internal.pod.NodeSelectors;
 import dev.highlander.workloads.render.Marks;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.Toleration;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -30,21 +32,19 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The unguarded one-replica Deployments and StatefulSets of a cluster: what a node loss does to each, and whether it can be guarded. */
-record Singletons(List<ManifestObject> objects) {
-    private static final JsonMapper JSON = new JsonMapper();
+record Singletons(List<ManifestObject> objects, RelatedObjects cluster, InstalledControllers controllers) {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final long DEFAULT_TOLERATION_SECONDS = 300;
 
-    /** Lists what the verdicts rest on. Only the workloads are essential; {@code warnings} is told of what else cannot be listed. */
+    /** Only the workloads are essential; {@code warnings} is told if the autoscalers cannot be listed. */
     static Singletons read(KubernetesClient client, Optional<String> namespace, PrintWriter warnings) {
-        ClientApi api = new ClientApi(client, TIMEOUT);
+        RelatedObjects cluster = new RelatedObjects(new ClientApi(client, TIMEOUT));
         String scope = namespace.map(name -> "/namespaces/" + name).orElse("");
         List<ManifestObject> objects = new ArrayList<>();
         for (String path : List.of("/apis/apps/v1" + scope + "/deployments", "/apis/apps/v1" + scope + "/statefulsets",
-                "/apis/autoscaling/v2" + scope + "/horizontalpodautoscalers",
-                "/api/v1" + scope + "/persistentvolumeclaims", "/api/v1/persistentvolumes")) {
+                "/apis/autoscaling/v2" + scope + "/horizontalpodautoscalers")) {
             try {
-                list(api, path, objects);
+                objects.addAll(cluster.read(path, _ -> true));
             } catch (IOException e) {
                 String problem = "cannot list " + path.substring(path.lastIndexOf('/') + 1) + ": " + e.getMessage();
                 if (path.startsWith("/apis/apps/")) {
@@ -54,7 +54,7 @@ record Singletons(List<ManifestObject> objects) {
             }
         }
         warnings.flush();
-        return new Singletons(objects);
+        return new Singletons(objects, cluster, new InstalledControllers(client, Optional.empty()));
     }
 
     void print(PrintWriter out) {
@@ -71,6 +71,16 @@ record Singletons(List<ManifestObject> objects) {
         singletons.forEach(object -> table
                 .row(List.of(object.namespace(), object.kind(), object.name(), onNodeLoss(object), verdict(object))));
         table.print(out);
+        for (ManifestObject object : singletons) {
+            List<String> warnings = Preflight.warnings(object, object.podSpec(), cluster.of(object),
+                    controllers.of(object).classifier());
+            if (!warnings.isEmpty()) {
+                out.printf("%nBefore you guard %s %s/%s:%n", object.kind(), object.namespace(), object.name());
+                warnings.forEach(warning -> out.println("  - " + Printable.line(warning)));
+            }
+        }
+        cluster.errors().forEach(error -> out.printf("%nNot checked: %s%n", Printable.line(error)));
+        out.flush();
     }
 
     private String onNodeLoss(ManifestObject object) {
@@ -88,7 +98,7 @@ record Singletons(List<ManifestObject> objects) {
         // Kubernetes takes up to 50 seconds to mark a node unreachable.
         String down = "down for about " + Spans.format(Duration
                 .ofSeconds(50 + toleration.map(Toleration::getTolerationSeconds).orElse(DEFAULT_TOLERATION_SECONDS)));
-        return claims(object, pod).anyMatch(claim -> claim.text("/spec/accessModes/0").startsWith("ReadWriteOnce"))
+        return related(object, "PersistentVolumeClaim").anyMatch(claim -> claim.text("/spec/accessModes/0").startsWith("ReadWriteOnce"))
                 ? down + ", and until its volume is detached"
                 : down + "; runs twice if the node is only cut off";
     }
@@ -110,6 +120,9 @@ record Singletons(List<ManifestObject> objects) {
             if (obstacle.isPresent()) {
                 return "no: " + obstacle.get();
             }
+            if (new EgressCheck(object, cluster.networkOf(object.namespace())).blocksApiServer()) {
+                return "not yet: a NetworkPolicy would block its agent";
+            }
             if (pin(object, pod).isPresent()) {
                 return "yes, but it cannot leave its node";
             }
@@ -126,48 +139,22 @@ record Singletons(List<ManifestObject> objects) {
 
     /** What ties a pod to one node. */
     private Optional<String> pin(ManifestObject object, PodSpec pod) {
-        if (pod.getNodeName() != null || pod.getNodeSelector().containsKey("kubernetes.io/hostname")) {
+        if (pod.getNodeName() != null || NodeSelectors.selectsOneNode(pod)) {
             return Optional.of("it names its node");
         }
-        return claims(object, pod).flatMap(claim -> named("PersistentVolume", "", claim.text("/spec/volumeName")))
+        return related(object, "PersistentVolume")
                 .filter(volume -> volume.tree().at("/spec/nodeAffinity").findValuesAsText("key")
                         .contains("kubernetes.io/hostname"))
                 .findFirst().map(_ -> "its volume is local");
     }
 
-    private Stream<ManifestObject> claims(ManifestObject object, PodSpec pod) {
-        return Stream.concat(
-                pod.getVolumes().stream().flatMap(volume -> Stream.ofNullable(volume.getPersistentVolumeClaim()))
-                        .map(claim -> String.valueOf(claim.getClaimName())),
-                object.tree().at("/spec/volumeClaimTemplates").valueStream()
-                        .map(template -> template.at("/metadata/name").asText()
-                                + "-" + object.name() + "-" + object.tree().at("/spec/ordinals/start").asInt(0)))
-                .flatMap(name -> named("PersistentVolumeClaim", object.namespace(), name));
-    }
-
-    private Stream<ManifestObject> named(String kind, String namespace, String name) {
-        return objects.stream().filter(
-                object -> object.name().equals(name) && object.kind().equals(kind)
-                        && object.namespace().equals(namespace));
+    private Stream<ManifestObject> related(ManifestObject object, String kind) {
+        return cluster.of(object).stream().filter(other -> other.kind().equals(kind));
     }
 
     private static boolean toleratesUnreachable(Toleration toleration) {
         return List.of("", "node.kubernetes.io/unreachable")
                 .contains(Objects.requireNonNullElse(toleration.getKey(), ""))
                 && List.of("", "NoExecute").contains(Objects.requireNonNullElse(toleration.getEffect(), ""));
-    }
-
-    private static void list(ClientApi api, String path, List<ManifestObject> into) throws IOException {
-        String next = "";
-        do {
-            JsonNode page = JSON.readTree(api
-                    .send("GET", path + "?limit=500&continue=" + URLEncoder.encode(next, StandardCharsets.UTF_8), "")
-                    .succeeded());
-            for (JsonNode item : page.path("items")) {
-                into.add(new ManifestObject(((ObjectNode) item).put("apiVersion", page.path("apiVersion").asText())
-                        .put("kind", page.path("kind").asText().replaceFirst("List$", ""))));
-            }
-            next = page.at("/metadata/continue").asText("");
-        } while (!next.isEmpty());
     }
 }

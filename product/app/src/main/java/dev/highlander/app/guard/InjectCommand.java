@@ -21,13 +21,14 @@ import picocli.CommandLine.Option;
 /** Adds the guard to existing manifests. */
 @Command(name = "inject", mixinStandardHelpOptions = true, description = {
     "Adds the guard and its rights to the Deployments, StatefulSets and CronJobs of a manifest, and prints the result.",
-    "Of each, one pod runs its containers, and further replicas become standbys. No controller is needed."}, footer = {
+    "Of each, one pod runs its containers, and further replicas become standbys.",
+    "A quick failover also needs a standby, or a controller that serves the namespace."}, footer = {
         "", "Examples:",
-        "  helm template my-release my-chart | highlander inject --image IMAGE | kubectl apply -f -",
-        "  helm upgrade my-release my-chart --post-renderer highlander --post-renderer-args inject",
+        "  helm template my-release my-chart | highlander inject --only db --image IMAGE | kubectl apply -f -",
+        "  helm upgrade my-release my-chart --post-renderer highlander --post-renderer-args inject --post-renderer-args --only=db",
         "  highlander inject -f app.yaml --only worker --offline --entrypoint worker=/entrypoint.sh",
         "  highlander inject -f rendered.yaml -o patches      for a HelmRelease; -o objects prints the rest", "",
-        "Exit code 0, or 2 if something cannot be guarded; nothing is printed then."})
+        "Exit code 0, or 2 if something cannot be guarded or a name in --only matches nothing; nothing is printed then."})
 public final class InjectCommand extends ManifestCommand implements Callable<Integer> {
     @Mixin
     AgentOptions agent = new AgentOptions();

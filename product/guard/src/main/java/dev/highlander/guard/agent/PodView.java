@@ -1,6 +1,7 @@
 package dev.highlander.guard.agent;
 
 import dev.highlander.guard.agent.PodLayout.Variable;
+import dev.highlander.guard.internal.pod.GateCommand;
 import dev.highlander.guard.internal.pod.StandbyObject;
 import java.time.Duration;
 import java.time.Instant;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * A guarded pod as the API server shows it.
@@ -138,8 +140,13 @@ record PodView(Map<String, String> fields) {
     private Optional<String> main() {
         return IntStream.iterate(0, i -> i + 1).mapToObj(i -> "/spec/containers/" + i)
                 .takeWhile(container -> fields.containsKey(container + "/name"))
-                .filter(container -> field(container + "/command/0").startsWith(PodLayout.TOOLS.folder() + "/"))
+                .filter(container -> GateCommand.startsGate(PodLayout.TOOLS,
+ Stream.concat(items(container + "/command/"), items(container + "/args/")).toList()))
                 .findFirst();
+    }
+
+    private Stream<String> items(String list) {
+        return IntStream.iterate(0, i -> fields.containsKey(list + i), i -> i + 1).mapToObj(i -> field(list + i));
     }
 
     private Optional<String> mainStatus() {

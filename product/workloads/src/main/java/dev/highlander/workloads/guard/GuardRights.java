@@ -27,9 +27,9 @@ import org.jspecify.annotations.Nullable;
  * workload's own pods.
  */
 public final class GuardRights {
-    /** Helm, Argo CD and Flux then leave an object when its release is removed. */
+    /** Helm, Argo CD and Flux then leave an object when its release is removed. When only the guard is, Argo CD prunes it after the rollout. */
     private static final Map<String, String> KEPT = Map.of("helm.sh/resource-policy", "keep",
-            "argocd.argoproj.io/sync-options", "Delete=false", "kustomize.toolkit.fluxcd.io/prune", "disabled");
+            "argocd.argoproj.io/sync-options", "Delete=false,PruneLast=true", "kustomize.toolkit.fluxcd.io/prune", "disabled");
 
     private GuardRights() {}
 

@@ -8,6 +8,7 @@ import dev.highlander.resources.config.HighlanderConfig;
 import dev.highlander.resources.config.Setting;
 import dev.highlander.workloads.internal.apply.ApiErrors;
 import dev.highlander.workloads.internal.apply.ApiReader;
+import dev.highlander.workloads.internal.inject.ManifestObject;
 import dev.highlander.workloads.internal.outage.OutageFacts.Controller;
 import dev.highlander.workloads.internal.pod.PodContainers;
 import dev.highlander.workloads.internal.storage.VolumeClassifier;
@@ -17,6 +18,7 @@ import dev.highlander.workloads.report.PodFacts;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -64,6 +66,12 @@ public final class InstalledControllers {
                         ? new Controller.Absent()
                         : new Controller.Unknown(
                                 "the controller and its guard.fencingDrivers are unknown: " + gaps.getFirst()));
+    }
+
+    /** The one that serves the pods of a Deployment, StatefulSet or CronJob. */
+    public Controller of(ManifestObject object) {
+        return of(new PodBuilder().withNewMetadata().withNamespace(object.namespace()).withLabels(object.podLabels())
+                .endMetadata().build());
     }
 
     private void read(KubernetesClient client, Pod pod) {

@@ -38,7 +38,7 @@ public record GuardShape(int standbys, boolean keepsOldPod, List<String> warning
                             + ": container " + String.join(", ", active)
                             + " must not run in a second pod. If that is harmless, list it in " + passiveField));
         }
-        if (standbys > 0 && "Never".equals(pod.getRestartPolicy()) && readsConfigurationAtStart(pod, main)) {
+        if (standbys > 0 && PodContainers.neverRestarts(pod, main) && readsConfigurationAtStart(pod, main)) {
             return new GuardShape(0, keepOldPod,
                     List.of("no standby: container " + main.getName() + " would start with outdated values of its"
                             + " Secrets or ConfigMaps, because restartPolicy is `Never`; mount them as volumes"));

@@ -66,6 +66,11 @@ final class AdoptionJob {
                         .build());
     }
 
+    /** For a Job that is applied apart from its Deployment, which may get its guard much later. Nothing would run a failed Job again. */
+    static void removeDeadline(ManifestObject job) {
+        job.mapping("/spec").remove("activeDeadlineSeconds");
+    }
+
     /** Without the Deployment's labels, so that no Service selects it. */
     private static PodTemplateSpec template(String deployment, String account, PodSpec guarded) {
         String program = HelperPods.agentOf(guarded).getCommand().getFirst();

@@ -11,6 +11,7 @@ import dev.highlander.workloads.guard.GuardSettings;
 import dev.highlander.workloads.guard.GuardedPod;
 import dev.highlander.workloads.guard.internal.GuardShape;
 import dev.highlander.workloads.guard.internal.ImageConfig;
+import dev.highlander.workloads.internal.outage.OutageFacts.Controller;
 import dev.highlander.workloads.internal.pod.GuardTemplate;
 import dev.highlander.workloads.internal.pod.InjectedMarks;
 import dev.highlander.workloads.internal.pod.PodContainers;
@@ -84,6 +85,7 @@ public final class Injector {
         inject(manifest, false);
         manifest.added().stream().filter(Standbys::isStandbyObject).forEach(standbys -> warnings.accept(standbys
                 + " does not follow the chart; inject again with each new image, or the standbys stop taking over"));
+        manifest.added().stream().filter(object -> object.is("Job")).forEach(AdoptionJob::removeDeadline);
         return new KustomizePatches(before, manifest.objects(), manifest.added());
     }
 
@@ -182,8 +184,7 @@ public final class Injector {
             objects.add(Standbys.of(object, object.replicas() == 0 ? 0 : shape.standbys(), all));
         }
         Original.record(before, object);
-        Caveats.of(object, pod, all).forEach(warn);
-        OutageWarnings.of(object, pod, shape, all).forEach(warn);
+        Preflight.warnings(object, pod, all, new Controller.Unknown("the manifest does not show the controller's settings"), shape).forEach(warn);
         return objects;
     }
 
@@ -197,10 +198,15 @@ public final class Injector {
         boolean keptApart = options.antiAffinity() && object.text("/spec/template/spec/nodeName").isEmpty();
         // Standbys among its own replicas are replaced one by one, which keeps an old pod too.
         boolean keepOldPod = !(standbys > 0 && options.keepReplicas())
-                && UpdateStrategy.asksToKeepOldPod(object, target.pod, keptApart, all);
+                && UpdateStrategy.asksToKeepOldPod(object, target.pod, keptApart, all, warn);
         GuardShape shape = GuardShape.of(target.pod, target.main, target.annotations.passive(),
                 obstacle.isPresent() ? 0 : standbys, keepOldPod, PASSIVE);
         shape.warnings().forEach(warn);
+        if (shape.standbys() > 0) {
+            UpdateStrategy.unknownClaims(object, target.pod, all).forEach(claim -> warn.accept("claim " + claim
+                    + " is not in the manifest. Unless it is ReadWriteMany, a standby on another node cannot mount it;"
+                    + " then pass --standbys 0"));
+        }
         return shape;
     }
 

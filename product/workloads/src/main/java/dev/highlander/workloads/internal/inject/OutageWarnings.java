@@ -11,7 +11,6 @@ import dev.highlander.workloads.internal.outage.OutagePart.Kind;
 import dev.highlander.workloads.internal.storage.LateWrites;
 import dev.highlander.workloads.internal.storage.PodStorage;
 import dev.highlander.workloads.internal.storage.PodVolume;
-import dev.highlander.workloads.internal.storage.VolumeClassifier;
 import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
@@ -29,9 +28,9 @@ import java.util.stream.Collectors;
 final class OutageWarnings {
     private OutageWarnings() {}
 
-    /** Of a guarded object. Unguarded writers have a warning of their own. */
-    static List<String> of(ManifestObject object, PodSpec pod, GuardShape shape, List<ManifestObject> all) {
-        PodStorage storage = VolumeClassifier.DEFAULT.classify(volumes(object, pod, all));
+    /** Unguarded writers have a warning of their own. */
+    static List<String> of(ManifestObject object, PodSpec pod, GuardShape shape, Controller controller, List<ManifestObject> all) {
+        PodStorage storage = controller.classifier().classify(volumes(object, pod, all));
         Pod holder = new PodBuilder().withNewMetadata()
                 .withAnnotations(object.texts(object.template() + "/metadata/annotations")).endMetadata().withSpec(pod)
                 .build();
@@ -40,7 +39,7 @@ final class OutageWarnings {
         List<String> warnings = OutageEstimator
                 .estimate(new OutageFacts(holder, shape.standbys() > 0 ? Optional.of(holder) : Optional.empty(), true,
                         false, false,
-                        new Controller.Unknown("the manifest does not show the controller's settings"),
+                        controller,
                         new OutageFacts.Storage(storage, Set.of(), List.of()),
                         new Candidates.Unknown("the manifest shows no node")))
                 .parts().stream().filter(part -> part.large() && part.kind() != Kind.REPLACEMENT)
@@ -66,7 +65,7 @@ final class OutageWarnings {
         PodSpecBuilder complete = new PodSpecBuilder(pod);
         for (JsonNode template : object.tree().at("/spec/volumeClaimTemplates")) {
             String name = template.at("/metadata/name").asText();
-            claims.put(name, template);
+            claims.put(name, claims.getOrDefault(RelatedObjects.claimName(object, template), template));
             complete.removeMatchingFromVolumes(volume -> name.equals(volume.getName())).addNewVolume().withName(name)
                     .withNewPersistentVolumeClaim(name, false).endVolume();
         }
@@ -85,7 +84,7 @@ final class OutageWarnings {
                 && other.tree().path("spec").isObject() && !other.name().isEmpty()
                 && other.name().equals(claim.at("/spec/volumeName").asText())).findFirst();
         if (bound.isEmpty()) {
-            return volume.unknownBecause("the manifest does not show its PersistentVolume");
+            return volume.unknownBecause("its PersistentVolume is not known");
         }
         try {
             return volume.boundTo(ManifestObject.JSON.convertValue(bound.get().tree(), PersistentVolume.class));

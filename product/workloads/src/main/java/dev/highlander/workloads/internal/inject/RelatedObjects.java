@@ -15,7 +15,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Reads from a cluster what a manifest would show around a workload. It remembers every response, so use one instance for one
+ * Reads from a cluster what a manifest would show around a workload, for {@link Preflight}. It remembers every response, so use one instance for one
  * command or request. Not thread-safe.
  */
 public final class RelatedObjects {
@@ -33,6 +33,21 @@ public final class RelatedObjects {
     /** The network policies, claims and volumes that concern a workload. What cannot be read is left out, and named by {@link #errors}. */
     public List<ManifestObject> of(ManifestObject workload) {
         String scope = "/namespaces/" + workload.namespace();
+        List<ManifestObject> related = new ArrayList<>(networkOf(workload.namespace()));
+        for (String name : claimNames(workload)) {
+            for (ManifestObject claim : readIfPossible("/api/v1" + scope, "persistentvolumeclaims", name)) {
+                related.add(claim);
+                if (!claim.text("/spec/volumeName").isEmpty()) {
+                    related.addAll(readIfPossible("/api/v1", "persistentvolumes", claim.text("/spec/volumeName")));
+                }
+            }
+        }
+        return related;
+    }
+
+    /** The part of those that {@link EgressCheck} needs. */
+    public List<ManifestObject> networkOf(String namespace) {
+        String scope = "/namespaces/" + namespace;
         List<ManifestObject> related = new ArrayList<>(
                 readIfPossible("/apis/networking.k8s.io/v1" + scope, "networkpolicies", ""));
         if (!related.isEmpty()) {
@@ -41,14 +56,6 @@ public final class RelatedObjects {
             related.addAll(cilium);
             if (!cilium.isEmpty()) {
                 related.addAll(readIfPossible("/apis/cilium.io/v2" + scope, "ciliumnetworkpolicies", ""));
-            }
-        }
-        for (String name : claimNames(workload)) {
-            for (ManifestObject claim : readIfPossible("/api/v1" + scope, "persistentvolumeclaims", name)) {
-                related.add(claim);
-                if (!claim.text("/spec/volumeName").isEmpty()) {
-                    related.addAll(readIfPossible("/api/v1", "persistentvolumes", claim.text("/spec/volumeName")));
-                }
             }
         }
         return related;
@@ -86,7 +93,7 @@ public final class RelatedObjects {
     }
 
     /** The claims of a workload's first pod. */
-    public static List<String> claimNames(ManifestObject workload) {
+    private static List<String> claimNames(ManifestObject workload) {
         return Stream.concat(workload.tree().at(workload.template() + "/spec/volumes").findValuesAsText("claimName").stream(),
                 workload.tree().at("/spec/volumeClaimTemplates").valueStream()
                         .map(template -> claimName(workload, template)))

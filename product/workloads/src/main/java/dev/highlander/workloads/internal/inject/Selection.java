@@ -29,10 +29,7 @@ public final class Selection {
         List<ManifestObject> all = manifest.objects();
         List<ManifestObject> workloads = all.stream()
                 .filter(object -> object.isWorkload() && !Standbys.isStandbyObject(object)).toList();
-        List<String> names = workloads.stream().map(ManifestObject::name).toList();
-        only.stream().filter(name -> !names.contains(name)).sorted()
-                .forEach(name -> warnings.accept("--only: " + manifest.source() + " has no workload " + name
-                        + NearestName.hint(name, names).map(hint -> "; " + hint).orElse("")));
+        requireNames(manifest, only);
         List<ManifestObject> asked = workloads.stream().filter(object -> only.isEmpty()
                 ? new Annotations(object).enabled().orElse(false)
                 : only.contains(object.name())).toList();
@@ -65,6 +62,21 @@ public final class Selection {
         }
         skipped.forEach(warnings);
         return chosen;
+    }
+
+    /** Rejects a name that no workload has. A pipeline would not show a warning, and would deploy the misspelt object unchanged. */
+    static void requireNames(Manifest manifest, Set<String> only) {
+        List<String> names = manifest.objects().stream()
+                .filter(object -> object.isWorkload() && !Standbys.isStandbyObject(object)).map(ManifestObject::name)
+                .toList();
+        String known = names.isEmpty() ? "check the file" : "expected one of " + String.join(", ", names);
+        List<String> problems = only.stream().filter(name -> !names.contains(name)).sorted()
+                .map(name -> "--only: " + manifest.source() + " has no Deployment, StatefulSet or CronJob `" + name
+                        + "`; " + NearestName.hint(name, names).orElse(known))
+                .toList();
+        if (!problems.isEmpty()) {
+            throw new ManifestException(String.join("\n", problems));
+        }
     }
 
     /** Why the guard would defeat the purpose of a workload, with the remedy. */

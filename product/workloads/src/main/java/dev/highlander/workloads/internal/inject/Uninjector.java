@@ -22,6 +22,7 @@ public final class Uninjector {
                 ? Selection.of(manifest, only, 1, warnings)
                 : guarded.stream().filter(object -> only.isEmpty() || only.contains(object.name())).toList();
         if (!guarded.isEmpty()) {
+            Selection.requireNames(manifest, only);
             only.stream().filter(name -> chosen.stream().noneMatch(object -> object.name().equals(name))).sorted()
                     .forEach(name -> warnings.accept("--only: " + manifest.source() + " has no guarded " + name));
             chosen.forEach(object -> restore(object, manifest, all, warnings));

@@ -5,6 +5,7 @@ import dev.highlander.workloads.guard.internal.GuardShape;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** How an object replaces its pods, before and after it is guarded. */
@@ -16,8 +17,17 @@ final class UpdateStrategy {
      *
      * @param keptApart whether the scheduler keeps a guarded pod from starting beside an unguarded one
      */
-    static boolean asksToKeepOldPod(ManifestObject object, PodSpec pod, boolean keptApart, List<ManifestObject> all) {
-        if (!new Annotations(object).keepOldPod().orElseGet(() -> keptApart && keepsOldPod(object, pod, all))) {
+    static boolean asksToKeepOldPod(ManifestObject object, PodSpec pod, boolean keptApart, List<ManifestObject> all,
+            Consumer<String> warn) {
+        Optional<Boolean> annotated = new Annotations(object).keepOldPod();
+        if (!annotated.orElseGet(() -> keptApart && keepsOldPod(object, pod, all))) {
+            return false;
+        }
+        List<String> unknown = unknownClaims(object, pod, all);
+        if (annotated.isEmpty() && !unknown.isEmpty()) {
+            warn.accept("an update stops the old pod first, because claim " + unknown.getFirst() + " is not in the"
+                    + " manifest and may allow only one node. If it is ReadWriteMany, set the annotation "
+                    + Annotations.PREFIX + "keep-old-pod to \"true\"");
             return false;
         }
         Optional<String> obstacle = obstacle(object, pod, all);
@@ -50,6 +60,15 @@ final class UpdateStrategy {
                         && claim.mayShareNamespace(object) && claim.name().equals(used.getClaimName())))
                 .filter(claim -> claim.tree().at("/spec/accessModes").valueStream().map(JsonNode::asText)
                         .noneMatch(mode -> mode.endsWith("Many")));
+    }
+
+    /** The names of a pod's claims that the manifest lacks, as with a chart's {@code existingClaim}. */
+    static List<String> unknownClaims(ManifestObject object, PodSpec pod, List<ManifestObject> all) {
+        return pod.getVolumes().stream().flatMap(volume -> Stream.ofNullable(volume.getPersistentVolumeClaim()))
+                .map(used -> String.valueOf(used.getClaimName()))
+                .filter(name -> all.stream().noneMatch(claim -> claim.is("PersistentVolumeClaim")
+                        && claim.mayShareNamespace(object) && claim.name().equals(name)))
+                .toList();
     }
 
     private static Optional<String> obstacle(ManifestObject object, PodSpec pod, List<ManifestObject> all) {

@@ -3,6 +3,7 @@ package dev.highlander.workloads.internal.outage;
 import dev.highlander.workloads.internal.outage.OutagePart.Delay;
 import dev.highlander.workloads.internal.outage.OutagePart.Kind;
 import dev.highlander.workloads.internal.outage.OutagePart.Rest;
+import dev.highlander.workloads.internal.pod.NodeSelectors;
 import dev.highlander.workloads.internal.pod.PodContainers;
 import dev.highlander.workloads.internal.storage.ClassifiedVolume;
 import dev.highlander.workloads.internal.storage.LateWrites;
@@ -17,7 +18,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /** How long a new pod waits for the volumes of a lost one. */
@@ -29,7 +29,6 @@ final class VolumeDelays {
     private static final String LIST_IT = "list the driver in guard.fencingDrivers if `highlander drill --storage-class`"
             + " shows that it fences";
     private static final String MOVE_DATA = "move the data to a volume that other nodes can attach";
-    private static final Set<String> HOST_KEYS = Set.of("kubernetes.io/hostname", "metadata.name");
 
     private VolumeDelays() {}
 
@@ -153,14 +152,7 @@ final class VolumeDelays {
     }
 
     private static boolean namesOneHost(PersistentVolume volume) {
-        List<List<String>> hosts = Stream.ofNullable(volume.getSpec().getNodeAffinity())
-                .flatMap(affinity -> Stream.ofNullable(affinity.getRequired()))
-                .flatMap(required -> required.getNodeSelectorTerms().stream())
-                .map(term -> Stream.concat(term.getMatchExpressions().stream(), term.getMatchFields().stream())
-                        .filter(rule -> HOST_KEYS.contains(String.valueOf(rule.getKey()))
-                                && "In".equals(rule.getOperator()))
-                        .flatMap(rule -> rule.getValues().stream()).toList())
-                .distinct().toList();
-        return hosts.size() == 1 && hosts.getFirst().size() == 1;
+        return volume.getSpec().getNodeAffinity() != null
+                && NodeSelectors.namesOneHost(volume.getSpec().getNodeAffinity().getRequired());
     }
 }

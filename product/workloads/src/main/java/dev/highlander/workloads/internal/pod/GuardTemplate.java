@@ -74,12 +74,13 @@ public final class GuardTemplate {
      *
      * @param main has a command
      * @param peers the labels of the pods that share the lease, which should run on other nodes if there are standbys
-     * @return a warning for each container that stays unguarded
+     * @return a warning for each container that stays unguarded, and for each field that the guard does not support
      */
     public static List<String> applyTo(PodTemplateSpec template, Container main, GuardSettings settings,
             GuardShape shape, Set<String> passive, Map<String, String> peers, Optional<ResourceAmounts> resources) {
         PodSpec pod = template.getSpec();
         Set<String> allPassive = annotate(template, passive);
+        UnsupportedFields unsupported = new UnsupportedFields(pod);
         new GuardTemplate(pod, main, settings, resources).guard(shape, allPassive);
         if (shape.standbys() > 0 && !peers.isEmpty()) {
             pod.setAffinity(new AffinityBuilder(pod.getAffinity()).editOrNewPodAntiAffinity()
@@ -89,12 +90,12 @@ public final class GuardTemplate {
                     .endPodAntiAffinity().build());
         }
         PodContainers containers = PodContainers.of(template.getMetadata(), pod);
-        return containers.unguarded().stream().map(name -> "container " + name
+        Stream<String> unguarded = containers.unguarded().stream().map(name -> "container " + name
                 + " is not guarded, because its entry point is unknown, and may run twice; give it a command"
                 + (containers.unguardedWriters().contains(name)
                         ? ". As it can write a volume, the pod of a lost node is left to Kubernetes"
-                        : ""))
-                .toList();
+                        : ""));
+        return Stream.concat(unguarded, unsupported.warnings(pod).stream()).toList();
     }
 
     /** Lets the agent of a guarded pod have the kubelet stop the main container, so that the pod can hand over and stay. */
@@ -223,7 +224,7 @@ public final class GuardTemplate {
         } else if (shape.standbys() > 0) {
             agent.addToEnv(value(Variable.GUARD_STANDBYS, "true"));
         }
-        if (shape.standbys() > 0 && !"Never".equals(pod.getRestartPolicy())
+        if (shape.standbys() > 0 && !PodContainers.neverRestarts(pod, main)
                 && GuardShape.readsConfigurationAtStart(pod, main)) {
             agent.addToEnv(value(Variable.GUARD_RESTARTS_STANDBY, "true"));
         }

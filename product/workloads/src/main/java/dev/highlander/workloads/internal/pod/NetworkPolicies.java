@@ -1,14 +1,13 @@
 package dev.highlander.workloads.internal.pod;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.math.BigInteger;
+import java.net.InetAddress;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.IntStream;
 
-/** What NetworkPolicies mean for an agent's way to the API server. The methods take a policy's spec. */
+/** Evaluates the parts of a NetworkPolicy's spec. */
 public final class NetworkPolicies {
-    private static final int[] API_PORTS = {443, 6443, 8443};
-
     private NetworkPolicies() {}
 
     /** Whether a policy applies to the egress of a pod with these labels. */
@@ -19,21 +18,23 @@ public final class NetworkPolicies {
         return egress && selects(policy.path("podSelector"), labels);
     }
 
-    /** Whether one of its rules may allow the API server, whose address is not known: it names no peer or addresses, and no port or a usual one. */
-    public static boolean mayAllowApiServer(JsonNode policy) {
-        return policy.path("egress").valueStream().anyMatch(
-                rule -> (rule.path("to").isEmpty() || rule.path("to").valueStream().anyMatch(to -> to.has("ipBlock")))
-                        && (rule.path("ports").isEmpty()
-                                || rule.path("ports").valueStream().anyMatch(NetworkPolicies::coversApiPort)));
+    /** Whether a rule covers a port by its number. */
+    public static boolean allowsPort(JsonNode rule, String protocol, int number) {
+        return rule.path("ports").isEmpty() || rule.path("ports").valueStream().anyMatch(port -> {
+            int first = port.path("port").asInt();
+            return port.path("protocol").asText("TCP").equals(protocol)
+                    && (!port.hasNonNull("port") || (first <= number && number <= port.path("endPort").asInt(first)));
+        });
     }
 
-    private static boolean coversApiPort(JsonNode port) {
-        int first = port.path("port").asInt();
-        return port.path("protocol").asText("TCP").equals("TCP") && (!port.hasNonNull("port")
-                || IntStream.of(API_PORTS).anyMatch(api -> first <= api && api <= port.path("endPort").asInt(first)));
+    /** Whether an {@code ipBlock} covers an address. */
+    public static boolean contains(JsonNode ipBlock, String address) {
+        return isInRange(address, ipBlock.path("cidr").asText())
+                && ipBlock.path("except").valueStream().noneMatch(range -> isInRange(address, range.asText()));
     }
 
-    private static boolean selects(JsonNode selector, Map<String, String> labels) {
+    /** Whether a label selector matches. */
+    public static boolean selects(JsonNode selector, Map<String, String> labels) {
         return selector.path("matchLabels").propertyStream()
                 .allMatch(label -> label.getValue().asText().equals(labels.get(label.getKey())))
                 && selector.path("matchExpressions").valueStream().allMatch(term -> {
@@ -47,5 +48,19 @@ public final class NetworkPolicies {
                         default -> !labels.containsKey(key);
                     };
                 });
+    }
+
+    /** A malformed range contains nothing. */
+    private static boolean isInRange(String address, String cidr) {
+        int slash = cidr.indexOf('/');
+        try {
+            byte[] host = InetAddress.ofLiteral(address).getAddress();
+            byte[] network = InetAddress.ofLiteral(cidr.substring(0, Math.max(0, slash))).getAddress();
+            int hostBits = network.length * Byte.SIZE - Integer.parseInt(cidr.substring(slash + 1));
+            return host.length == network.length
+                    && new BigInteger(1, host).xor(new BigInteger(1, network)).bitLength() <= hostBits;
+        } catch (IllegalArgumentException _) {
+            return false;
+        }
     }
 }

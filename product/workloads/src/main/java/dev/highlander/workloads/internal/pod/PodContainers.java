@@ -1,6 +1,7 @@
 package dev.highlander.workloads.internal.pod;
 
 import dev.highlander.guard.agent.PodLayout;
+import dev.highlander.guard.internal.pod.GateCommand;
 import dev.highlander.guard.internal.pod.GuardedContainer;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
@@ -70,9 +71,14 @@ public record PodContainers(List<String> guarded, List<String> passive, List<Str
         return "Always".equals(initContainer.getRestartPolicy());
     }
 
-    private static boolean isGated(Container container) {
-        return !container.getCommand().isEmpty()
-                && container.getCommand().getFirst().startsWith(PodLayout.TOOLS.folder() + "/");
+    /** Whether a container's program runs under the gate. */
+    public static boolean isGated(Container container) {
+        return GateCommand.startsGate(PodLayout.TOOLS, Stream.concat(container.getCommand().stream(), container.getArgs().stream()).toList());
+    }
+
+    /** Whether the kubelet leaves a container stopped after a failure. Since Kubernetes 1.35 it may have a policy of its own. */
+    public static boolean neverRestarts(PodSpec pod, Container container) {
+        return "Never".equals(container.getRestartPolicy() == null ? pod.getRestartPolicy() : container.getRestartPolicy());
     }
 
     private static List<String> names(PodSpec pod, Predicate<Container> test) {

@@ -1,0 +1,36 @@
+package dev.highlander.workloads.internal.pod;
+
+import io.fabric8.kubernetes.api.model.NodeAffinity;
+import io.fabric8.kubernetes.api.model.NodeSelector;
+import io.fabric8.kubernetes.api.model.PodSpec;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Tells whether a pod or a PersistentVolume is tied to one node. */
+public final class NodeSelectors {
+    private static final String HOSTNAME = "kubernetes.io/hostname";
+    private static final Set<String> HOST_KEYS = Set.of(HOSTNAME, "metadata.name");
+
+    private NodeSelectors() {}
+
+    /** Whether a pod's node selector or required node affinity allows only one host. */
+    public static boolean selectsOneNode(PodSpec pod) {
+        NodeAffinity affinity = pod.getAffinity() == null ? null : pod.getAffinity().getNodeAffinity();
+        return pod.getNodeSelector().containsKey(HOSTNAME)
+                || (affinity != null && namesOneHost(affinity.getRequiredDuringSchedulingIgnoredDuringExecution()));
+    }
+
+    /** Whether all terms of a selector name the same single host. */
+    public static boolean namesOneHost(@Nullable NodeSelector selector) {
+        List<List<String>> hosts = Stream.ofNullable(selector)
+                .flatMap(required -> required.getNodeSelectorTerms().stream())
+                .map(term -> Stream.concat(term.getMatchExpressions().stream(), term.getMatchFields().stream())
+                        .filter(rule -> HOST_KEYS.contains(String.valueOf(rule.getKey()))
+                                && "In".equals(rule.getOperator()))
+                        .flatMap(rule -> rule.getValues().stream()).toList())
+                .distinct().toList();
+        return hosts.size() == 1 && hosts.getFirst().size() == 1;
+    }
+}
