@@ -5,7 +5,8 @@ spec:
       initContainers:
         - name: highlander-helm
           image: registry.example.com/argoproj/argocd:VERSION
-          command: [cp, /usr/local/bin/helm, /tools/helm]
+          # Highlander's image has neither Helm nor the CA certificates with which Helm downloads dependencies.
+          command: [cp, /usr/local/bin/helm, /etc/ssl/certs/ca-certificates.crt, /tools/]
           securityContext: {runAsNonRoot: true, runAsUser: 999, allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}, seccompProfile: {type: RuntimeDefault}}
           volumeMounts: [{name: highlander-tools, mountPath: /tools}]
       containers:
@@ -21,6 +22,7 @@ spec:
             - {name: plugins, mountPath: /home/argocd/cmp-server/plugins}
             - {name: highlander-inject, mountPath: /home/argocd/cmp-server/config/plugin.yaml, subPath: plugin.yaml}
             - {name: highlander-tools, mountPath: /usr/local/bin/helm, subPath: helm}
+            - {name: highlander-tools, mountPath: /etc/ssl/certs/ca-certificates.crt, subPath: ca-certificates.crt}
             - {name: highlander-tmp, mountPath: /tmp}
       volumes:
         - {name: highlander-inject, configMap: {name: highlander-inject}}

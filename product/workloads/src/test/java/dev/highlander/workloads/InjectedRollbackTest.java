@@ -11,6 +11,7 @@ import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.workloads.guard.GuardedPod;
 import dev.highlander.workloads.internal.pod.InjectedMarks;
 import dev.highlander.workloads.render.Marks;
+import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Rollbacks of injected objects to an unguarded revision. At no time may an unguarded pod have a node beside another pod. */
 class InjectedRollbackTest {
@@ -87,6 +89,22 @@ class InjectedRollbackTest {
 
         replace(object("Deployment", Author.CURRENT, "v3", REMOVE_FIRST), "/spec/template");
         until("a current manifest needs no barrier", () -> runsOnly("v3") && barriers().isEmpty());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"Deployment", "StatefulSet"})
+    void anObjectThatIsAppliedWithoutItsGuardGetsAWarning(String kind) {
+        install(kind, Author.V0_2_0);
+        replace(object(kind, Author.CURRENT, "v2", REMOVE_FIRST), "/metadata/labels", "/spec/template");
+        until("the update is complete", () -> runsOnly("v2"));
+        assertThat(cluster.all(Event.class)).noneMatch(event -> event.getReason().equals("GuardRemoved"));
+
+        HasMetadata plain = object(kind, Author.USER, "v2", REMOVE_FIRST);
+        plain.getMetadata().setLabels(Map.of("app", "web"));
+        replace(plain, "/metadata/labels", "/spec/template");
+        until("the object has a Warning", () -> cluster.all(Event.class).stream()
+                .anyMatch(event -> event.getReason().equals("GuardRemoved") && event.getType().equals("Warning")
+                        && event.getInvolvedObject().getKind().equals(kind)));
     }
 
     @Test

@@ -5,9 +5,11 @@ import dev.highlander.guard.internal.pod.StandbyObject;
 import dev.highlander.guard.lease.KubernetesApi;
 import dev.highlander.resources.config.HighlanderConfig;
 import dev.highlander.workloads.guard.ClientApi;
+import dev.highlander.workloads.internal.inject.EgressCheck;
 import dev.highlander.workloads.internal.inject.ManifestObject;
 import dev.highlander.workloads.internal.inject.RelatedObjects;
 import dev.highlander.workloads.internal.outage.OutageFacts.Controller;
+import dev.highlander.workloads.internal.pod.InjectedMarks;
 import dev.highlander.workloads.render.Marks;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.IOException;
@@ -15,9 +17,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
- * Names each guarded object that no controller serves. It reads the objects and not their pods, so it also finds a CronJob between its runs.
+ * Names each guarded object that no controller serves or whose agent a NetworkPolicy blocks, and each object that has lost its guard.
+ * It reads the objects and not their pods, so it also finds a CronJob between its runs.
  *
  * @param namespace the one to check if the account may not list all
  * @param given the configuration, if it comes from a file
@@ -47,18 +52,51 @@ record GuardedObjectsCheck(KubernetesClient client, String namespace, Optional<H
 
     /** Checks one namespace, or all if {@code only} is empty. */
     private List<Finding> check(RelatedObjects cluster, String only) throws IOException {
-        List<ManifestObject> guarded = new ArrayList<>();
-        for (String path : PATHS) {
-            guarded.addAll(cluster.read(path.formatted(only.isEmpty() ? "" : "/namespaces/" + only),
-                    object -> object.isGuarded() && !object.texts("/metadata/labels").containsKey(StandbyObject.LABEL)));
-        }
+        String scope = only.isEmpty() ? "" : "/namespaces/" + only;
+        Set<String> agents = agentAccounts(cluster, scope);
         InstalledControllers controllers = new InstalledControllers(client, given);
         List<Finding> findings = new ArrayList<>();
-        for (ManifestObject object : guarded) {
-            checkController(object, controllers).ifPresent(findings::add);
+        for (String path : PATHS) {
+            for (ManifestObject object : cluster.read(path.formatted(scope),
+                    each -> isGuarded(each) || agents.contains(each.namespace() + "/" + each.guardName()))) {
+                if (!isGuarded(object)) {
+                    findings.add(lostGuard(object));
+                } else if (!object.texts("/metadata/labels").containsKey(StandbyObject.LABEL)) {
+                    checkController(object, controllers).ifPresent(findings::add);
+                    new EgressCheck(object, cluster.networkOf(object.namespace())).warnings(object.podSpec()).forEach(
+                            warning -> findings.add(Finding.warn(name(object) + " has restricted egress", warning)));
+                }
+            }
         }
-        return Finding.orOk(findings.stream().distinct().toList(), "no guarded object"
-                + (only.isEmpty() ? "" : " of namespace " + only) + " lacks a controller (" + guarded.size() + " checked)");
+        cluster.errors().forEach(error -> findings.add(Finding.skip(error, "run this again with an account that may")));
+        return Finding.orOk(findings.stream().distinct().toList(),
+                "no guarded object" + (only.isEmpty() ? "" : " of namespace " + only) + " lacks a controller or egress");
+    }
+
+    /** The accounts that {@code inject} has added, as namespace/name. They outlast the guard. Empty for an account that may not list them, as a controller's. */
+    private static Set<String> agentAccounts(RelatedObjects cluster, String scope) throws IOException {
+        try {
+            return cluster.read("/api/v1" + scope + "/serviceaccounts",
+                    account -> account.texts("/metadata/labels").containsKey(InjectedMarks.INJECTED)).stream()
+                    .map(account -> account.namespace() + "/" + account.name()).collect(Collectors.toSet());
+        } catch (KubernetesApi.RejectedException e) {
+            if (e.status() != 403) {
+                throw e;
+            }
+            return Set.of();
+        }
+    }
+
+    private static boolean isGuarded(ManifestObject object) {
+        return object.isGuarded();
+    }
+
+    private static Finding lostGuard(ManifestObject object) {
+        return Finding.warn(name(object) + " has lost its guard: only its agent's rights are left",
+                "deploy it again through `highlander inject`, or with the guard's label\n"
+                        + "if that was intended, wait until its guarded pods are gone and run: kubectl -n " + object.namespace()
+                        + " delete serviceaccount,secret,role,rolebinding " + object.guardName() + " "
+                        + object.guardName() + ":tokens --ignore-not-found");
     }
 
     private static Optional<Finding> checkController(ManifestObject object, InstalledControllers controllers) {

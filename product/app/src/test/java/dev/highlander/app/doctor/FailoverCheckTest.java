@@ -100,6 +100,45 @@ class FailoverCheckTest {
     }
 
     @Test
+    void aBlockedAgentAndALostGuardAreNamed() {
+        database("StatefulSet", DISK);
+        controller("[]");
+        apply("""
+                ---
+                {apiVersion: networking.k8s.io/v1, kind: NetworkPolicy, metadata: {name: closed},
+                  spec: {podSelector: {}, egress: [{ports: [{port: 24816}]}]}}
+                """);
+        GuardedObjectsCheck check = new GuardedObjectsCheck(client, "default", Optional.empty());
+        assertThat(check.run()).singleElement().asString().contains("default/db", "NetworkPolicy closed");
+        client.apps().statefulSets().inNamespace("default").withName("db")
+                .accept(set -> set.getSpec().getTemplate().getSpec().setInitContainers(List.of()));
+        assertThat(check.run()).singleElement().asString().contains("WARN", "default/db has lost its guard");
+        client.serviceAccounts().inNamespace("default").withName("guard.statefulset.db").delete();
+        assertThat(check.run()).extracting(Finding::level).containsExactly(Finding.Level.OK);
+    }
+
+    @Test
+    void theSingletonsAreListedWithWhatWouldGoWrongUnderTheGuard() throws IOException {
+        apply("""
+                ---
+                {apiVersion: apps/v1, kind: StatefulSet, metadata: {name: media}, spec: {selector: {matchLabels: {app: media}},
+                  volumeClaimTemplates: [{metadata: {name: data}, spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}],
+                  template: {metadata: {labels: {app: media}}, spec: {containers: [{name: media, image: registry.test/linuxserver/media}]}}}}
+                ---
+                {apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: data-media-0},
+                  spec: {accessModes: [ReadWriteOnce], volumeName: share, resources: {requests: {storage: 1Gi}}}}
+                ---
+                {apiVersion: v1, kind: PersistentVolume, metadata: {name: share},
+                  spec: {accessModes: [ReadWriteOnce], capacity: {storage: 1Gi}, nfs: {server: files, path: /}}}
+                ---
+                {apiVersion: networking.k8s.io/v1, kind: NetworkPolicy, metadata: {name: closed}, spec: {podSelector: {}, policyTypes: [Egress]}}
+                """);
+        assertThat(run("doctor", "--singletons", "--kubeconfig", cluster.kubeconfig().toString()))
+                .contains("not yet: a NetworkPolicy", "Before you guard StatefulSet default/media", "NetworkPolicy closed",
+                        "PID 1", "claim data is unfenced").doesNotContain("Not checked");
+    }
+
+    @Test
     void aGuardedObjectWithoutAControllerIsNamedEvenIfItHasNoPod() {
         client.resource(database("StatefulSet", DISK)).withGracePeriod(0).delete();
         GuardedObjectsCheck check = new GuardedObjectsCheck(client, "other", Optional.empty());

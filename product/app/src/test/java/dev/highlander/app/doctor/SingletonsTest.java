@@ -29,7 +29,9 @@ class SingletonsTest {
                 "default | Deployment | pinned | down until the node is back: it names its node | yes, but it cannot leave its node",
                 "default | Deployment | plain | down for about 5m50s; runs twice if the node is only cut off | yes",
                 "default | Deployment | prepared | down for about 5m50s; runs twice if the node is only cut off | yes, with the entry points of its other containers from their registries",
-                "default | StatefulSet | store | down until the node is back or deleted | yes, with the entry point from its registry");
+                "default | StatefulSet | store | down until the node is back or deleted | yes, with the entry point from its registry",
+                "", "Before you guard Deployment default/pinned:",
+                "- its nodeSelector or node affinity allows only one node, so it cannot fail over; select several nodes");
         assertThat(rows(client, Optional.of("kube-system")))
                 .containsExactly("no unguarded Deployment or StatefulSet has one replica");
     }

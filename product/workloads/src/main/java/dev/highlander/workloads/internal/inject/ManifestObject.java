@@ -78,7 +78,7 @@ public final class ManifestObject {
     }
 
     /** The name of a workload's Lease and rights. */
-    String guardName() {
+    public String guardName() {
         return GuardSettings.name(kind().toLowerCase(Locale.ROOT), name());
     }
 

@@ -47,6 +47,7 @@ public final class RolloutReconciler {
     private final ApiReader reader;
     private final InjectedWorkloads workloads;
     private final GuardChange change;
+    private final GuardRemovals removals;
     /** The objects that have had a guarded template or pod in this term. After a rollback the cache may show nothing of them. */
     private final Set<WorkloadKey> wereGuarded = ConcurrentHashMap.newKeySet();
 
@@ -55,16 +56,18 @@ public final class RolloutReconciler {
         this.reader = leader.reader();
         this.workloads = workloads;
         this.change = new GuardChange(leader);
+        this.removals = new GuardRemovals(leader);
     }
 
     /** Returns when to reconcile again. {@code guard} is the workload's present report. */
     public Optional<Duration> reconcile(WorkloadKey key, GuardReport guard) {
+        GuardTarget target = workloads.target(key);
+        removals.observe(target);
         if (key.kind() != WorkloadKind.SERVICE && key.kind() != WorkloadKind.PERSISTENT) {
             return Optional.empty();
         }
         ObjectName name = new ObjectName(key.kind() == WorkloadKind.SERVICE ? Deployment.class : StatefulSet.class,
                 key.namespace(), key.name());
-        GuardTarget target = workloads.target(key);
         GuardTarget.Injected cached = target.injected().orElseThrow();
         if (!target.hasVanished()) {
             wereGuarded.add(key);

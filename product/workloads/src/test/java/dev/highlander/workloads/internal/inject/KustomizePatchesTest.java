@@ -93,7 +93,7 @@ class KustomizePatchesTest {
     void chartPatchesAndObjectsAreTheOrdinaryOutput() throws Exception {
         manifests.prePull = true;
         KustomizePatches result = manifests.patches(CHART);
-        assertThat(byName(built(CHART + result.objects(), result))).isEqualTo(byName(manifests.inject(CHART)));
+        assertThat(byName(built(CHART + result.objects(), result))).isEqualTo(byName(injectWithoutDeadline(CHART)));
         assertThat(result.objects()).contains("web-standby", "kind: DaemonSet").doesNotContain("helm.sh/hook");
     }
 
@@ -113,7 +113,7 @@ class KustomizePatchesTest {
         String chart = Files.readString(file).replaceAll(": (?=[,}])", ": null").replace("0e1234", "abc");
         KustomizePatches result = manifests.patches(chart);
         assertThat(yaml(unpinned(built(chart, result) + result.objects())))
-                .isEqualTo(yaml(unpinned(manifests.inject(chart))));
+                .isEqualTo(yaml(unpinned(injectWithoutDeadline(chart))));
     }
 
     @Test
@@ -205,5 +205,10 @@ class KustomizePatchesTest {
     private static Map<String, JsonNode> byName(String manifest) {
         return Manifests.objects(manifest).stream()
                 .collect(Collectors.toMap(ManifestObject::toString, ManifestObject::tree));
+    }
+
+    /** Flux applies the adoption Job apart from the chart, so there it has no deadline. */
+    private String injectWithoutDeadline(String chart) {
+        return manifests.inject(chart).replace("\n  activeDeadlineSeconds: 600", "");
     }
 }

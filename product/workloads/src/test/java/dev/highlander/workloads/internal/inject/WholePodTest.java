@@ -16,6 +16,7 @@ import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -53,6 +54,25 @@ class WholePodTest {
                 .allMatch(container -> container.getStartupProbe() == null);
         assertThat(pod.getInitContainers().getLast().getLivenessProbe().getExec()).isNotNull();
         assertThat(manifests.warnings).singleElement().asString().contains("volume data is a hostPath");
+    }
+
+    @Test
+    void aContainerStaysGuardedWhenAWebhookWrapsItsCommand() {
+        PodSpec pod = find(manifests.inject(workload("StatefulSet", "web", "", "")), "web").podSpec();
+        Container main = pod.getContainers().getFirst();
+        main.setArgs(Stream.concat(main.getCommand().stream(), main.getArgs().stream()).toList());
+        main.setCommand(List.of("/vault/vault-env"));
+        assertThat(PodContainers.of(null, pod).guarded()).containsExactly("web");
+        main.setArgs(List.of("ls", main.getArgs().getFirst()));
+        assertThat(PodContainers.of(null, pod).unguarded()).containsExactly("web");
+    }
+
+    @Test
+    void argoCdPrunesTheAgentsRightsOnlyAfterTheRollout() {
+        assertThat(objects(manifests.inject(workload("StatefulSet", "web", "", ""))))
+                .filteredOn(object -> !object.isWorkload())
+                .extracting(right -> right.texts("/metadata/annotations").get("argocd.argoproj.io/sync-options"))
+                .containsOnly("Delete=false,PruneLast=true");
     }
 
     @Test

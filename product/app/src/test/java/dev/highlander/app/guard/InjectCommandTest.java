@@ -1,0 +1,29 @@
+package dev.highlander.app.guard;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.highlander.app.UserError;
+import dev.highlander.workloads.internal.inject.Manifest;
+import org.junit.jupiter.api.Test;
+import picocli.CommandLine;
+
+class InjectCommandTest {
+    private static final String CHART = """
+            ---
+            {apiVersion: apps/v1, kind: StatefulSet, metadata: {name: web}, spec: {selector: {matchLabels: {app: web}},
+              template: {spec: {containers: [{name: web, image: web, command: [run]}, {name: sync, image: 'sync:1'}]}}}}
+            """;
+
+    @Test
+    void strictLeavesNoContainerUnguardedForAnUnreadableImage() {
+        assertThat(inject("--offline")).contains("highlander-gate").doesNotContain("GUARD_GATES");
+        assertThatThrownBy(() -> inject("--offline", "--strict")).isInstanceOf(UserError.class)
+                .hasMessageContainingAll("`sync:1`", "--entrypoint");
+        assertThat(inject("--offline", "--strict", "--entrypoint", "sync=/sync")).contains("GUARD_GATES");
+    }
+
+    private static String inject(String... options) {
+        return CommandLine.populateCommand(new InjectCommand(), options).edit(Manifest.read("chart", CHART), _ -> {});
+    }
+}
