@@ -60,7 +60,7 @@ record Singletons(List<ManifestObject> objects) {
     void print(PrintWriter out) {
         List<ManifestObject> singletons = objects.stream()
                 .filter(object -> List.of("Deployment", "StatefulSet").contains(object.kind()) && object.replicas() == 1
-                        && !object.isGuarded() && !object.texts("/metadata/labels").containsKey(StandbyObject.LABEL))
+                        && !object.isGuarded() && !object.hasGuardLabel() && !object.texts("/metadata/labels").containsKey(StandbyObject.LABEL))
                 .sorted(Comparator.comparing(ManifestObject::namespace).thenComparing(ManifestObject::name)).toList();
         if (singletons.isEmpty()) {
             out.println("no unguarded Deployment or StatefulSet has one replica");

@@ -104,7 +104,7 @@ function status(w) {
       fact('Restarts', String(w.restarts)),
       w.details.lastFailoverTime ? lastFailover(w.details) : '',
       // Each replica of a persistent set has a holder of its own: the pods' table names them.
-      w.guarded && (w.type !== 'persistent' || w.details.injected) ? [
+      w.guarded && (w.type !== 'persistent' || (w.details.injected && !w.details.holder?.includes(','))) ? [
         fact('Holder', holder?.name ?? 'none', { more: holder?.node ? `on ${holder.node}` : '' }),
         fact('Epoch', epoch ? String(epoch) : '–'),
         fact('Standbys', String(w.pods.filter((pod) => pod.role === 'standby').length))] : '',

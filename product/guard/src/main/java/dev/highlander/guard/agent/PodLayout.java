@@ -38,9 +38,20 @@ public final class PodLayout {
 
     private PodLayout() {}
 
-    /** The name of a pod's Lease, by the value of {@link Variable#GUARD_LEASE}. */
+    /**
+     * The name of a pod's Lease, by the value of {@link Variable#GUARD_LEASE}.
+     *
+     * <p>Ordinal 0 of a StatefulSet uses the set's own name, as in {@code guard.statefulset.db}. So it keeps its Lease and its epochs when a set of one
+     * replica grows, or moves between {@code inject} and the label.
+     */
     public static String leaseName(String variable, String pod) {
-        return variable.endsWith(".") ? variable + pod.substring(pod.lastIndexOf('-') + 1) : variable;
+        if (!variable.endsWith(".")) {
+            return variable;
+        }
+        String ordinal = pod.substring(pod.lastIndexOf('-') + 1);
+        return ordinal.equals("0") && variable.startsWith("guard.statefulset.")
+                ? variable.substring(0, variable.length() - 1)
+                : variable + ordinal;
     }
 
     /** The name of the Lease that records that a Lease has had witnesses, in case that one is deleted. */

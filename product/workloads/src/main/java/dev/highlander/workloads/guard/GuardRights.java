@@ -36,7 +36,7 @@ public final class GuardRights {
     /** The names of the Leases; one, or one for each of so many ordinals. */
     public static List<String> leases(GuardSettings settings, int ordinals) {
         return settings.perOrdinal()
-                ? IntStream.range(0, Math.max(1, ordinals)).mapToObj(ordinal -> settings.name() + "." + ordinal)
+                ? IntStream.range(0, Math.max(1, ordinals)).mapToObj(ordinal -> PodLayout.leaseName(settings.name() + ".", "pod-" + ordinal))
                         .toList()
                 : List.of(settings.name());
     }
@@ -64,6 +64,12 @@ public final class GuardRights {
      */
     public static List<HasMetadata> forManifest(GuardSettings settings, PodSpec pod, boolean policyInstalled,
             ObjectMeta common) {
+        return forManifest(settings, 1, pod, policyInstalled, common);
+    }
+
+    /** The same with the Leases of so many ordinals, if the settings ask for one each. */
+    public static List<HasMetadata> forManifest(GuardSettings settings, int ordinals, PodSpec pod,
+            boolean policyInstalled, ObjectMeta common) {
         ObjectMeta kept = new ObjectMetaBuilder(common).addToAnnotations(new TreeMap<>(KEPT)).build();
         if (settings.readyStandbys()) {
             return Stream.concat(of(settings, 1, kept).stream(), forTokens(settings.name(),
@@ -72,7 +78,7 @@ public final class GuardRights {
         ObjectMeta metadata = new ObjectMetaBuilder(kept).withName(settings.name()).build();
         List<HasMetadata> rights = new ArrayList<>(List.of(new ServiceAccountBuilder().withMetadata(metadata).build(),
                 new RoleBuilder().withMetadata(metadata)
-                        .withRules(leaseRule(settings, 1), podRule(false), tokenRule(settings.name())).build(),
+                        .withRules(leaseRule(settings, ordinals), podRule(false), tokenRule(settings.name())).build(),
                 // A subject without a namespace is in that of its binding.
                 binding(metadata, settings.name(), List.of(settings.name()), null)));
         rights.addAll(forTokens(settings.name(), Optional.of(accountOf(pod)), kept));

@@ -131,7 +131,10 @@ public final class HolderHistory implements ResourceEventHandler<Pod> {
 
     /** Follows the Lease, as {@code namespace/name}, of a workload whose pods are not the controller's. */
     public synchronized void followLease(WorkloadKey workload, String lease) {
-        follow(lease, new Slot(workload, ""));
+        String last = lease.substring(lease.lastIndexOf('.') + 1);
+        boolean ofOrdinal = workload.kind() == WorkloadKind.PERSISTENT
+                && lease.endsWith("." + workload.name() + "." + last) && last.matches("[0-9]+");
+        follow(lease, new Slot(workload, ofOrdinal ? last : ""));
     }
 
     @Override

@@ -22,8 +22,9 @@ import java.util.stream.IntStream;
 public final class BlockedRollout {
     /** The label of a pod template that {@code inject} has guarded. */
     public static final String INJECTED = "highlander.plexobject.io/injected";
-    private static final String TEMPLATE_LABEL = "/spec/template/metadata/labels/"
-            + INJECTED.replace("/", "~1");
+    /** The label of a pod template whose pods are guarded at admission. */
+    public static final String GUARD = "highlander.plexobject.io/guard";
+    private static final String TEMPLATE_LABELS = "/spec/template/metadata/labels/";
     private static final String AGENT = "highlander-guard";
     private static final String DESIRED_REPLICAS = "/metadata/annotations/deployment.kubernetes.io~1desired-replicas";
     private static final String MATCH_LABELS = "/spec/selector/matchLabels/";
@@ -63,7 +64,7 @@ public final class BlockedRollout {
 
     /** Whether the present template is guarded. */
     public boolean isGuarded() {
-        return deployment.containsKey(TEMPLATE_LABEL);
+        return hasGuardedPods(deployment, "");
     }
 
     /** A label selector that matches at least the Deployment's ReplicaSets and pods. */
@@ -136,8 +137,13 @@ public final class BlockedRollout {
      * pods waiting for them.
      */
     private boolean blocks(Map<String, String> list, String set) {
-        return list.containsKey(set + TEMPLATE_LABEL) != isGuarded()
+        return hasGuardedPods(list, set) != isGuarded()
                 || (!isGuarded() && !hasAgent(deployment, "") && hasAgent(list, set));
+    }
+
+    private static boolean hasGuardedPods(Map<String, String> fields, String object) {
+        return fields.containsKey(object + TEMPLATE_LABELS + INJECTED.replace("/", "~1"))
+                || "true".equals(fields.get(object + TEMPLATE_LABELS + GUARD.replace("/", "~1")));
     }
 
     private static boolean hasAgent(Map<String, String> fields, String object) {

@@ -69,9 +69,10 @@ final class LeaseUsers {
         }
     }
 
-    /** A persistent set keeps the Leases of all its ordinals, such as {@code guard.persistent.db.2}. */
+    /** A persistent set or StatefulSet keeps the Leases of all its ordinals, such as {@code guard.persistent.db.2}. */
     private static String withoutOrdinal(String lease) {
         return lease.startsWith(GuardSettings.name(WorkloadKind.PERSISTENT.type(), ""))
+                || lease.startsWith(GuardSettings.name("statefulset", ""))
                 ? lease.replaceFirst("\\.[0-9]+$", "")
                 : lease;
     }

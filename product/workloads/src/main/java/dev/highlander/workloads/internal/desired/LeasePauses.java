@@ -48,7 +48,7 @@ public final class LeasePauses {
             case PROCESS, CRON_JOB -> declared;
             case SERVICE -> declared + "|" + Pattern.quote(GuardSettings.name("deployment", key.name()));
             case PERSISTENT ->
-                declared + "(\\.[0-9]+)?|" + Pattern.quote(GuardSettings.name("statefulset", key.name()));
+                "(" + declared + "|" + Pattern.quote(GuardSettings.name("statefulset", key.name())) + ")(\\.[0-9]+)?";
         });
         return PagedList
                 .<Lease>filter(client.leases().inNamespace(key.namespace()).withLabel(LeaseRecord.LABEL, "true"),

@@ -16,7 +16,7 @@ import java.util.function.Function;
 final class Annotations {
     static final String PREFIX = "inject.highlander.plexobject.io/";
     private static final List<String> NAMES = List.of("enabled", "lease-duration", "outage-tolerance", "standbys",
-            "container", "entrypoint", "tenant", "keep-old-pod", "passive", "pre-pull");
+            "container", "entrypoint", "tenant", "keep-old-pod", "passive", "pre-pull", "pin-image");
 
     private final ManifestObject object;
     private final Map<String, String> values = new TreeMap<>();
@@ -51,8 +51,20 @@ final class Annotations {
                 text -> duration(text).filter(Guard::isValidLease));
     }
 
-    Optional<Duration> outageTolerance() {
-        return read("outage-tolerance", "a duration such as `10m`, or `0s`", Annotations::duration);
+    /** The annotation's tolerance, else the option's, else the default for the lease. Rejects one that does not suit the lease. */
+    Duration outageTolerance(Duration lease, Optional<Duration> option) {
+        Duration tolerance = read("outage-tolerance", "a duration such as `10m`, or `0s`", Annotations::duration)
+                .or(() -> option).orElseGet(() -> Guard.defaultOutageTolerance(lease));
+        if (!Guard.isValidOutageTolerance(tolerance, lease)) {
+            throw object.error("outage tolerance: found `" + Spans.format(tolerance)
+                    + "`, expected 0s, or from two leases of " + Spans.format(lease) + " to a day");
+        }
+        return tolerance;
+    }
+
+    /** Whether an image whose entry point is read from its registry gets that digest. */
+    boolean pinsImage() {
+        return flag("pin-image").orElse(true);
     }
 
     Optional<Integer> standbys() {

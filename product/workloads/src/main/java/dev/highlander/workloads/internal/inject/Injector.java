@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.guard.agent.PodLayout.Variable;
 import dev.highlander.resources.Guard;
 import dev.highlander.resources.GuardRules;
-import dev.highlander.resources.schema.Spans;
 import dev.highlander.workloads.guard.GuardRights;
 import dev.highlander.workloads.guard.GuardSettings;
 import dev.highlander.workloads.guard.GuardedPod;
@@ -13,6 +12,7 @@ import dev.highlander.workloads.guard.internal.GuardShape;
 import dev.highlander.workloads.guard.internal.ImageConfig;
 import dev.highlander.workloads.internal.pod.GuardTemplate;
 import dev.highlander.workloads.internal.pod.InjectedMarks;
+import dev.highlander.workloads.internal.pod.OrdinalLeases;
 import dev.highlander.workloads.internal.pod.PodContainers;
 import dev.highlander.workloads.render.Marks;
 import io.fabric8.kubernetes.api.model.Container;
@@ -30,7 +30,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/** Adds the guard to Deployments, StatefulSets and CronJobs. All pods of one object share one lease, so replicas beyond the first become standbys. */
+/** Adds the guard to Deployments, StatefulSets and CronJobs. The pods of an object share one lease, unless each has claims of its own. */
 public final class Injector {
     /** The guard's name, on each object that was added for it and has another. */
     static final String RIGHTS_OF = "highlander.plexobject.io/rights-of";
@@ -130,6 +130,12 @@ public final class Injector {
         }
         Annotations annotations = new Annotations(object);
         PodSpec pod = object.podSpec();
+        return new Target(object, annotations, pod, checkedMain(object, pod, options.container(), all));
+    }
+
+    /** The main container of a pod. Rejects a pod that cannot be guarded. */
+    static Container checkedMain(ManifestObject object, PodSpec pod, Optional<String> option, List<ManifestObject> all) {
+        Annotations annotations = new Annotations(object);
         List<GuardRules.Obstacle> obstacles = GuardRules.of(pod);
         if (!obstacles.isEmpty()) {
             throw new ManifestException(obstacles.stream()
@@ -137,12 +143,12 @@ public final class Injector {
                             + ": found `" + found.found() + "`, " + found.expected())
                     .collect(Collectors.joining("\n")));
         }
-        Container main = MainContainer.of(object, pod, annotations.container().or(options::container), all);
+        Container main = MainContainer.of(object, pod, annotations.container().or(() -> option), all);
         if (annotations.passive().contains(main.getName())) {
             throw object.error(PASSIVE + " names " + main.getName() + ", the main container; remove it there, or name"
                     + " another in the annotation " + Annotations.PREFIX + "container");
         }
-        return new Target(object, annotations, pod, main);
+        return main;
     }
 
     /** Returns the object among those that it needs. */
@@ -160,7 +166,7 @@ public final class Injector {
         setRollout(target, shape);
         guardPod(target, settings, shape, all, warn);
         List<ManifestObject> objects = new ArrayList<>(objects(
-                GuardRights.forManifest(settings, pod, options.agent().policyInstalled(), sharedMetadata(object))));
+                GuardRights.forManifest(settings, settings.perOrdinal() ? OrdinalLeases.withReserve(object.ordinals()) : 1, pod, options.agent().policyInstalled(), sharedMetadata(object))));
         if (objects.stream().noneMatch(right -> right.is("Secret"))) {
             GuardTemplate.removeTokenSecret(pod);
         }
@@ -213,6 +219,9 @@ public final class Injector {
             }
             return 0;
         }
+        if (Selection.isPerOrdinal(object)) {
+            return 0;
+        }
         int standbys = target.annotations.standbys().or(options::standbys).orElse(Math.max(0, object.replicas() - 1));
         if (standbys > Guard.MOST_STANDBYS) {
             throw object.error("spec.replicas: found `" + object.replicas() + "`, expected at most "
@@ -236,7 +245,7 @@ public final class Injector {
                         + ", which is no container of it, unless a webhook adds it"));
     }
 
-    /** Before the pod is guarded. No template ever gets more than one replica, unless the user insists. */
+    /** Before the pod is guarded. No lease ever gets more than one replica, unless the user insists. */
     private void setRollout(Target target, GuardShape shape) {
         ManifestObject object = target.object;
         if (object.is(ManifestObject.CRON_JOB)) {
@@ -247,7 +256,7 @@ public final class Injector {
         if (shape.standbys() == 0 && minReadySeconds > object.tree().at("/spec/minReadySeconds").asInt(0)) {
             object.mapping("/spec").put("minReadySeconds", minReadySeconds);
         }
-        if (object.replicas() > 1 || (object.replicas() == 1 && shape.standbys() > 0)) {
+        if ((object.replicas() > 1 && !Selection.isPerOrdinal(object)) || (object.replicas() == 1 && shape.standbys() > 0)) {
             object.mapping("/spec").put("replicas", options.keepReplicas() ? 1 + shape.standbys() : 1);
         }
     }
@@ -271,20 +280,16 @@ public final class Injector {
         Placement.avoidLostNodes(pod);
         if (object.is(ManifestObject.CRON_JOB)) {
             guardRuns(object, pod);
-        } else if (options.antiAffinity()) {
+        } else if (options.antiAffinity() && !settings.perOrdinal()) {
+            // Guarded and unguarded ordinals must run side by side during a rollout. A pod's name keeps each from running twice.
             Placement.excludeUnguarded(object, pod, all);
         }
     }
 
     private GuardSettings settings(Target target, boolean standbys) {
         Duration lease = target.annotations.leaseDuration().orElse(options.leaseDuration());
-        Duration tolerance = target.annotations.outageTolerance().or(options::outageTolerance)
-                .orElseGet(() -> Guard.defaultOutageTolerance(lease));
-        if (!Guard.isValidOutageTolerance(tolerance, lease)) {
-            throw target.object.error("outage tolerance: found `" + Spans.format(tolerance)
-                    + "`, expected 0s, or from two leases of " + Spans.format(lease) + " to a day");
-        }
-        return new GuardSettings(target.object.guardName(), lease, false, standbys, "", options.agent().image(),
+        Duration tolerance = target.annotations.outageTolerance(lease, options.outageTolerance());
+        return new GuardSettings(target.object.guardName(), lease, Selection.isPerOrdinal(target.object), standbys, "", options.agent().image(),
                 Optional.empty()).withOutageTolerance(tolerance);
     }
 

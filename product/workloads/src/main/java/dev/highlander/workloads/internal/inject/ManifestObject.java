@@ -8,6 +8,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import dev.highlander.workloads.guard.GuardSettings;
 import dev.highlander.workloads.guard.GuardedPod;
+import dev.highlander.workloads.internal.pod.InjectedMarks;
+import dev.highlander.workloads.internal.pod.OrdinalLeases;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -102,6 +104,21 @@ public final class ManifestObject {
         return replicas.intValue();
     }
 
+    /** One more than the highest ordinal of a StatefulSet. */
+    public int ordinals() {
+        long end = tree.at("/spec/ordinals/start").asLong(0) + replicas();
+        if (end > OrdinalLeases.MOST) {
+            throw error("spec.replicas and spec.ordinals.start: found the ordinal " + (end - 1) + ", expected those below "
+                    + OrdinalLeases.MOST + ", because the agent's Role names the Lease of each");
+        }
+        return (int) end;
+    }
+
+    /** Whether its pods ask to be guarded at admission. */
+    public boolean hasGuardLabel() {
+        return "true".equals(podLabels().get(InjectedMarks.GUARD));
+    }
+
     public boolean isGuarded() {
         return tree.at(template() + "/spec/initContainers").valueStream()
                 .anyMatch(container -> container.path("name").asText().equals(GuardedPod.AGENT));
@@ -154,7 +171,7 @@ public final class ManifestObject {
         return pointer.substring(1).replace('/', '.');
     }
 
-    ManifestException error(String message) {
+    public ManifestException error(String message) {
         return new ManifestException(this + ": " + message);
     }
 

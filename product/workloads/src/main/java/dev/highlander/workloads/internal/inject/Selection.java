@@ -43,7 +43,7 @@ public final class Selection {
         List<ManifestObject> chosen = new ArrayList<>();
         List<String> skipped = new ArrayList<>();
         for (ManifestObject object : enabled) {
-            whyNoSingleton(object, all).filter(_ -> !object.isGuarded()).ifPresentOrElse(
+            whyNoSingleton(object, all).or(() -> explicit ? Optional.empty() : whyOnlyIfAsked(object, all)).filter(_ -> !object.isGuarded()).ifPresentOrElse(
                     why -> skipped.add(object + " is not guarded: " + why), () -> chosen.add(object));
         }
         if (!skipped.isEmpty() && (explicit || chosen.isEmpty())) {
@@ -72,16 +72,34 @@ public final class Selection {
         if (object.texts("/metadata/annotations").containsKey("helm.sh/hook")) {
             return Optional.of("it is a Helm hook, which is created before or after the agent's rights");
         }
-        boolean several = object.replicas() > 1 || new Annotations(object).standbys().orElse(0) > 0;
-        if (several && hasVolumesOfItsOwn(object)) {
+        if (new Annotations(object).standbys().orElse(0) > 0 && hasVolumesOfItsOwn(object)) {
             return Optional.of(ownVolumes());
         }
         if (object.is(ManifestObject.CRON_JOB) && object.text("/spec/concurrencyPolicy").equals("Allow")) {
             return Optional.of("spec.concurrencyPolicy is `Allow`, but the guard lets one run at a time;"
                     + " set `Forbid` or `Replace`");
         }
+        return all.stream().filter(other -> scales(other, object) && !staysAtOne(other)).findFirst()
+                .map(scaler -> scaler + " scales it, and would only add standbys; remove the autoscaler, or limit it to 1 replica");
+    }
+
+    /** Why an object that can be guarded may not be meant. */
+    private static Optional<String> whyOnlyIfAsked(ManifestObject object, List<ManifestObject> all) {
+        if (isPerOrdinal(object)) {
+            return Optional.of("each ordinal has volumes of its own (spec.volumeClaimTemplates), so it may have a failover"
+                    + " of its own; to guard each ordinal by itself, name it with --only");
+        }
         return all.stream().filter(other -> scales(other, object)).findFirst()
-                .map(scaler -> scaler + " scales it, and would only add standbys; remove the autoscaler");
+                .map(scaler -> scaler + " scales it; to guard it all the same, name it with --only");
+    }
+
+    /** Whether the replicas of an object each get a lease, instead of becoming standbys. */
+    static boolean isPerOrdinal(ManifestObject object) {
+        return hasVolumesOfItsOwn(object) && object.replicas() > 1;
+    }
+
+    private static boolean staysAtOne(ManifestObject scaler) {
+        return scaler.text(scaler.is("ScaledObject") ? "/spec/maxReplicaCount" : "/spec/maxReplicas").equals("1");
     }
 
     static boolean hasVolumesOfItsOwn(ManifestObject object) {
@@ -90,7 +108,7 @@ public final class Selection {
 
     static String ownVolumes() {
         return "each ordinal has volumes of its own (spec.volumeClaimTemplates), so a standby would take over with"
-                + " other data; use one replica and no standbys";
+                + " other data; use no standbys";
     }
 
     /** A HorizontalPodAutoscaler, or KEDA's ScaledObject, whose target is a Deployment by default. */

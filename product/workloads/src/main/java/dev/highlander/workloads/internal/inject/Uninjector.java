@@ -26,7 +26,7 @@ public final class Uninjector {
                     .forEach(name -> warnings.accept("--only: " + manifest.source() + " has no guarded " + name));
             chosen.forEach(object -> restore(object, manifest, all, warnings));
         }
-        chosen.stream().filter(object -> !object.is(ManifestObject.CRON_JOB))
+        chosen.stream().filter(object -> !object.is(ManifestObject.CRON_JOB) && !Selection.isPerOrdinal(object))
                 .forEach(object -> runOnce(object, warnings));
     }
 

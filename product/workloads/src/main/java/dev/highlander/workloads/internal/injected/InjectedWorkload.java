@@ -23,6 +23,8 @@ import dev.highlander.workloads.internal.failover.lease.GuardSnapshot;
 import dev.highlander.workloads.internal.failover.lease.GuardTarget;
 import dev.highlander.workloads.internal.failover.lease.LeaseView;
 import dev.highlander.workloads.internal.failover.lease.ObservedLease;
+import dev.highlander.workloads.internal.pod.InjectedMarks;
+import dev.highlander.workloads.internal.pod.OrdinalLeases;
 import dev.highlander.workloads.internal.reason.Reason;
 import dev.highlander.workloads.internal.status.GuardCoverage;
 import dev.highlander.workloads.internal.status.GuardedStatus;
@@ -35,20 +37,25 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
+import io.fabric8.kubernetes.api.model.apps.DeploymentStatus;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.api.model.apps.StatefulSetStatus;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * What the cluster shows of one injected workload. A Deployment counts as a service, and a StatefulSet as a persistent set.
+ * What the cluster shows of one workload that {@code inject} or the label guards. A Deployment counts as a service, and a StatefulSet as a persistent set.
  *
  * @param object empty if it is gone, or no longer labelled
  * @param pods the guarded ones
@@ -66,9 +73,13 @@ public record InjectedWorkload(WorkloadKey key, Optional<HasMetadata> object, Li
         return new MarkedObject(object).label(StandbyObject.LABEL).equals("true");
     }
 
-    /** The workload that a guarded pod, or an object with a guarded template, belongs to by the name of its Lease. */
+    /** The workload that a guarded pod, or an object with a guarded or labelled template, belongs to by the name of its Lease. */
     public static Optional<WorkloadKey> keyOf(HasMetadata object) {
-        return podOf(object).flatMap(GuardedPod::lease)
+        if (InjectedMarks.hasGuardLabel(object)) {
+            return Optional.of(new WorkloadKey(object instanceof Deployment ? WorkloadKind.SERVICE : WorkloadKind.PERSISTENT,
+                    object.getMetadata().getNamespace(), object.getMetadata().getName()));
+        }
+        return PodTemplates.of(object).map(PodTemplateSpec::getSpec).flatMap(pod -> OrdinalLeases.lease(pod, 0))
                 .flatMap(lease -> keyOf(object.getMetadata().getNamespace(), lease));
     }
 
@@ -76,7 +87,10 @@ public record InjectedWorkload(WorkloadKey key, Optional<HasMetadata> object, Li
         return KINDS.keySet().stream().flatMap(kind -> {
             String prefix = leaseName(new WorkloadKey(kind, namespace, ""));
             return Stream.of(lease).filter(name -> name.startsWith(prefix))
-                    .map(name -> new WorkloadKey(kind, namespace, name.substring(prefix.length())));
+                    .map(name -> name.substring(prefix.length()))
+                    // A StatefulSet's name has no dot, so what follows one is an ordinal.
+                    .map(name -> kind == WorkloadKind.PERSISTENT ? name.replaceFirst("\\.[0-9]+$", "") : name)
+                    .map(name -> new WorkloadKey(kind, namespace, name));
         }).findFirst();
     }
 
@@ -100,12 +114,12 @@ public record InjectedWorkload(WorkloadKey key, Optional<HasMetadata> object, Li
                 () -> object.filter(GuardTarget::namesNode).isPresent());
     }
 
-    /** Its status for somebody who has read its Lease once, and remembers nothing. */
-    public WorkloadReport report(Optional<LeaseView> lease, Instant now) {
+    /** Its status for somebody who has read its Leases once, and remembers nothing. */
+    public WorkloadReport report(Function<String, Optional<LeaseView>> views, Instant now) {
         GuardTarget target = target(List.of(), "", Optional.empty());
         List<ObservedLease> leases = new ArrayList<>();
         target.podsByLease()
-                .forEach((name, its) -> lease.ifPresent(view -> leases.add(new ObservedLease(name, its, view))));
+                .forEach((name, its) -> views.apply(name).ifPresent(view -> leases.add(new ObservedLease(name, its, view))));
         GuardSnapshot snapshot = new GuardSnapshot(target, leases, now);
         return report(GuardReports.of(snapshot), snapshot, WorkloadStatus.UNKNOWN);
     }
@@ -113,7 +127,10 @@ public record InjectedWorkload(WorkloadKey key, Optional<HasMetadata> object, Li
     /** Its status, with the times of transition that follow from the one before. */
     WorkloadReport report(GuardReport guard, GuardSnapshot seen, WorkloadStatus previous) {
         String name = guard.status().holder();
-        Optional<PodFacts> holder = live().filter(pod -> pod.pod().getMetadata().getName().equals(name)).findFirst();
+        // With a lease for each ordinal there are several holders, and one that is not ready decides.
+        List<String> holders = List.of(name.split(",", -1));
+        Optional<PodFacts> holder = live().filter(pod -> holders.contains(pod.pod().getMetadata().getName()))
+                .min(Comparator.comparing(PodFacts::ready));
         Finding shown = finding(holder,
                 seen.leases().stream().flatMap(lease -> lease.view().liveHolder().stream()).findFirst()
                         .map(found -> found.acquired().truncatedTo(ChronoUnit.SECONDS).toString()));
@@ -124,7 +141,7 @@ public record InjectedWorkload(WorkloadKey key, Optional<HasMetadata> object, Li
                 finding.status(
                         Figures.ofReplicas(restarts, replicas(), (int) live().filter(PodFacts::ready).count(), ""), 0,
                         previous, seen.now()),
-                GuardCoverage.ofInjected(pods, object, name).withStorageWarning(guard, false));
+                GuardCoverage.ofInjected(pods, object, name).withStorageWarning(guard, false).withWarning(labelWarning()));
         Map<String, Object> details = new LinkedHashMap<>();
         details.put(DETAIL, settings());
         status.condition(Condition.READY).filter(_ -> !status.healthy())
@@ -132,8 +149,43 @@ public record InjectedWorkload(WorkloadKey key, Optional<HasMetadata> object, Li
         details.put("guarded", true);
         details.putAll(GuardedStatus.leaseDetails(status.guard()));
         details.putAll(GuardedStatus.details(status));
-        return new WorkloadReport(key, "injected " + kindOf(key) + " " + key.namespace() + "/" + key.name(), status,
+        return new WorkloadReport(key, (isLabelled() ? "labelled " : "injected ") + kindOf(key) + " " + key.namespace() + "/" + key.name(), status,
                 details);
+    }
+
+    /** What the owner of a labelled object should know of its pods. Admission sees neither of these cases. */
+    public Optional<String> labelWarning() {
+        if (!isLabelled()) {
+            return Optional.empty();
+        }
+        if (object.get() instanceof Deployment && replicas(object) > 1) {
+            return Optional.of("it has " + replicas(object) + " replicas that share one lease, so all but one wait;"
+                    + " scale it to 1, or use `highlander inject` for standbys");
+        }
+        if (readyAfterRollout(object.get()) > pods.size()) {
+            return Optional.of("a pod is not guarded, because it is older than the label or than Highlander's webhook;"
+                    + " check that the chart's guard.label.enabled is on, and delete that pod");
+        }
+        return Optional.empty();
+    }
+
+    /** How many pods Kubernetes counts as ready; 0 while it still replaces them. */
+    private static int readyAfterRollout(HasMetadata object) {
+        Long generation = object.getMetadata().getGeneration();
+        if (object instanceof Deployment deployment && deployment.getStatus() != null) {
+            DeploymentStatus status = deployment.getStatus();
+            boolean finished = Objects.equals(generation, status.getObservedGeneration())
+                    && Objects.equals(status.getUpdatedReplicas(), status.getReplicas());
+            return finished ? requireNonNullElse(status.getReadyReplicas(), 0) : 0;
+        }
+        if (object instanceof StatefulSet set && set.getStatus() != null) {
+            StatefulSetStatus status = set.getStatus();
+            boolean finished = Objects.equals(generation, status.getObservedGeneration())
+                    && (Objects.equals(status.getUpdatedReplicas(), status.getReplicas())
+                            || "OnDelete".equals(set.getSpec().getUpdateStrategy().getType()));
+            return finished ? requireNonNullElse(status.getReadyReplicas(), 0) : 0;
+        }
+        return 0;
     }
 
     public WorkloadInspection inspection(WorkloadReport report, HolderHistory.Known holders) {
@@ -150,7 +202,8 @@ public record InjectedWorkload(WorkloadKey key, Optional<HasMetadata> object, Li
                     holder.isPresent());
         }
         if (!isGuarded()) {
-            return live().allMatch(PodFacts::ending)
+            // No pod waits for a guarded ordinal: Kubernetes replaces them one by one.
+            return live().allMatch(PodFacts::ending) || isPerOrdinal()
                     ? healthy(Phase.Stopping, holder.isPresent())
                     : unhealthy(Phase.Stalled, Reason.GuardedPodsRemain,
                             "its template has no guard, and unguarded pods wait until the guarded ones are gone;"
@@ -187,6 +240,11 @@ public record InjectedWorkload(WorkloadKey key, Optional<HasMetadata> object, Li
         if (holder.phase().equals("Pending") || !holder.waitingFor().isEmpty()) {
             return unhealthy(Phase.Pending, Reason.Starting, "the holder's program has not started yet", false);
         }
+        long ready = live().filter(PodFacts::ready).count();
+        if (isPerOrdinal() && holder.ready() && ready < replicas(object)) {
+            return unhealthy(Phase.Running, Reason.NotReady,
+                    ready + " of " + replicas(object) + " pods are guarded and ready", true);
+        }
         return holder.ready()
                 ? new Finding(Phase.Running, Phase.Running.name(), "", true, true, true, "", since)
                 : unhealthy(Phase.Running, Reason.NotReady, "the holder's pod is not ready", true);
@@ -204,11 +262,13 @@ public record InjectedWorkload(WorkloadKey key, Optional<HasMetadata> object, Li
     private Map<String, Object> settings() {
         Map<String, Object> settings = new LinkedHashMap<>();
         settings.put("kind", kindOf(key));
-        object.flatMap(PodTemplates::of).map(PodTemplates::main).ifPresent(main -> {
+        // A labelled template shows nothing of the guard.
+        Optional<HasMetadata> guarded = isLabelled() && !pods.isEmpty() ? Optional.of(pods.getFirst()) : object;
+        guarded.flatMap(PodTemplates::of).map(PodTemplates::main).ifPresent(main -> {
             settings.put("container", main.getName());
             settings.put("image", requireNonNullElse(main.getImage(), ""));
         });
-        object.flatMap(InjectedWorkload::podOf).flatMap(GuardedPod::leaseDuration)
+        guarded.flatMap(InjectedWorkload::podOf).flatMap(GuardedPod::leaseDuration)
                 .ifPresent(duration -> settings.put("leaseDuration", Spans.format(duration)));
         object.ifPresent(found -> {
             if (found instanceof CronJob cron) {
@@ -226,6 +286,14 @@ public record InjectedWorkload(WorkloadKey key, Optional<HasMetadata> object, Li
 
     private boolean isGuarded() {
         return object.flatMap(InjectedWorkload::keyOf).isPresent();
+    }
+
+    private boolean isLabelled() {
+        return object.filter(InjectedMarks::hasGuardLabel).isPresent();
+    }
+
+    private boolean isPerOrdinal() {
+        return pods.stream().anyMatch(pod -> OrdinalLeases.areUsedBy(pod.getSpec()));
     }
 
     private int replicas() {

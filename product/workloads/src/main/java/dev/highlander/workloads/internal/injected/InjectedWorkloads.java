@@ -6,6 +6,7 @@ import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.custom.WorkloadStatus;
 import dev.highlander.workloads.WorkloadSettings;
+import dev.highlander.workloads.guard.GuardedPod;
 import dev.highlander.workloads.history.HolderHistory;
 import dev.highlander.workloads.internal.desired.DesiredStates;
 import dev.highlander.workloads.internal.desired.Overrides;
@@ -27,10 +28,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * A controller's cache of injected workloads. As with custom resources, those with its tenant's label are its own, and those without a label in the
+ * A controller's cache of injected and labelled workloads. As with custom resources, those with its tenant's label are its own, and those without a label in the
  * namespaces that it serves. Thread-safe.
  */
 public final class InjectedWorkloads implements AutoCloseable {
@@ -64,7 +66,8 @@ public final class InjectedWorkloads implements AutoCloseable {
         this.holders = holders;
         this.listener = listener;
         this.pods = watch(Pod.class);
-        this.objects = List.of(watch(Deployment.class), watch(StatefulSet.class), watch(CronJob.class));
+        pods.feed(List::of, this::followLease);
+        this.objects = List.of(watchLabelled(Deployment.class), watchLabelled(StatefulSet.class), watch(Deployment.class), watch(StatefulSet.class), watch(CronJob.class));
         this.barriers = informers.watch(client, Deployment.class).withLabel(InjectedMarks.BARRIER)
                 .limit(barrier -> !isOurs(barrier), MAX_FOREIGN_BARRIERS)
                 .index(BY_KEY, barrier -> ownerOf(barrier).map(WorkloadKey::toString).stream().toList())
@@ -161,6 +164,23 @@ public final class InjectedWorkloads implements AutoCloseable {
                 .feedAll(this::keysOf, this::changed).start();
     }
 
+    /** The label is on the template, where no selector reaches. So this sees every object of the served namespaces, and keeps the labelled ones. */
+    private <T extends HasMetadata> Informer<T> watchLabelled(Class<T> type) {
+        Function<T, List<WorkloadKey>> keys = object -> InjectedMarks.hasGuardLabel(object) ? keysOf(object) : List.of();
+        Informers.Source<T> all = informers.watch(client, type);
+        return (settings.everyNamespace() ? all : all.inNamespace(settings.namespace()))
+                .limit(object -> keys.apply(object).isEmpty(), 0)
+                .index(BY_KEY, object -> keys.apply(object).stream().map(WorkloadKey::toString).toList())
+                .feedAll(keys, this::changed).start();
+    }
+
+    /** Only its pods show which ordinals of a StatefulSet have a Lease. */
+    private void followLease(Pod pod) {
+        for (WorkloadKey key : keysOf(pod)) {
+            GuardedPod.lease(pod).ifPresent(lease -> holders.followLease(key, key.namespace() + "/" + lease));
+        }
+    }
+
     private void changed(WorkloadKey key) {
         holders.followLease(key, lease(key));
         statuses.putIfAbsent(key, WorkloadStatus.UNKNOWN);
@@ -177,6 +197,7 @@ public final class InjectedWorkloads implements AutoCloseable {
             return List.of();
         }
         return InjectedWorkload.keyOf(object).or(() -> ownerOf(object)).or(() -> switch (object) {
+            case HasMetadata other when new MarkedObject(other).label(InjectedMarks.INJECTED).isEmpty() -> Optional.empty();
             case Deployment _ ->
                 Optional.of(new WorkloadKey(WorkloadKind.SERVICE, namespace, object.getMetadata().getName()));
             case StatefulSet _ ->

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 record Subject(HasMetadata object) {
     /** What its present template is. */
     enum Template {
-        /** It has no agent. */
+        /** Its pods get no agent. */
         UNGUARDED,
         /** Of version 0.2.0: its pods have no label, and do not exclude unguarded ones. */
         UNLABELLED,
@@ -35,7 +35,7 @@ record Subject(HasMetadata object) {
     Template template() {
         PodTemplateSpec pod = pod();
         if (!GuardedPod.isGuarded(pod.getSpec())) {
-            return Template.UNGUARDED;
+            return InjectedMarks.hasGuardLabel(object) ? Template.SAFE : Template.UNGUARDED;
         }
         if (!isGuardedPod(new Pod("v1", "Pod", object.getMetadata(), pod.getSpec(), null))) {
             return Template.SAFE;

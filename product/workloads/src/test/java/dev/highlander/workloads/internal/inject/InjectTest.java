@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.highlander.guard.internal.pod.StandbyObject;
 import dev.highlander.testkit.TestCluster;
+import dev.highlander.workloads.internal.pod.OrdinalLeases;
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -186,6 +187,37 @@ class InjectTest {
         assertThatThrownBy(() -> inject(others)).hasMessageContaining("StatefulSet ring is not guarded");
         manifests.only = Set.of("db", "scaled");
         assertThatThrownBy(() -> inject(chart)).hasMessageContaining("Deployment scaled is not guarded");
+    }
+
+    @Test
+    void eachOrdinalWithClaimsGetsALeaseOfItsOwnWhenAsked() {
+        manifests.only = Set.of("ring");
+        String guarded = inject(
+                workload("StatefulSet", "ring", "replicas: 3, volumeClaimTemplates: [{metadata: {name: data}}],", ""));
+
+        ManifestObject set = Manifests.objects(guarded).getLast();
+        assertThat(set.replicas()).isEqualTo(3);
+        assertThat(OrdinalLeases.lease(set.podSpec(), 0)).contains("guard.statefulset.ring");
+        assertThat(OrdinalLeases.lease(set.podSpec(), 2)).contains("guard.statefulset.ring.2");
+        assertThat(Manifests.texts(object(guarded, "Role").at("/rules/0/resourceNames")))
+                .contains("guard.statefulset.ring", "guard.statefulset.ring.2", "witnessed.guard.statefulset.ring.9");
+        assertThat(set.podSpec().getAffinity().getPodAntiAffinity().getRequiredDuringSchedulingIgnoredDuringExecution())
+                .as("a rule that would stall the rollout at its first ordinal").isEmpty();
+        assertThat(Manifests.objects(manifests.uninject(guarded))).extracting(ManifestObject::replicas).containsExactly(3);
+    }
+
+    @Test
+    void anObjectThatIsScaledBetweenZeroAndOneIsGuardedWhenAsked() {
+        String chart = workload("Deployment", "scaled", "", "") + """
+                ---
+                {apiVersion: keda.sh/v1alpha1, kind: ScaledObject, metadata: {name: s}, spec: {maxReplicaCount: 1, scaleTargetRef: {name: scaled}}}
+                """;
+        assertThatThrownBy(() -> inject(chart)).hasMessageContaining("name it with --only");
+
+        manifests.only = Set.of("scaled");
+        assertThat(guarded(inject(chart))).containsExactly("scaled");
+        assertThat(object(inject(chart), "Deployment").path("spec").has("replicas")).isFalse();
+        assertThatThrownBy(() -> inject(chart.replace("Count: 1", "Count: 2"))).hasMessageContaining("limit it to 1");
     }
 
     @Test

@@ -51,7 +51,7 @@ class InjectedWorkloadTest {
                 .endMetadata().withNewSpec().withTemplate(PodTemplates.of(POD).orElseThrow()).endSpec().build();
         WorkloadStatus status = new InjectedWorkload(InjectedWorkload.keyOf(web).orElseThrow(), Optional.of(web),
                 List.of(pod), Optional.empty())
-                .report(Optional.of(LeaseView.of(lease, Duration.ofMinutes(1), false)), Instant.EPOCH)
+                .report(_ -> Optional.of(LeaseView.of(lease, Duration.ofMinutes(1), false)), Instant.EPOCH)
                 .status();
         return status.phase() + " " + status.condition(Condition.HEALTHY).orElseThrow().reason()
                 + (status.active() ? " active" : "");
