@@ -23,9 +23,9 @@ import java.util.stream.Collectors;
 
 /** A Kubernetes object as its author wrote it. Changes to the tree show in the manifest that holds it. */
 public final class ManifestObject {
-    static final JsonMapper JSON = new JsonMapper();
-    static final String DEPLOYMENT = "Deployment";
-    static final String STATEFUL_SET = "StatefulSet";
+    public static final JsonMapper JSON = new JsonMapper();
+    public static final String DEPLOYMENT = "Deployment";
+    public static final String STATEFUL_SET = "StatefulSet";
     static final String CRON_JOB = "CronJob";
     private static final Set<String> WORKLOADS = Set.of("apps/v1 Deployment", "apps/v1 StatefulSet",
             "batch/v1 CronJob");
@@ -70,7 +70,7 @@ public final class ManifestObject {
         return WORKLOADS.contains(text("/apiVersion") + " " + kind());
     }
 
-    boolean is(String kind) {
+    public boolean is(String kind) {
         return kind().equals(kind);
     }
 
@@ -80,7 +80,7 @@ public final class ManifestObject {
     }
 
     /** The name of a workload's Lease and rights. */
-    String guardName() {
+    public String guardName() {
         return GuardSettings.name(kind().toLowerCase(Locale.ROOT), name());
     }
 
@@ -89,7 +89,7 @@ public final class ManifestObject {
         return is(CRON_JOB) ? "/spec/jobTemplate/spec/template" : "/spec/template";
     }
 
-    Map<String, String> podLabels() {
+    public Map<String, String> podLabels() {
         return texts(template() + "/metadata/labels");
     }
 

@@ -11,14 +11,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Reads the rejection of a ResourceQuota. A dry run counts the old pod too, which the real replacement will not. */
-final class QuotaExcess {
+public final class QuotaExcess {
     private static final Pattern EXCEEDED = Pattern
             .compile("exceeded quota: \\S+, requested: (\\S+), used: (\\S+), limited: (\\S+)");
 
     private QuotaExcess() {}
 
     /** Whether a rejection is a quota's, and would not recur once a pod is gone. */
-    static boolean endsWith(Pod old, String rejection) {
+    public static boolean endsWith(Pod old, String rejection) {
         Matcher quota = EXCEEDED.matcher(rejection);
         if (!quota.find()) {
             return false;
