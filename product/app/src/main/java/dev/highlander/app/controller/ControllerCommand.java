@@ -2,6 +2,7 @@ package dev.highlander.app.controller;
 
 import dev.highlander.app.ConfigOptions;
 import dev.highlander.app.Version;
+import dev.highlander.app.internal.admission.ServiceWebhook;
 import dev.highlander.app.lifecycle.Closing;
 import dev.highlander.app.lifecycle.Foreground;
 import dev.highlander.app.lifecycle.Output;
@@ -50,6 +51,9 @@ public final class ControllerCommand implements Callable<Integer> {
     @Mixin
     StorageOptions storage = new StorageOptions();
 
+    @Mixin
+    WebhookOptions webhook = new WebhookOptions();
+
     @Spec
     CommandSpec spec;
 
@@ -68,11 +72,16 @@ public final class ControllerCommand implements Callable<Integer> {
             throws IOException, InterruptedException {
         HighlanderConfig config = loaded.config();
         InstantSource clock = InstantSource.system();
+        Optional<ServiceWebhook.Place> webhookPlace = webhook.place(config);
         try (Closing closing = new Closing()) {
             SystemTime time = closing.add("time", new SystemTime("controller-timer"));
             KubernetesClient client = closing.add("client",
                     Clusters.connect(config.cluster(), storage.context(), config.leader().lockTtl()));
             Definitions.install(client, CustomResources.GROUP);
+            if (webhookPlace.isPresent()) {
+                closing.add("webhook", new ServiceWebhook(client, webhookPlace.get(),
+                        SingletonController.labelAdmission(config, config.allNamespaces(), client), time, clock));
+            }
             OwnershipStore store = closing.add("ownership",
                     OwnershipStores.open(config, () -> client, time, clock));
             RunningController controller = closing.add("controller", RunningController.start(

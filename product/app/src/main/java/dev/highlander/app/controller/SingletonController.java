@@ -21,6 +21,7 @@ import dev.highlander.workloads.WorkloadSettings;
 import dev.highlander.workloads.clusters.ClusterId;
 import dev.highlander.workloads.clusters.Neighbours;
 import dev.highlander.workloads.clusters.NotesInCluster;
+import dev.highlander.workloads.internal.label.LabelAdmission;
 import dev.highlander.workloads.render.RenderIdentity;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.time.Duration;
@@ -142,6 +143,14 @@ public final class SingletonController implements AutoCloseable {
         started.set(Optional.of(controller));
         reach.start();
         return controller;
+    }
+
+    /** What the label's webhooks decide under a configuration. Its result is no API. */
+    public static LabelAdmission labelAdmission(HighlanderConfig config, boolean everyNamespace, KubernetesClient client) {
+        return new LabelAdmission(client,
+                WorkloadSettings.of(new RenderIdentity(config.id(), config.cluster().name(), config.tenant()), config.namespace(), everyNamespace)
+                        .withGuardImage(GuardImage.of(config, client)).withGuard(GuardImage.withArchitecture(config)),
+                GuardImage.registries(config.guard().registries()));
     }
 
     /** An in-memory store has no other controller. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.highlander.app.internal.admission.WebhookServer;
 import dev.highlander.controlplane.apiserver.http.pki.CertificateAuthority;
 import dev.highlander.ownership.time.SystemTime;
 import dev.highlander.resources.document.Problems;

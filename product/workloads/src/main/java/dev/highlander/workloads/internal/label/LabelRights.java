@@ -1,6 +1,5 @@
 package dev.highlander.workloads.internal.label;
 
-import dev.highlander.console.access.Role;
 import dev.highlander.workloads.guard.GuardRights;
 import dev.highlander.workloads.guard.GuardSettings;
 import dev.highlander.workloads.internal.apply.ApiErrors;
@@ -10,6 +9,7 @@ import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.Secret;
+import io.fabric8.kubernetes.api.model.rbac.Role;
 import io.fabric8.kubernetes.api.model.rbac.RoleBinding;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.util.List;

@@ -3,7 +3,8 @@ package dev.highlander.workloads.internal.label;
 import dev.highlander.workloads.guard.internal.ImageConfig;
 import dev.highlander.workloads.internal.inject.LabelInjector;
 import dev.highlander.workloads.internal.inject.ManifestObject;
-import dev.highlander.workloads.render.Fingerprint;
+import dev.highlander.workloads.render.PodTemplates;
+import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.List;
 import java.util.Map;
@@ -32,8 +33,8 @@ record Resolution(String template, String agentImage, List<String> architectures
     static String hashOf(ManifestObject owner) {
         Map<String, String> labels = owner.podLabels();
         labels.remove(Owners.TEMPLATE_HASH);
-        return Fingerprint.of(Map.of("labels", labels, "annotations", owner.texts("/spec/template/metadata/annotations"),
-                "spec", owner.podSpec()));
+        return PodTemplates.fingerprint(new Pod("v1", "Pod", new ObjectMetaBuilder().withLabels(labels)
+                .withAnnotations(owner.texts("/spec/template/metadata/annotations")).build(), owner.podSpec(), null));
     }
 
     Resolution asApplied() {
