@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.cloud.tools.jib.api.Credential;
 import dev.highlander.app.internal.admission.WebhookServer;
+import dev.highlander.controlplane.apiserver.http.OwnKey;
 import dev.highlander.controlplane.apiserver.http.pki.CertificateAuthority;
 import dev.highlander.ownership.time.SystemTime;
 import dev.highlander.resources.document.Problems;
@@ -48,8 +50,9 @@ class BirthWebhookTest {
         SSLContext tls = SSLContext.getInstance("TLS");
         tls.init(null, new TrustManager[]{PemCertificates.trusting(List.of(authority.certificate()))}, null);
         ObjectMapper json = new ObjectMapper();
-        try (WebhookServer server = WebhookServer.start(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-                authority.server(List.of("127.0.0.1")), body -> json.writeValueAsBytes(json.readTree(body)));
+        Credential own = authority.server(List.of("127.0.0.1"));
+ try (WebhookServer server = WebhookServer.start(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                new OwnKey(own.key(), List.of(own.certificate())), true, body -> json.writeValueAsBytes(json.readTree(body)));
                 HttpClient client = HttpClient.newBuilder().sslContext(tls).build()) {
             HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("https://127.0.0.1:" + server.port()));
             assertThat(client.send(request.POST(BodyPublishers.ofString("{")).build(), BodyHandlers.discarding())

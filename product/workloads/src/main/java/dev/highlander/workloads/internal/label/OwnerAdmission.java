@@ -6,7 +6,10 @@ import dev.highlander.workloads.WorkloadSettings;
 import dev.highlander.workloads.internal.inject.LabelInjector;
 import dev.highlander.workloads.internal.inject.ManifestException;
 import dev.highlander.workloads.internal.inject.ManifestObject;
+import dev.highlander.workloads.internal.inject.Preflight;
+import dev.highlander.workloads.internal.inject.RelatedObjects;
 import dev.highlander.workloads.internal.pod.InjectedMarks;
+import dev.highlander.workloads.internal.storage.VolumeClassifier;
 import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.io.IOException;
@@ -53,6 +56,9 @@ record OwnerAdmission(KubernetesApi api, WorkloadSettings settings, Resolver res
         if (running.isPresent()) {
             new PodTrial(api).check(owner, pod, running.get());
         }
+        RelatedObjects related = new RelatedObjects(api);
+        warnings.addAll(Preflight.warnings(owner, pod.getSpec(), related.of(owner), VolumeClassifier.of(settings.guard())));
+        warnings.addAll(related.errors());
         if (!dryRun) {
             OwnerReference _ = records.add(owner, resolution);
         }
