@@ -1,5 +1,7 @@
 package dev.highlander.e2e;
 
+import static org.awaitility.Awaitility.await;
+
 import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -27,7 +29,7 @@ final class Cluster {
     static final String NODE_ADDRESS = "10.250.0.1";
     static final String NODE = "node-1";
     private static final String POLICIES = "validatingadmissionpolicybindings,validatingadmissionpolicies";
-    private static final String CLUSTER_SCOPED = "mutatingwebhookconfigurations,persistentvolumes,priorityclasses,clusterrolebindings,clusterroles";
+    private static final String CLUSTER_SCOPED = "mutatingwebhookconfigurations,validatingwebhookconfigurations,persistentvolumes,priorityclasses,clusterrolebindings,clusterroles";
     private static final String IN_DEFAULT = "cronjobs,jobs,deployments,statefulsets,replicasets,pods,services,configmaps,"
             + "secrets,persistentvolumeclaims,leases,roles,rolebindings,networkpolicies,events";
 

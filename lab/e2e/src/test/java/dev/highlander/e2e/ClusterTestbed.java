@@ -1,9 +1,14 @@
 package dev.highlander.e2e;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.highlander.e2e.generated.Testbed;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** The cluster as generated cases use it. It removes its namespaces and its controller when it is closed. */
@@ -12,6 +17,10 @@ final class ClusterTestbed implements Testbed, AutoCloseable {
     private final TestNamespace namespace;
     /** Guarded by {@code this}; installed for the first case that needs a controller. */
     private @Nullable Release release;
+    /** Guarded by {@code this}; started with the first controller. */
+    private @Nullable VersionedRegistry registry;
+    /** The controllers of single cases, by the namespace that each serves. */
+    private final Map<String, Release> ownReleases = new ConcurrentHashMap<>();
 
     /** Starts one pod for all runs of {@code inject}, on the node that is never cut off. */
     ClusterTestbed(Cluster cluster) {
@@ -51,6 +60,38 @@ final class ClusterTestbed implements Testbed, AutoCloseable {
     }
 
     @Override
+    public synchronized String installController() {
+        // The first release has the policies of the whole cluster, and must outlast the others.
+        Release own = install(release().name() + "-" + ownReleases.size());
+        ownReleases.put(own.namespace(), own);
+        return own.namespace();
+    }
+
+    @Override
+    public void rotateCertificate(String served) {
+        Release own = ownRelease(served);
+        Webhooks webhooks = new Webhooks(own);
+        List<String> before = webhooks.authorities();
+        cluster.kubectl("rollout restart " + own.controllers().workload() + " -n " + own.controllers().namespace());
+        own.controllers().awaitReady();
+        Cluster.await("only a new CA").untilAsserted(() -> assertThat(webhooks.authorities()).hasSize(1).doesNotContainAnyElementsOf(before));
+    }
+
+    @Override
+    public void uninstallController(String served) {
+        Release own = ownRelease(served);
+        run("", List.of("helm", "uninstall", "--ignore-not-found", own.name(), "-n", own.controllers().namespace()));
+        assertThat(cluster.kubectl("get mutatingwebhookconfigurations,validatingwebhookconfigurations,validatingadmissionpolicies -o name"))
+                .doesNotContain(new Webhooks(own).name());
+    }
+
+    @Override
+    public void removeController(String served) {
+        uninstallController(served);
+        cluster.kubectl("delete namespace --wait=false " + served + " " + ownRelease(served).controllers().namespace());
+    }
+
+    @Override
     public Path newDirectory(String prefix) {
         return cluster.newDirectory(prefix);
     }
@@ -72,14 +113,25 @@ final class ClusterTestbed implements Testbed, AutoCloseable {
         if (release != null) {
             release.uninstall();
         }
+ if (registry != null) {
+ registry.close();
+}
+    }
+
+    private synchronized Release release() {
+        if (release == null) {
+            registry = new VersionedRegistry(cluster);
+            release = install(namespace.name() + "-served");
+        }
+        return release;
     }
 
     /** One controller on the node that is never cut off, so that no outage includes a change of leader. */
-    private synchronized Release release() {
-        if (release == null) {
-            release = Release.install(cluster, namespace.name() + "-served",
-                    "{replicaCount: 1, nodeSelector: {kubernetes.io/hostname: " + Cluster.NODE + "}}");
-        }
-        return release;
+    private Release install(String name) {
+        return Release.install(cluster, name, "{replicaCount: 1, nodeSelector: {kubernetes.io/hostname: " + Cluster.NODE + "}, guard: " + VersionedRegistry.GUARD_VALUES + "}");
+    }
+
+    private Release ownRelease(String served) {
+        return Objects.requireNonNull(ownReleases.get(served), served);
     }
 }

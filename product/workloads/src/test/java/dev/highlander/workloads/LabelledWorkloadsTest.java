@@ -122,6 +122,7 @@ class LabelledWorkloadsTest {
     @Test
     void aDeploymentExcludesItsOwnUnguardedPodsButNotThoseOfASibling() throws IOException {
         ObjectNode worker = with(owner("Deployment", "web"), "/metadata/name", "worker");
+ with(worker, MAIN + "args", List.of("worker"));
         apply(with(with(worker, "/spec/selector/matchLabels/role", "worker"), "/spec/template/metadata/labels/role", "worker"));
         awaitPod("worker", _ -> true);
         apply(owner("Deployment", "web"));
@@ -146,7 +147,7 @@ class LabelledWorkloadsTest {
     @Test
     void theLeaderResolvesAndReportsWhatWasLabelledBeforeAndCleansUpAfterIt() throws IOException {
         ObjectNode set = owner("StatefulSet", "db");
-        store(with(set, "/spec/replicas", 2));
+        store(with(set, "/spec/ordinals/start", 1));
         Pod pod = awaitPod("db-1", each -> new PodFacts(each).ready());
         assertThat(review(JSON.valueToTree(pod), false).at("/status/message").asText()).contains("not been read yet");
 
@@ -189,7 +190,7 @@ class LabelledWorkloadsTest {
                   selector: {matchLabels: {app: %2$s}}
                   template:
                     metadata: {labels: {app: %2$s, highlander.plexobject.io/guard: "true"}}
-                    spec: {containers: [{name: main, image: "%2$s:1"}]}
+                    spec: {containers: [{name: main, image: "%2$s:1", args: [%2$s]}]}
                 """.formatted(kind, name, kind.equals("Deployment") ? "strategy: {type: Recreate}" : "serviceName: " + name), ObjectNode.class);
     }
 

@@ -21,6 +21,11 @@ record Case(long seed, Shape shape, Tool tool, boolean hasController, List<Step>
         return steps.stream().map(Step::operation).toList();
     }
 
+    /** Whether it restarts or uninstalls its controller, and so cannot share one. */
+    boolean disturbsController() {
+        return operations().contains(Operation.ROTATE_CERTIFICATE) || operations().contains(Operation.UNINSTALL);
+    }
+
     /** Without a controller, nothing unblocks the return to an unguarded revision. */
     boolean mayStall(Step step) {
         return !hasController && !step.revision.guarded() && step.operation != Operation.INSTALL;

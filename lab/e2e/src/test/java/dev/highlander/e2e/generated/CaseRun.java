@@ -22,6 +22,7 @@ final class CaseRun {
     private final Testbed testbed;
     private final NodeCut nodeCut;
     private final Case testCase;
+ private final String namespace;
     private final List<Outcome> outcomes = new ArrayList<>();
     /** Whether the standbys have the object's template. */
     private boolean withStandbys = true;
@@ -30,12 +31,13 @@ final class CaseRun {
         this.testbed = testbed;
         this.nodeCut = nodeCut;
         this.testCase = testCase;
+ this.namespace = testCase.disturbsController() ? testbed.installController() : testbed.namespace(testCase.hasController());
     }
 
     /** Runs the case, and copies its records into a folder of {@code logs} unless the verdict is clean. */
     Report run(Path logs) {
-        try (Workload guarded = new Workload(testbed, testCase, false);
-                Workload twin = new Workload(testbed, testCase, true)) {
+        try (Workload guarded = new Workload(testbed, namespace, testCase, false);
+                Workload twin = new Workload(testbed, namespace, testCase, true)) {
             for (Step step : testCase.steps()) {
                 Outcome outcome = take(step, guarded, twin);
                 outcomes.add(outcome);
@@ -55,7 +57,11 @@ final class CaseRun {
             }
             return new Report(testCase, List.copyOf(outcomes), acknowledged.size(), verdict,
                     guarded.manifest().render(new Revision(1, true)), saved);
-        }
+        } finally {
+ if (testCase.disturbsController()) {
+ testbed.removeController(namespace);
+}
+}
     }
 
     private Outcome take(Step step, Workload guarded, Workload twin) {
@@ -77,6 +83,14 @@ final class CaseRun {
         int twinRequests = requests(twin);
         if (step.operation() == Operation.NODE_CUT) {
             nodeCut.join();
+        } else if (step.operation() == Operation.ROTATE_CERTIFICATE) {
+            testbed.rotateCertificate(namespace);
+        } else if (step.operation() == Operation.UNINSTALL) {
+            Optional<Instance> before = guarded.server();
+            testbed.uninstallController(namespace);
+            if (Workload.happens(OutageLimit.LEASE.multipliedBy(2), () -> !guarded.server().equals(before))) {
+                throw new AssertionError("the uninstall has restarted " + before);
+            }
         }
         CompletableFuture<Side> twinSide = CompletableFuture.supplyAsync(
                 () -> settle(step, twin, twinRequests, TIMEOUT),

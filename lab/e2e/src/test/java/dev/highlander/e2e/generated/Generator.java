@@ -28,7 +28,11 @@ final class Generator {
         Generator generator = new Generator(seed);
         Shape shape = generator.shape();
         Tool tool = generator.oneOf(List.of(Tool.values()));
-        return new Case(seed, shape, tool, generator.random.nextBoolean(), generator.steps(shape, tool));
+        boolean hasController = generator.random.nextBoolean();
+        if (hasController && generator.random.nextBoolean()) {
+            return new Case(seed, shape.forLabel(), tool, true, generator.labelSteps(shape, tool));
+        }
+        return new Case(seed, shape, tool, hasController, generator.steps(shape, tool));
     }
 
     private Shape shape() {
@@ -65,6 +69,22 @@ final class Generator {
         return history.steps();
     }
 
+    private List<Step> labelSteps(Shape shape, Tool tool) {
+        History history = new History(oneOf(List.of(new Revision(1, false), new Revision(1, true), new Revision(1, true, true))));
+        for (int left = random.nextInt(MIN_OPERATIONS, MAX_OPERATIONS + 1); left > 0; left--) {
+            Operation operation = history.live().isInjected() ? Operation.MOVE_TO_LABEL : Operation.ADD_LABEL;
+            if (history.live().labelled()) {
+                operation = oneOf(choices(shape, tool, history));
+            }
+            history.add(operation);
+            // No tool removes what an undo has brought back of an injected template.
+            if (operation == Operation.UNINSTALL || (operation == Operation.ROLLOUT_UNDO && history.live().isInjected())) {
+                break;
+            }
+        }
+        return history.steps();
+    }
+
     /** An unguarded revision only gets the guard: Kubernetes itself would run it twice in a rolling update or after a deletion. */
     private static List<Operation> choices(Shape shape, Tool tool, History history) {
         if (!history.live().guarded()) {
@@ -73,7 +93,8 @@ final class Generator {
         // The ways back are often impossible, so they count twice where they are possible.
         return Stream.concat(Stream.of(Operation.values()), Stream.of(Operation.HELM_ROLLBACK, Operation.ROLLOUT_UNDO))
                 .filter(operation -> switch (operation) {
-                    case INSTALL, ADD_GUARD -> false;
+                    case INSTALL, ADD_GUARD, ADD_LABEL, MOVE_TO_LABEL -> false;
+ case REMOVE_LABEL, ROTATE_CERTIFICATE, UNINSTALL -> history.live().labelled();
                     case HELM_ROLLBACK -> tool.isHelm() && history.canRollBack();
                     case ROLLOUT_UNDO -> history.canUndo();
                     case CRASH_SIDECAR -> shape.crashingSidecar().isPresent();

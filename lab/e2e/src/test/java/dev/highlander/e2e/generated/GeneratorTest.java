@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 @Tag(CoreSeeds.TAG)
 class GeneratorTest {
-    private final List<Case> cases = LongStream.range(0, 300).mapToObj(Generator::generate).toList();
+    private final List<Case> cases = LongStream.range(0, 900).mapToObj(Generator::generate).toList();
     private final List<Shape> shapes = cases.stream().map(Case::shape).toList();
 
     @Test
@@ -58,7 +58,7 @@ class GeneratorTest {
         }
         assertThat(cases.stream().flatMap(each -> each.steps().stream()).filter(step -> !step.revision().guarded()))
                 .extracting(Step::operation)
-                .containsOnly(Operation.INSTALL, Operation.HELM_ROLLBACK, Operation.ROLLOUT_UNDO);
+                .containsOnly(Operation.INSTALL, Operation.REMOVE_LABEL, Operation.HELM_ROLLBACK, Operation.ROLLOUT_UNDO);
     }
 
     @Test

@@ -19,13 +19,15 @@ final class History {
         switch (operation) {
             case INSTALL -> throw new IllegalArgumentException("a case is installed once");
             case ADD_GUARD -> write(new Revision(live().version(), true));
-            case UPGRADE, REPLACE -> write(
-                    new Revision(manifests.stream().mapToInt(Revision::version).max().orElseThrow() + 1, true));
+            case ADD_LABEL, MOVE_TO_LABEL -> write(new Revision(live().version(), true, true));
+ case REMOVE_LABEL -> write(new Revision(live().version(), false));
+ case UPGRADE, REPLACE -> write(
+                    new Revision(manifests.stream().mapToInt(Revision::version).max().orElseThrow() + 1, true, live().labelled()));
             case REAPPLY, SCALE_TO_0_AND_REAPPLY -> write(manifests.getLast());
             case HELM_ROLLBACK -> write(manifests.get(manifests.size() - 2));
             case ROLLOUT_UNDO -> templates.add(templates.get(templates.size() - 2));
             case ROLLOUT_RESTART -> templates.add(live());
-            case SCALE_TO_0_AND_1, CRASH_MAIN, CRASH_SIDECAR, DELETE_POD, NODE_CUT -> {
+            case SCALE_TO_0_AND_1, CRASH_MAIN, CRASH_SIDECAR, DELETE_POD, NODE_CUT, ROTATE_CERTIFICATE, UNINSTALL -> {
             }
         }
         steps.add(new Step(operation, live()));

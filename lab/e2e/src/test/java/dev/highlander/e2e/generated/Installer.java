@@ -25,11 +25,11 @@ final class Installer {
         this.tool = manifest.testCase().tool();
     }
 
-    /** Renders a revision once, through {@code inject} if it is guarded, and keeps it with the records. */
+    /** Renders a revision once, through {@code inject} if it is injected, and keeps it with the records. */
     String render(Revision revision) {
         return rendered.computeIfAbsent(revision, _ -> {
             String plain = manifest.render(revision);
-            String yaml = revision.guarded() && !manifest.isTwin() ? testbed.inject(plain) : plain;
+            String yaml = revision.isInjected() && !manifest.isTwin() ? testbed.inject(plain) : plain;
             records.write(revision.toString().replace(' ', '-') + ".yaml", yaml);
             return yaml;
         });

@@ -63,11 +63,12 @@ record Manifest(Case testCase, String name, Path records, boolean isTwin) {
                         %3$s  selector: {matchLabels: {app: %1$s}}
                           template:
                             metadata:
-                              labels: {app: %1$s}
+                              labels: {app: %1$s%6$s}
                               annotations: {%4$s}
                             spec:
                         %5$s""".formatted(name, shape().kind().isStatefulSet() ? "StatefulSet" : "Deployment",
-                        lines(objectFields(), 2), annotations(revision), lines(podFields(revision), 6));
+                        lines(objectFields(), 2), annotations(revision), lines(podFields(revision), 6),
+ revision.labelled() && !isTwin ? ", highlander.plexobject.io/guard: 'true'" : "");
     }
 
     private Shape shape() {
@@ -143,12 +144,13 @@ record Manifest(Case testCase, String name, Path records, boolean isTwin) {
     private String container(String containerName, String arguments, Revision revision, Stream<String> fields) {
         return """
                 - name: %1$s
-                  image: busybox:1.36
-                  command: [sh, /records/container.sh, %1$s, %2$s]
+                  image: %4$s
+                  %5$s: [sh, /records/container.sh, %1$s, %2$s]
                   volumeMounts: [{name: records, mountPath: /records}%3$s]
                   env:
                 """.formatted(containerName, arguments,
-                shape().volume() == Volume.NONE ? "" : ", {name: data, mountPath: /data}")
+                shape().volume() == Volume.NONE ? "" : ", {name: data, mountPath: /data}",
+ revision.labelled() ? Testbed.VERSIONED_IMAGE + revision.version() : "busybox:1.36", revision.labelled() ? "args" : "command")
                 + lines(variables(revision), 4) + lines(fields.toList(), 2);
     }
 

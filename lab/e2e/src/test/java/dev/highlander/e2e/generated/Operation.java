@@ -29,13 +29,23 @@ enum Operation {
     /** Deletes the serving pod. */
     DELETE_POD,
     /** Cuts a node off, and reconnects it: see {@link NodeCut}. */
-    NODE_CUT;
+    NODE_CUT,
+    /** Applies the labelled manifest over the unguarded revision. */
+    ADD_LABEL,
+    /** Applies it over the injected one. */
+    MOVE_TO_LABEL,
+    /** Applies the manifest without the label. */
+    REMOVE_LABEL,
+    /** Restarts the controller, which gives the webhooks a new CA and certificate, and then deletes the serving pod. */
+    ROTATE_CERTIFICATE,
+    /** Uninstalls Highlander, and waits for two leases. Nothing follows it. */
+    UNINSTALL;
 
     /** Whether the tool writes a whole manifest, after which every pod of that manifest must be there. */
     boolean writesManifest() {
         return switch (this) {
-            case INSTALL, ADD_GUARD, UPGRADE, REPLACE, REAPPLY, HELM_ROLLBACK, SCALE_TO_0_AND_REAPPLY -> true;
-            case ROLLOUT_UNDO, ROLLOUT_RESTART, SCALE_TO_0_AND_1, CRASH_MAIN, CRASH_SIDECAR, DELETE_POD, NODE_CUT ->
+            case INSTALL, ADD_GUARD, UPGRADE, REPLACE, REAPPLY, HELM_ROLLBACK, SCALE_TO_0_AND_REAPPLY, ADD_LABEL, MOVE_TO_LABEL, REMOVE_LABEL -> true;
+            case ROLLOUT_UNDO, ROLLOUT_RESTART, SCALE_TO_0_AND_1, CRASH_MAIN, CRASH_SIDECAR, DELETE_POD, NODE_CUT, ROTATE_CERTIFICATE, UNINSTALL ->
                 false;
         };
     }
@@ -43,9 +53,9 @@ enum Operation {
     /** Whether the program that served before must be gone afterwards, even if the revision is the same. */
     boolean restartsProgram() {
         return switch (this) {
-            case ROLLOUT_UNDO, ROLLOUT_RESTART, SCALE_TO_0_AND_1, SCALE_TO_0_AND_REAPPLY, CRASH_MAIN, DELETE_POD ->
+            case ROLLOUT_UNDO, ROLLOUT_RESTART, SCALE_TO_0_AND_1, SCALE_TO_0_AND_REAPPLY, CRASH_MAIN, DELETE_POD, MOVE_TO_LABEL, ROTATE_CERTIFICATE ->
                 true;
-            case INSTALL, ADD_GUARD, UPGRADE, REPLACE, REAPPLY, HELM_ROLLBACK, CRASH_SIDECAR, NODE_CUT -> false;
+            case INSTALL, ADD_GUARD, UPGRADE, REPLACE, REAPPLY, HELM_ROLLBACK, CRASH_SIDECAR, NODE_CUT, ADD_LABEL, REMOVE_LABEL, UNINSTALL -> false;
         };
     }
 }

@@ -18,7 +18,7 @@ record Operations(Workload workload) {
                 installer.apply(step.revision());
                 workload.startClient();
             }
-            case ADD_GUARD, UPGRADE, REAPPLY -> installer.apply(step.revision());
+            case ADD_GUARD, UPGRADE, REAPPLY, ADD_LABEL, MOVE_TO_LABEL, REMOVE_LABEL -> installer.apply(step.revision());
             case REPLACE -> installer.replace(step.revision());
             case HELM_ROLLBACK -> installer.rollBack(step.revision());
             case ROLLOUT_UNDO -> kubectl("rollout undo " + object());
@@ -36,9 +36,9 @@ record Operations(Workload workload) {
             }
             case CRASH_MAIN -> workload.records().crash(server());
             case CRASH_SIDECAR -> crashSidecar();
-            case DELETE_POD -> kubectl("delete pod --wait=false " + server().pod());
-            case NODE_CUT -> {
-                // One round for all workloads: see NodeCut.
+            case DELETE_POD, ROTATE_CERTIFICATE -> kubectl("delete pod --wait=false " + server().pod());
+            case NODE_CUT, UNINSTALL -> {
+ // These hit both workloads at once: see CaseRun.
             }
         }
     }

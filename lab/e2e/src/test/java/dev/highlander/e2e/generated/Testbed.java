@@ -6,6 +6,9 @@ import java.util.List;
 
 /** What generated cases need of a cluster. Several threads use it at once. */
 public interface Testbed {
+    /** With a version appended, an image of busybox whose entry point sets {@code VERSION} and runs its arguments. */
+    String VERSIONED_IMAGE = "localhost:5055/versioned:";
+
     KubernetesClient client();
 
     /** Runs a program with the given standard input; throws an {@link AssertionError} with its output if it fails. */
@@ -16,6 +19,18 @@ public interface Testbed {
 
     /** A namespace that a controller serves, or one that none does. Cases share them. */
     String namespace(boolean withController);
+
+    /** Installs a controller for one case, and returns the namespace that it serves. */
+    String installController();
+
+    /** Restarts that controller, and waits until the webhooks trust only its new CA. */
+    void rotateCertificate(String namespace);
+
+    /** Uninstalls it with Helm, and checks that its admission objects are gone. */
+    void uninstallController(String namespace);
+
+    /** Removes what is left of it, and the namespace. */
+    void removeController(String namespace);
 
     /** A new directory that every node has at the same path, also while it is cut off. */
     Path newDirectory(String prefix);

@@ -27,9 +27,9 @@ final class Workload implements AutoCloseable {
     private final Installer installer;
     private @Nullable Client client;
 
-    Workload(Testbed testbed, Case testCase, boolean isTwin) {
+    Workload(Testbed testbed, String namespace, Case testCase, boolean isTwin) {
         this.testbed = testbed;
-        namespace = testbed.namespace(testCase.hasController());
+        this.namespace = namespace;
         records = Records.create(testbed.newDirectory("generated-"));
         // The folder's random digits keep a replay from meeting the Lease of an earlier run.
         String folder = records.folder().toString();

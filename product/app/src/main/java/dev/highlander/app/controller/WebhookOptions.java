@@ -7,6 +7,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
 
 /** The options by which the chart has a controller serve the label's webhooks. They default to variables, which an older image ignores. */
 final class WebhookOptions {

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.google.cloud.tools.jib.api.Credential;
 import dev.highlander.app.internal.admission.WebhookServer;
 import dev.highlander.controlplane.apiserver.http.OwnKey;
 import dev.highlander.controlplane.apiserver.http.pki.CertificateAuthority;
+import dev.highlander.controlplane.apiserver.http.pki.Credential;
 import dev.highlander.ownership.time.SystemTime;
 import dev.highlander.resources.document.Problems;
 import dev.highlander.resources.shard.ShardConfig;

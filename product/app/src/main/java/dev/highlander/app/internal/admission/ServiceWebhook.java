@@ -65,6 +65,11 @@ public final class ServiceWebhook implements AutoCloseable {
         this.bundles = certificate.authority().map(own -> new CaBundles(informers, api, place.configuration(), own));
         this.endpoints = new WebhookEndpoints(api, place.namespace, place.pod, address -> WebhookEndpoints.probe(address, server.port()));
         this.rounds = Periodic.start("webhook", ROUND, time, this::round);
+        // At once, so that the label works by the time that `helm install --wait` returns.
+        var _ = informers.whenSynced().thenRunAsync(this::round, Thread.ofVirtual().name("webhook")::start).exceptionally(e -> {
+            LOG.debug("the webhook's first round has failed, and is repeated", e);
+            return null;
+        });
     }
 
     int port() {

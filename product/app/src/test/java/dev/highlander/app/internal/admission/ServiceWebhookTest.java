@@ -3,8 +3,8 @@ package dev.highlander.app.internal.admission;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.google.cloud.tools.jib.api.Credential;
 import dev.highlander.controlplane.apiserver.http.pki.CertificateAuthority;
+import dev.highlander.controlplane.apiserver.http.pki.Credential;
 import dev.highlander.controlplane.apiserver.http.pki.Pem;
 import dev.highlander.testkit.ManualTime;
 import dev.highlander.testkit.TestCluster;

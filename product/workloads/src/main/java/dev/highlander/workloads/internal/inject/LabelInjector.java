@@ -79,8 +79,9 @@ public final class LabelInjector {
      *
      * @param images by their names in the template
      * @param siblings other Deployments whose pods the owner's selector matches too
+     * @return warnings for the user
      */
-    public void guard(Pod pod, String agentImage, List<String> architectures, Map<String, ImageConfig> images,
+    public List<String> guard(Pod pod, String agentImage, List<String> architectures, Map<String, ImageConfig> images,
             List<ManifestObject> siblings) {
         PodSpec spec = pod.getSpec();
         completeCommands(spec, images);
@@ -88,8 +89,7 @@ public final class LabelInjector {
         List<Container> init = spec.getInitContainers();
         spec.setContainers(containers.stream().filter(this::isOfTemplate).toList());
         spec.setInitContainers(init.stream().filter(this::isOfTemplate).toList());
-        // Every container that is left has a command or is passive, so there is no warning.
-        List<String> _ = GuardTemplate.applyTo(new PodTemplateSpec(pod.getMetadata(), spec), counterpart(spec, main),
+        List<String> warnings = GuardTemplate.applyTo(new PodTemplateSpec(pod.getMetadata(), spec), counterpart(spec, main),
                 settings(agentImage), new GuardShape(0, false, List.of()), passive(), Map.of(), Optional.empty());
         spec.setContainers(containers);
         spec.setInitContainers(withAdded(spec.getInitContainers(), init));
@@ -102,6 +102,7 @@ public final class LabelInjector {
         }
         pod.getMetadata().getLabels().put(InjectedMarks.INJECTED, "true");
         PodTemplates.annotate(pod.getMetadata(), Marks.MAIN_CONTAINER, main.getName());
+ return warnings;
     }
 
     private void completeCommands(PodSpec pod, Map<String, ImageConfig> images) {

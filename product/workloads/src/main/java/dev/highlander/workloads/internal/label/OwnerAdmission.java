@@ -16,10 +16,13 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Checks a labelled object before it is stored, and so before its running pod stops. It stores what {@link PodAdmission} will need. */
 record OwnerAdmission(KubernetesApi api, WorkloadSettings settings, Resolver resolver) {
-    private static final String INSTALLATIONS = "/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations?labelSelector="
+    private static final Logger log = LoggerFactory.getLogger(OwnerAdmission.class);
+ private static final String INSTALLATIONS = "/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations?labelSelector="
             + InjectedMarks.GUARD;
 
     /**
@@ -50,7 +53,7 @@ record OwnerAdmission(KubernetesApi api, WorkloadSettings settings, Resolver res
         LabelRecords records = new LabelRecords(api);
         Resolution resolution = resolver.resolve(owner, records.read(owner), warnings::add);
         Pod pod = PodTrial.podOf(owner);
-        resolution.guard(pod, injector, siblings);
+        warnings.addAll(resolution.guard(pod, injector, siblings));
         boolean replacesPods = before.isPresent() && owner.replicas() > 0 && !Resolution.hashOf(before.get()).equals(resolution.template());
         Optional<Pod> running = replacesPods ? owners.runningPod(owner) : Optional.empty();
         if (running.isPresent()) {
@@ -58,7 +61,7 @@ record OwnerAdmission(KubernetesApi api, WorkloadSettings settings, Resolver res
         }
         RelatedObjects related = new RelatedObjects(api);
         warnings.addAll(Preflight.warnings(owner, pod.getSpec(), related.of(owner), VolumeClassifier.of(settings.guard())));
-        warnings.addAll(related.errors());
+        related.errors().forEach(error -> log.info("the warnings may be incomplete object=\"{}\" error=\"{}\"", owner, error));
         if (!dryRun) {
             OwnerReference _ = records.add(owner, resolution);
         }

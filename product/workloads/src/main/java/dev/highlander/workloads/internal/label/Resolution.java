@@ -41,8 +41,8 @@ record Resolution(String template, String agentImage, List<String> architectures
         return new Resolution(template, agentImage, architectures, images, true);
     }
 
-    /** Guards a pod in place. */
-    void guard(Pod pod, LabelInjector injector, List<ManifestObject> siblings) {
-        injector.guard(pod, agentImage, architectures, images, siblings);
+    /** Guards a pod in place, and returns the warnings. */
+    List<String> guard(Pod pod, LabelInjector injector, List<ManifestObject> siblings) {
+        return injector.guard(pod, agentImage, architectures, images, siblings);
     }
 }
