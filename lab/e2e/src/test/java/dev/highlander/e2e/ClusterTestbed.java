@@ -22,7 +22,7 @@ final class ClusterTestbed implements Testbed, AutoCloseable {
     /** The controllers of single cases, by the namespace that each serves. */
     private final Map<String, Release> ownReleases = new ConcurrentHashMap<>();
 
-    /** Starts one pod for all runs of {@code inject}, on the node that is never cut off. */
+    /** Starts one pod for all runs of {@code inject}. No case needs it during a cut. */
     ClusterTestbed(Cluster cluster) {
         this.cluster = cluster;
         namespace = new TestNamespace(cluster, "generated");
@@ -62,7 +62,7 @@ final class ClusterTestbed implements Testbed, AutoCloseable {
     @Override
     public synchronized String installController() {
         // The first release has the policies of the whole cluster, and must outlast the others.
-        Release own = install(release().name() + "-" + ownReleases.size());
+        Release own = install(release().name() + "-" + ownReleases.size(), 1);
         ownReleases.put(own.namespace(), own);
         return own.namespace();
     }
@@ -118,17 +118,17 @@ final class ClusterTestbed implements Testbed, AutoCloseable {
 }
     }
 
+    /** The default chart. It serves one namespace and not all, because some cases are to have no controller. */
     private synchronized Release release() {
         if (release == null) {
             registry = new VersionedRegistry(cluster);
-            release = install(namespace.name() + "-served");
+            release = install(namespace.name() + "-served", 3);
         }
         return release;
     }
 
-    /** One controller on the node that is never cut off, so that no outage includes a change of leader. */
-    private Release install(String name) {
-        return Release.install(cluster, name, "{replicaCount: 1, nodeSelector: {kubernetes.io/hostname: " + Cluster.NODE + "}, guard: " + VersionedRegistry.GUARD_VALUES + "}");
+    private Release install(String name, int controllers) {
+        return Release.install(cluster, name, "{replicaCount: " + controllers + ", guard: " + VersionedRegistry.GUARD_VALUES + "}");
     }
 
     private Release ownRelease(String served) {

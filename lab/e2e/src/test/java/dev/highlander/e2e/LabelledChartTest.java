@@ -37,7 +37,7 @@ class LabelledChartTest {
         this.cluster = cluster;
         cluster.reset();
         registry = new VersionedRegistry(cluster);
-        release = Release.install(cluster, "labelled", "guard: " + VersionedRegistry.GUARD_VALUES);
+        release = Release.install(cluster, "labelled", "allNamespaces: true\nguard: " + VersionedRegistry.GUARD_VALUES);
         witness = new Witness(cluster);
         chart = cluster.newDirectory("chart-");
     }
@@ -188,8 +188,7 @@ class LabelledChartTest {
 
     private void awaitWitnesses() {
         cluster.kubectl("wait --for=condition=Ready --timeout=3m nodes --all");
-        Cluster.await("witnesses").ignoreExceptions().until(() -> release.controllers().workloads().values().stream()
-                .allMatch(workload -> workload.at("/details/witnesses").size() >= 3));
+        cluster.awaitWitnesses(release.namespace(), 3);
     }
 
     private void installTwin(Witness twinsWitness) {

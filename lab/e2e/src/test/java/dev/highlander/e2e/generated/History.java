@@ -37,6 +37,10 @@ final class History {
         return templates.getLast();
     }
 
+    boolean has(Operation operation) {
+        return steps.stream().anyMatch(step -> step.operation() == operation);
+    }
+
     boolean canRollBack() {
         return manifests.size() > 1;
     }
