@@ -65,6 +65,14 @@ guard:
   admissionPolicy: true
   # -- A priority level of the API server for renewals of Leases. It belongs to the whole cluster too.
   flowSchema: true
+  label:
+    # -- Whether the pod label highlander.plexobject.io/guard: "true" guards a workload (docs/label.md). Pods without it never reach the
+    #    webhooks. Needs Kubernetes 1.30; left out on older ones.
+    enabled: true
+    # -- The controllers' port that the API server must reach.
+    port: 9443
+    # -- Have cert-manager make the webhooks' certificate, instead of each controller its own.
+    certManager: false
 
 # -- Where ownership is kept: redis, db, raft or lease. Empty: redis if redis.addr or redis.uri is set, db if a database is, else lease,
 #    which needs nothing but the cluster.
@@ -180,6 +188,8 @@ networkPolicy:
   enabled: true
   # -- Who may reach the console, as in a NetworkPolicy's ingress.from; empty: anybody.
   consoleFrom: []
+  # -- Who may reach the label's webhooks besides the controllers, such as the ipBlock of the API servers; empty: anybody.
+  webhookFrom: []
   # -- Whether port 15008 is open, through which Istio's ambient mode sends all TCP. That bypasses consoleFrom, so use Istio's own policies then.
   istioAmbient: false
   # -- What the controllers may reach, as in a NetworkPolicy's egress; empty: anything. They need DNS, the API server, the store, each other.

@@ -214,6 +214,9 @@ guard:
 {{- if and .Values.allNamespaces .Values.rbac.create .Values.rbac.namespaces }}
 {{- fail "allNamespaces is true, but rbac.namespaces lets the controllers write in some namespaces only: unset one of the two" }}
 {{- end }}
+{{- if hasKey (default dict .Values.podLabels) "highlander.plexobject.io/guard" }}
+{{- fail "podLabels has highlander.plexobject.io/guard, but no controller could then start without another: remove it" }}
+{{- end }}
 {{- $seen := dict }}
 {{- range .Values.tenants }}
 {{- if hasKey $seen .name }}{{ fail (printf "tenants: %s stands there twice" .name) }}{{ end }}

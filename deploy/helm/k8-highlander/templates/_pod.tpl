@@ -3,6 +3,8 @@
 {{- $root := .root }}
 {{- $values := .root.Values }}
 {{- $type := include "k8-highlander.storageType" .root }}
+{{- $label := include "k8-highlander.label" .root }}
+{{- $webhookSecret := and $label (($values.guard).label).certManager }}
 {{- $reachable := include "k8-highlander.consoleReachable" .root -}}
 metadata:
   labels:
@@ -116,6 +118,16 @@ spec:
         {{- end }}
         {{- end }}
         {{- end }}
+        {{- if $label }}
+        - name: HIGHLANDER_WEBHOOK_SERVICE
+          value: {{ $root.Release.Namespace }}/{{ include "k8-highlander.webhookService" .group }}
+        - name: HIGHLANDER_WEBHOOK_LISTEN_PORT
+          value: {{ include "k8-highlander.webhookPort" $root | quote }}
+        {{- end }}
+        {{- if $webhookSecret }}
+        - name: HIGHLANDER_WEBHOOK_TLS_DIR
+          value: /etc/highlander/webhook
+        {{- end }}
         {{- with include "k8-highlander.storeEnv" $root }}
         {{- . | nindent 8 }}
         {{- end }}
@@ -128,6 +140,10 @@ spec:
         - name: witness
           containerPort: 24816
           protocol: UDP
+        {{- if $label }}
+        - name: webhook
+          containerPort: {{ include "k8-highlander.webhookPort" $root }}
+        {{- end }}
         {{- if eq $type "raft" }}
         - name: raft
           containerPort: {{ $values.raft.port }}
@@ -186,6 +202,11 @@ spec:
           mountPath: /etc/highlander/registry-ca
           readOnly: true
         {{- end }}
+        {{- if $webhookSecret }}
+        - name: webhook-tls
+          mountPath: /etc/highlander/webhook
+          readOnly: true
+        {{- end }}
         # Libraries unpack what is native.
         - name: tmp
           mountPath: /tmp
@@ -234,6 +255,12 @@ spec:
     - name: registry-ca
       secret:
         secretName: {{ . }}
+        defaultMode: 288 # 0440
+    {{- end }}
+    {{- if $webhookSecret }}
+    - name: webhook-tls
+      secret:
+        secretName: {{ include "k8-highlander.webhookService" .group }}
         defaultMode: 288 # 0440
     {{- end }}
     - name: tmp

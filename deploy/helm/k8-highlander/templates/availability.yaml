@@ -58,6 +58,18 @@ spec:
             matchLabels:
               {{- include "k8-highlander.selector" $of | nindent 14 }}
     {{- end }}
+    {{- if include "k8-highlander.label" $ }}
+    # The API server calls the label's webhooks, and the controllers probe each other's.
+    - ports:
+        - port: webhook
+      {{- with $.Values.networkPolicy.webhookFrom }}
+      from:
+        - podSelector:
+            matchLabels:
+              {{- include "k8-highlander.selector" $of | nindent 14 }}
+        {{- toYaml . | nindent 8 }}
+      {{- end }}
+    {{- end }}
   {{- with $.Values.networkPolicy.egress }}
   egress:
     # The leader asks witnesses before it frees a lease.
@@ -67,6 +79,14 @@ spec:
         {{- if $.Values.networkPolicy.istioAmbient }}
         - {port: 15008, protocol: TCP}
         {{- end }}
+    {{- if include "k8-highlander.label" $ }}
+    - ports:
+        - port: webhook
+      to:
+        - podSelector:
+            matchLabels:
+              {{- include "k8-highlander.selector" $of | nindent 14 }}
+    {{- end }}
     {{- toYaml . | nindent 4 }}
   {{- end }}
 {{- end }}

@@ -1,0 +1,160 @@
+{{- /* The webhooks of the label highlander.plexobject.io/guard, for each group of controllers: docs/label.md. */}}
+{{- if include "k8-highlander.label" . }}
+{{- $account := include "k8-highlander.serviceAccount" . }}
+{{- $labels := include "k8-highlander.labels" . }}
+{{- $certManager := ((.Values.guard).label).certManager }}
+{{- $names := list }}
+{{- range $group := include "k8-highlander.groups" . | fromYamlArray }}
+{{- $service := include "k8-highlander.webhookService" $group }}
+{{- $name := printf "%s.%s.highlander.plexobject.io" $service $.Release.Namespace }}
+{{- $names = append $names $name }}
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ $service }}
+  namespace: {{ $.Release.Namespace }}
+  labels:
+    {{- $labels | nindent 4 }}
+spec:
+  # The controllers keep the last label on those of them that respond. Readiness would depend on a leader, and outlast a lost node.
+  publishNotReadyAddresses: true
+  selector:
+    {{- include "k8-highlander.selector" (dict "root" $ "group" $group) | nindent 4 }}
+    highlander.plexobject.io/webhook: serving
+  ports:
+    - name: https-webhook
+      port: 443
+      targetPort: webhook
+{{- range $text := regexSplit "\r?\n---\r?\n" (include "k8-highlander.file" (list $ "admission/label.yaml")) -1 }}
+{{- $object := replace "label.highlander.plexobject.io" $name $text | fromYaml }}
+{{- $_ := set $object.metadata "labels" (merge (fromYaml $labels) (default dict $object.metadata.labels)) }}
+{{- range $webhook := $object.webhooks }}
+{{- $_ := set $webhook "clientConfig" (dict "service" (dict "namespace" $.Release.Namespace "name" $service)) }}
+{{- if $certManager }}
+{{- $_ := set $object.metadata "annotations" (dict "cert-manager.io/inject-ca-from" (printf "%s/%s" $.Release.Namespace $service)) }}
+{{- end }}
+{{- if not $.Values.allNamespaces }}
+{{- if eq $object.kind "ValidatingWebhookConfiguration" }}
+{{- /* Rejects the label where nobody serves it. It fails open, so that no other group's namespace depends on this one. */}}
+{{- $elsewhere := dict "matchExpressions" (list (dict "key" "kubernetes.io/metadata.name" "operator" "NotIn" "values" (list $group.namespace))) }}
+{{- $unserved := dict "name" "namespaces.guard.highlander.plexobject.io" "failurePolicy" "Ignore" "timeoutSeconds" 5 "namespaceSelector" $elsewhere }}
+{{- $_ := set $object "webhooks" (list $webhook (merge $unserved (deepCopy $webhook))) }}
+{{- end }}
+{{- $_ := set $webhook "namespaceSelector" (dict "matchLabels" (dict "kubernetes.io/metadata.name" $group.namespace)) }}
+{{- end }}
+{{- end }}
+---
+{{ toYaml $object }}
+{{- end }}
+{{- if $certManager }}
+{{- include "k8-highlander.webhookCertificate" (dict "root" $ "service" $service) }}
+{{- end }}
+{{- end }}
+{{- $role := printf "%s:%s:webhook" .Release.Namespace (include "k8-highlander.fullname" .) }}
+{{- if .Values.rbac.create }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: {{ $role }}
+  labels:
+    {{- $labels | nindent 4 }}
+rules:
+  # The template from which a labelled pod is made.
+  - apiGroups: ["apps"]
+    resources: ["replicasets", "controllerrevisions"]
+    verbs: ["get"]
+  {{- if not .Values.allNamespaces }}
+  # Whether another group serves a namespace.
+  - apiGroups: ["admissionregistration.k8s.io"]
+    resources: ["mutatingwebhookconfigurations"]
+    verbs: ["list"]
+  {{- end }}
+  {{- if not $certManager }}
+  # Each controller publishes its CA.
+  - apiGroups: ["admissionregistration.k8s.io"]
+    resources: ["mutatingwebhookconfigurations", "validatingwebhookconfigurations"]
+    resourceNames: {{ toJson $names }}
+    verbs: ["list", "watch", "patch"]
+  {{- end }}
+---
+# To label the controllers that serve.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: {{ $role }}
+  namespace: {{ .Release.Namespace }}
+  labels:
+    {{- $labels | nindent 4 }}
+rules:
+  - apiGroups: [""]
+    resources: ["pods"]
+    verbs: ["patch"]
+{{- range $kind := list "ClusterRole" "Role" }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: {{ $kind }}Binding
+metadata:
+  name: {{ $role }}
+  {{- if eq $kind "Role" }}
+  namespace: {{ $.Release.Namespace }}
+  {{- end }}
+  labels:
+    {{- $labels | nindent 4 }}
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: {{ $kind }}
+  name: {{ $role }}
+subjects:
+  - kind: ServiceAccount
+    name: {{ $account }}
+    namespace: {{ $.Release.Namespace }}
+{{- end }}
+{{- end }}
+{{- if not $certManager }}
+{{- $policy := printf "%s.%s.ca-bundle.highlander.plexobject.io" (include "k8-highlander.fullname" .) .Release.Namespace }}
+---
+# Whoever may change a webhook's rules can read and change every object of the cluster.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: {{ $policy }}
+  labels:
+    {{- $labels | nindent 4 }}
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    resourceRules:
+      - apiGroups: ["admissionregistration.k8s.io"]
+        apiVersions: ["v1"]
+        operations: ["UPDATE"]
+        resources: ["mutatingwebhookconfigurations", "validatingwebhookconfigurations"]
+  matchConditions:
+    - name: by-the-controller
+      expression: request.userInfo.username == 'system:serviceaccount:{{ .Release.Namespace }}:{{ $account }}'
+  variables:
+    - name: before
+      expression: dyn(oldObject).?webhooks.orValue([])
+    - name: after
+      expression: dyn(object).?webhooks.orValue([])
+  validations:
+    - expression: >-
+        size(variables.after) == size(variables.before) && variables.after.all(now, variables.before.exists(old,
+        [[now, old], [dyn(now.clientConfig), dyn(old.clientConfig)], [dyn(object.metadata), dyn(oldObject.metadata)]].all(pair,
+        pair.all(side, side.all(field, field in ['clientConfig', 'caBundle', 'generation', 'managedFields']
+        || (field in pair[0] && field in pair[1] && pair[0][field] == pair[1][field]))))))
+      message: Highlander's controller may change only the caBundle of a webhook
+      reason: Forbidden
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: {{ $policy }}
+  labels:
+    {{- $labels | nindent 4 }}
+spec:
+  policyName: {{ $policy }}
+  validationActions: ["Deny"]
+{{- end }}
+{{- end }}
