@@ -116,7 +116,7 @@ events:
     Created: ["a pod, a Job or another object was created"]
     Deleted: ["a cron job's Job or pod was deleted; the message says why"]
     Failover: ["Warning: another pod has taken over, because the lease expired or was deleted, or the program crashed", "check the old holder's node and log; `highlander describe NAME` shows the gap"]
-    GuardLimited: ["Warning: a container is not guarded, or the pod does not qualify for standbys or a rolling update", "follow the message; `status.guard.warnings` keeps it"]
+    GuardLimited: ["Warning: a container or a labelled object is not guarded, or the pod does not qualify for standbys or a rolling update", "follow the message; `status.guard.warnings` keeps it"]
     GuardRemoved: ["Warning: the template of an injected or labelled object has lost its guard", "if that was not intended, [restore the guard](../inject.md#a-lost-guard)"]
     HandedOver: ["the lease has moved after a planned stop"]
     HolderGone: ["Warning: a lease was freed although no witness responds, on the evidence that the message names"]
