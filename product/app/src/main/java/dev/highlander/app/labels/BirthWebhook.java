@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.highlander.app.internal.admission.WebhookServer;
+import dev.highlander.controlplane.apiserver.http.OwnKey;
 import dev.highlander.controlplane.apiserver.http.pki.CertificateAuthority;
 import dev.highlander.controlplane.apiserver.http.pki.Credential;
 import dev.highlander.controlplane.apiserver.http.pki.Pem;
@@ -88,7 +90,7 @@ final class BirthWebhook implements AutoCloseable {
                     place.host().equals(LOOPBACK)
                             ? new InetSocketAddress(InetAddress.getLoopbackAddress(), place.port())
                             : new InetSocketAddress(place.port()),
-                    own, request -> answer(request, sharder));
+                    new OwnKey(own.key(), List.of(own.certificate())), true, request -> answer(request, sharder));
             BirthWebhook webhook = new BirthWebhook(client, place, server);
             try {
                 client.resource(webhook.configuration(Pem.encode(authority.certificate())))

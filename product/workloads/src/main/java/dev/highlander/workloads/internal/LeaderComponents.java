@@ -26,6 +26,7 @@ import dev.highlander.workloads.internal.failover.NodeHeartbeats;
 import dev.highlander.workloads.internal.failover.OutageRecorder;
 import dev.highlander.workloads.internal.failover.StorageReader;
 import dev.highlander.workloads.internal.failover.lease.GuardTarget;
+import dev.highlander.workloads.internal.label.LabelReconciler;
 import dev.highlander.workloads.internal.observe.ConfigMapDigests;
 import dev.highlander.workloads.internal.persistent.PersistentSupervisor;
 import dev.highlander.workloads.internal.provision.GuardProvisioner;
@@ -43,7 +44,7 @@ import java.util.function.Consumer;
 
 /** Wires the components that exist only while a controller leads. */
 record LeaderComponents(WorkloadReconciler declared, RolloutReconciler rollouts, FailoverController failovers,
-        NodeHeartbeats heartbeats, TimelineWriter timelines) {
+        NodeHeartbeats heartbeats, TimelineWriter timelines, LabelReconciler labels) {
 
     /** {@code requeue} puts a workload into the term's queue. */
     static LeaderComponents of(ControllerContext context, Authority authority, Events events,
@@ -72,7 +73,8 @@ record LeaderComponents(WorkloadReconciler declared, RolloutReconciler rollouts,
                 new RolloutReconciler(leader, context.injected), failovers,
                 heartbeats,
                 new TimelineWriter(leader.api(), authority, context.cache, context.holders, context.timelines,
-                        context.injected, context.desired, context.time));
+                        context.injected, context.desired, context.time),
+ new LabelReconciler(leader, authority, context.injected, context.guards, context.settings, context.registries, context.time));
     }
 
     /** A key is both only while a workload changes from declared to injected, or back. */

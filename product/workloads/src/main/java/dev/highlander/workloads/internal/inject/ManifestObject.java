@@ -8,6 +8,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import dev.highlander.workloads.guard.GuardSettings;
 import dev.highlander.workloads.guard.GuardedPod;
+import dev.highlander.workloads.internal.pod.InjectedMarks;
+import dev.highlander.workloads.internal.pod.OrdinalLeases;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -21,9 +23,9 @@ import java.util.stream.Collectors;
 
 /** A Kubernetes object as its author wrote it. Changes to the tree show in the manifest that holds it. */
 public final class ManifestObject {
-    static final JsonMapper JSON = new JsonMapper();
-    static final String DEPLOYMENT = "Deployment";
-    static final String STATEFUL_SET = "StatefulSet";
+    public static final JsonMapper JSON = new JsonMapper();
+    public static final String DEPLOYMENT = "Deployment";
+    public static final String STATEFUL_SET = "StatefulSet";
     static final String CRON_JOB = "CronJob";
     private static final Set<String> WORKLOADS = Set.of("apps/v1 Deployment", "apps/v1 StatefulSet",
             "batch/v1 CronJob");
@@ -68,7 +70,7 @@ public final class ManifestObject {
         return WORKLOADS.contains(text("/apiVersion") + " " + kind());
     }
 
-    boolean is(String kind) {
+    public boolean is(String kind) {
         return kind().equals(kind);
     }
 
@@ -100,6 +102,21 @@ public final class ManifestObject {
             throw error("spec.replicas: found `" + replicas + "`, expected a whole number from 0, without quotes");
         }
         return replicas.intValue();
+    }
+
+    /** One more than the highest ordinal of a StatefulSet. */
+    public int ordinals() {
+        long end = tree.at("/spec/ordinals/start").asLong(0) + replicas();
+        if (end > OrdinalLeases.MOST) {
+            throw error("spec.replicas and spec.ordinals.start: found the ordinal " + (end - 1) + ", expected those below "
+                    + OrdinalLeases.MOST + ", because the agent's Role names the Lease of each");
+        }
+        return (int) end;
+    }
+
+    /** Whether its pods ask to be guarded at admission. */
+    public boolean hasGuardLabel() {
+        return "true".equals(podLabels().get(InjectedMarks.GUARD));
     }
 
     public boolean isGuarded() {
@@ -154,7 +171,7 @@ public final class ManifestObject {
         return pointer.substring(1).replace('/', '.');
     }
 
-    ManifestException error(String message) {
+    public ManifestException error(String message) {
         return new ManifestException(this + ": " + message);
     }
 
