@@ -48,7 +48,7 @@ public final class DoctorCommand implements Callable<Integer> {
     @Option(names = "--singletons", description = "List the cluster's unguarded one-replica workloads instead: what a node loss does to each, and whether it can be guarded. Takes --kubeconfig, --context and --namespace.")
     boolean singletons;
 
-    @Option(names = "--failover", description = "Only estimate the outages of guarded workloads, which needs no access to the controller's store.")
+    @Option(names = "--failover", description = "Only check the guarded workloads and estimate their outages, which needs no access to the controller's store.")
     boolean failoverOnly;
 
     @Mixin

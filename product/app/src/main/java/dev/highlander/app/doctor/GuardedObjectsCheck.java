@@ -88,7 +88,7 @@ record GuardedObjectsCheck(KubernetesClient client, String namespace, Optional<H
     }
 
     private static boolean isGuarded(ManifestObject object) {
-        return object.isGuarded();
+        return object.isGuarded() || object.hasGuardLabel();
     }
 
     private static Finding lostGuard(ManifestObject object) {

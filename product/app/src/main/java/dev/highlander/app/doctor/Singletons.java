@@ -109,9 +109,9 @@ record Singletons(List<ManifestObject> objects, RelatedObjects cluster, Installe
         }
         Optional<JsonNode> owner = object.tree().at("/metadata/ownerReferences").valueStream()
                 .filter(reference -> reference.path("controller").asBoolean()).findFirst();
-        if (owner.isPresent()) {
-            return "no: its owner, " + owner.get().path("kind").asText() + " " + owner.get().path("name").asText()
-                    + ", would undo it";
+        String ownerName = owner.map(found -> found.path("kind").asText() + " " + found.path("name").asText()).orElse("");
+        if (owner.isPresent() && object.kind().equals("Deployment") && !object.text("/spec/strategy/type").equals("Recreate")) {
+            return "no: its owner, " + ownerName + ", would undo inject, and the label needs the strategy Recreate";
         }
         PodSpec pod = object.podSpec();
         try {
@@ -125,6 +125,9 @@ record Singletons(List<ManifestObject> objects, RelatedObjects cluster, Installe
             }
             if (pin(object, pod).isPresent()) {
                 return "yes, but it cannot leave its node";
+            }
+            if (owner.isPresent()) {
+                return "yes, by the label, unless its owner, " + ownerName + ", has a failover of its own";
             }
             return MainContainer.of(object, pod, Optional.empty(), objects).getCommand().isEmpty()
                     ? "yes, with the entry point from its registry"

@@ -23,6 +23,7 @@ import dev.highlander.workloads.guard.internal.ImageConfig;
 import dev.highlander.workloads.internal.inject.InjectOptions;
 import dev.highlander.workloads.internal.inject.Injector;
 import dev.highlander.workloads.internal.inject.Manifest;
+import dev.highlander.workloads.internal.pod.InjectedMarks;
 import dev.highlander.workloads.internal.storage.CsiVolume;
 import dev.highlander.workloads.internal.storage.LateWrites;
 import dev.highlander.workloads.render.Marks;
@@ -97,6 +98,21 @@ class FailoverCheckTest {
         assertThat(listed.level()).isEqualTo(Finding.Level.OK);
         assertThat(listed.message()).endsWith("22 s to 32 s, plus an unknown time (volume, start)");
         assertThat(listed.remedy()).doesNotContain("image");
+    }
+
+    @Test
+    void anOperatorsObjectCanBeGuardedByTheLabelAndThenNeedsAController() throws IOException {
+        apply("""
+                ---
+                {apiVersion: apps/v1, kind: StatefulSet, metadata: {name: db,
+                  ownerReferences: [{apiVersion: example.com/v1, kind: Database, name: db, uid: owner, controller: true}]},
+                  spec: {selector: {matchLabels: {app: db}}, template: {metadata: {labels: {app: db}}, spec: {containers: [{name: db, image: db}]}}}}
+                """);
+        String kubeconfig = cluster.kubeconfig().toString();
+        assertThat(run("doctor", "--singletons", "--kubeconfig", kubeconfig)).contains("yes, by the label", "Database db");
+        client.apps().statefulSets().inNamespace("default").withName("db")
+                .accept(set -> set.getSpec().getTemplate().getMetadata().getLabels().put(InjectedMarks.GUARD, "true"));
+        assertThat(run("doctor", "--failover", "--kubeconfig", kubeconfig)).contains("StatefulSet default/db has no controller");
     }
 
     @Test
