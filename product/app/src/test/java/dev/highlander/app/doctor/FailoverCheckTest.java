@@ -109,10 +109,12 @@ class FailoverCheckTest {
                   spec: {selector: {matchLabels: {app: db}}, template: {metadata: {labels: {app: db}}, spec: {containers: [{name: db, image: db}]}}}}
                 """);
         String kubeconfig = cluster.kubeconfig().toString();
-        assertThat(run("doctor", "--singletons", "--kubeconfig", kubeconfig)).contains("yes, by the label", "Database db");
+        assertThat(run("doctor", "--singletons", "--kubeconfig", kubeconfig)).contains("yes, by the label",
+                "Database db");
         client.apps().statefulSets().inNamespace("default").withName("db")
                 .accept(set -> set.getSpec().getTemplate().getMetadata().getLabels().put(InjectedMarks.GUARD, "true"));
-        assertThat(run("doctor", "--failover", "--kubeconfig", kubeconfig)).contains("StatefulSet default/db has no controller");
+        assertThat(run("doctor", "--failover", "--kubeconfig", kubeconfig))
+                .contains("StatefulSet default/db has no controller");
     }
 
     @Test
@@ -150,8 +152,10 @@ class FailoverCheckTest {
                 {apiVersion: networking.k8s.io/v1, kind: NetworkPolicy, metadata: {name: closed}, spec: {podSelector: {}, policyTypes: [Egress]}}
                 """);
         assertThat(run("doctor", "--singletons", "--kubeconfig", cluster.kubeconfig().toString()))
-                .contains("not yet: a NetworkPolicy", "Before you guard StatefulSet default/media", "NetworkPolicy closed",
-                        "PID 1", "claim data is unfenced").doesNotContain("Not checked");
+                .contains("not yet: a NetworkPolicy", "Before you guard StatefulSet default/media",
+                        "NetworkPolicy closed",
+                        "PID 1", "claim data is unfenced")
+                .doesNotContain("Not checked");
     }
 
     @Test

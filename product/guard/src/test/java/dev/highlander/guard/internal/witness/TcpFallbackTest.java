@@ -88,7 +88,8 @@ class TcpFallbackTest {
     void aWrongKeyOrAnotherProtocolEndsTheConnection() throws IOException {
         Promises promises = tcpOnly();
         byte[] wrongKey = Datagrams.request(new Question(Kind.VOUCH, World.NAME, "other", 1, 1).to(promises.self()));
-        for (byte[] sent : List.of(frame(wrongKey), frame(new byte[0]), new byte[]{'G', 'E', 'T'}, new byte[]{-1, -1})) {
+        for (byte[] sent : List.of(frame(wrongKey), frame(new byte[0]), new byte[]{'G', 'E', 'T'},
+                new byte[]{-1, -1})) {
             Socket socket = connect(promises.self());
             socket.getOutputStream().write(sent);
             assertReset(socket);
@@ -136,8 +137,10 @@ class TcpFallbackTest {
     void aWitnessThatNeverRespondsDoesNotDelayTheQuorum() throws IOException {
         List<Witness> all = List.of(manual().promises.self(), tcpOnly().self(), tcpOnly().self());
         for (int i = 1; i <= 3; i++) {
-            assertThat(client.ask(all, new Question(Kind.VOUCH, World.NAME, KEY, 1, i, agreeing -> agreeing.size() == 2),
-                    Duration.ofHours(1))).containsOnlyKeys(all.subList(1, 3));
+            assertThat(
+                    client.ask(all, new Question(Kind.VOUCH, World.NAME, KEY, 1, i, agreeing -> agreeing.size() == 2),
+                            Duration.ofHours(1)))
+                    .containsOnlyKeys(all.subList(1, 3));
         }
     }
 
@@ -217,7 +220,8 @@ class TcpFallbackTest {
     }
 
     private Promises promises(int port) {
-        Promises promises = new Promises(new Witness("name", "place", "id", LOOPBACK.getHostAddress(), port, "node", ""),
+        Promises promises = new Promises(
+                new Witness("name", "place", "id", LOOPBACK.getHostAddress(), port, "node", ""),
                 time);
         promises.observe(World.NAME, Optional.of(new LeaseRecord("1", Map.of(Field.HOLDER, "pod", Field.CLAIM, "gate",
                 Field.WITNESS_TERMS, new Terms("gate", World.LEASE, KEY).format()))));
