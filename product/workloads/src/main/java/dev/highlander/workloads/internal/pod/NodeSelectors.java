@@ -24,8 +24,10 @@ public final class NodeSelectors {
 
     /** Whether all terms of a selector name the same single host. */
     public static boolean namesOneHost(@Nullable NodeSelector selector) {
-        List<List<String>> hosts = Stream.ofNullable(selector)
-                .flatMap(required -> required.getNodeSelectorTerms().stream())
+        if (selector == null) {
+            return false;
+        }
+        List<List<String>> hosts = selector.getNodeSelectorTerms().stream()
                 .map(term -> Stream.concat(term.getMatchExpressions().stream(), term.getMatchFields().stream())
                         .filter(rule -> HOST_KEYS.contains(String.valueOf(rule.getKey()))
                                 && "In".equals(rule.getOperator()))
