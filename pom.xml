@@ -26,6 +26,7 @@
     <module>libraries/postgres</module>
     <module>libraries/ownership-postgres</module>
     <module>libraries/ownership-mysql</module>
+    <module>libraries/fabric8-transport</module>
     <module>libraries/ownership-kubernetes</module>
     <module>libraries/ownership-raft</module>
     <module>lab/simulator</module>
@@ -220,6 +221,13 @@
         <groupId>dev.highlander</groupId>
         <artifactId>highlander-ownership-kubernetes</artifactId>
         <version>${project.version}</version>
+        <!-- The modules of this build choose their transport themselves. -->
+        <exclusions>
+          <exclusion>
+            <groupId>dev.highlander</groupId>
+            <artifactId>highlander-fabric8-transport</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>dev.highlander</groupId>
@@ -300,6 +308,13 @@
         <groupId>dev.highlander</groupId>
         <artifactId>highlander-operator</artifactId>
         <version>${project.version}</version>
+        <!-- The modules of this build choose their transport themselves. -->
+        <exclusions>
+          <exclusion>
+            <groupId>dev.highlander</groupId>
+            <artifactId>highlander-fabric8-transport</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>dev.highlander</groupId>
@@ -362,6 +377,13 @@
         <groupId>com.github.codemonstur</groupId>
         <artifactId>embedded-redis</artifactId>
         <version>${embedded-redis.version}</version>
+        <!-- Only its server binary is used. Its Jedis is older than the one that the starter is compiled against. -->
+        <exclusions>
+          <exclusion>
+            <groupId>redis.clients</groupId>
+            <artifactId>jedis</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>com.github.docker-java</groupId>
