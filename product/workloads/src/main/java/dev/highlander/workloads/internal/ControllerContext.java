@@ -10,6 +10,7 @@ import dev.highlander.workloads.guard.GuardSettings;
 import dev.highlander.workloads.guard.LeaseWatch;
 import dev.highlander.workloads.guard.internal.ImageConfig;
 import dev.highlander.workloads.history.HolderHistory;
+import dev.highlander.workloads.internal.apply.ApiReader;
 import dev.highlander.workloads.internal.apply.MetricsRecorder;
 import dev.highlander.workloads.internal.apply.RecordStore;
 import dev.highlander.workloads.internal.cache.InformerCache;
@@ -20,6 +21,8 @@ import dev.highlander.workloads.internal.desired.DesiredStates;
 import dev.highlander.workloads.internal.desired.Overrides;
 import dev.highlander.workloads.internal.desired.Predecessors;
 import dev.highlander.workloads.internal.desired.RenderCache;
+import dev.highlander.workloads.internal.failover.ClusterReads;
+import dev.highlander.workloads.internal.failover.NodeHeartbeats;
 import dev.highlander.workloads.internal.failover.lease.GuardCache;
 import dev.highlander.workloads.internal.failover.lease.WatchedLeases;
 import dev.highlander.workloads.internal.injected.InjectedReports;
@@ -38,6 +41,7 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -67,6 +71,7 @@ public final class ControllerContext implements AutoCloseable {
     public final Tracker tracker;
     public final GuardCache guards;
     public final WatchedLeases watchedLeases;
+    public final NodeHeartbeats heartbeats;
     public final StatusCache statuses;
     public final MetricsRecorder metrics;
     public final SnapshotReader snapshots;
@@ -123,6 +128,9 @@ public final class ControllerContext implements AutoCloseable {
         outages = new OutageEstimates(key -> new OutageReader(client, clock.instant()).estimate(
                 injected.get(key).isPresent() ? injected.target(key) : snapshots.guardTarget(key),
                 new OutageFacts.Controller.Present(VolumeClassifier.of(settings.guard()), controllerPods.get())), time);
+        heartbeats = new NodeHeartbeats(ClusterReads.of(new ApiReader(client)), Optional.of(client), watchedLeases, time);
+        leases.subscribe((lease, _, _) -> holders.workloadOf(lease).filter(this::mayMoveVolumes)
+                .ifPresent(_ -> heartbeats.watch()));
         var _ = CompletableFuture.allOf(cache.whenObjectsKnown(), injected.whenSynced())
                 .thenRun(() -> objectsKnown.complete(null));
     }
@@ -143,6 +151,12 @@ public final class ControllerContext implements AutoCloseable {
     public Stream<WorkloadKey> allKeys() {
         return Stream.<Supplier<Stream<WorkloadKey>>>of(desired::unsortedKeys, cache::present, cache::recorded)
                 .flatMap(Supplier::get);
+    }
+
+    /** A standby does not read the claims, so any counts. */
+    private boolean mayMoveVolumes(WorkloadKey key) {
+        return settings.guard().moveVolumes() && podsOf(key).stream().flatMap(pod -> pod.getSpec().getVolumes().stream())
+                .anyMatch(volume -> volume.getPersistentVolumeClaim() != null);
     }
 
     /** A workload that has no pod at present is told by its Lease's name. */
@@ -167,5 +181,6 @@ public final class ControllerContext implements AutoCloseable {
         references.close();
         injected.close();
         leases.close();
+        heartbeats.close();
     }
 }

@@ -22,7 +22,6 @@ import dev.highlander.workloads.internal.failover.GuardEvents;
 import dev.highlander.workloads.internal.failover.GuardExecutor;
 import dev.highlander.workloads.internal.failover.GuardObserver;
 import dev.highlander.workloads.internal.failover.MarkerCleaner;
-import dev.highlander.workloads.internal.failover.NodeHeartbeats;
 import dev.highlander.workloads.internal.failover.OutageRecorder;
 import dev.highlander.workloads.internal.failover.StorageReader;
 import dev.highlander.workloads.internal.failover.lease.GuardTarget;
@@ -39,12 +38,11 @@ import dev.highlander.workloads.internal.storage.VolumeClassifier;
 import dev.highlander.workloads.internal.timeline.TimelineWriter;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Wires the components that exist only while a controller leads. */
 record LeaderComponents(WorkloadReconciler declared, RolloutReconciler rollouts, FailoverController failovers,
-        NodeHeartbeats heartbeats, TimelineWriter timelines, LabelReconciler labels) {
+        TimelineWriter timelines, LabelReconciler labels) {
 
     /** {@code requeue} puts a workload into the term's queue. */
     static LeaderComponents of(ControllerContext context, Authority authority, Events events,
@@ -53,11 +51,10 @@ record LeaderComponents(WorkloadReconciler declared, RolloutReconciler rollouts,
                 new ApiReader(context.client), new EventRecorder(events), new WorkloadMemory());
         PodPlacement placement = new PodPlacement(context.guards, context.settings.guard().architectures());
         StorageReader storage = new StorageReader(context.client, VolumeClassifier.of(context.settings.guard()));
-        NodeHeartbeats heartbeats = new NodeHeartbeats(storage.reads(), Optional.of(context.client), context.time);
         ClusterCache cache = new ClusterCache(storage, context.time);
         FailoverController failovers = new FailoverController(key -> target(context, key),
                 new GuardObserver(cache, context.watchedLeases, UdpNetwork::new,
-                        heartbeats, leader.memory(), context.clock, context.time),
+                        context.heartbeats, leader.memory(), context.clock, context.time),
                 context.guards,
                 new GuardExecutor(leader.api(), leader.events(), placement,
                         new OutageRecorder(leader.api()::patchPod, leader.memory()), cache),
@@ -71,7 +68,6 @@ record LeaderComponents(WorkloadReconciler declared, RolloutReconciler rollouts,
         };
         return new LeaderComponents(declared(context, leader, failovers, placement, forget),
                 new RolloutReconciler(leader, context.injected), failovers,
-                heartbeats,
                 new TimelineWriter(leader.api(), authority, context.cache, context.holders, context.timelines,
                         context.injected, context.desired, context.time),
  new LabelReconciler(leader, authority, context.injected, context.guards, context.settings, context.registries, context.time));

@@ -127,7 +127,6 @@ public final class LeaderTerm implements AutoCloseable {
         queue.close();
         parts.failovers().close();
         markers.close();
-        parts.heartbeats().close();
         parts.timelines().close();
         parts.labels().close();
         oldLeases.close();

@@ -79,7 +79,7 @@ final class ControllerPod extends PodModel implements ClusterReads {
                 new GuardObserver(
                         new ClusterCache(new StorageReader(this, VolumeClassifier.DEFAULT), cluster),
                         watch, () -> cluster.mistake.decorate(cluster.networkFrom(node())),
-                        new NodeHeartbeats(this, Optional.empty(), cluster), memory,
+                        new NodeHeartbeats(this, Optional.empty(), watch, cluster), memory,
                         cluster.clock, cluster),
                 new GuardCache(cluster.clock, cluster, memory)));
         dueAt = 0;

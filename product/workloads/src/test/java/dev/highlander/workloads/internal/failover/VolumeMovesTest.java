@@ -302,6 +302,18 @@ class VolumeMovesTest implements ClusterReads, LeaseObject {
         return ((GuardAction.MarkStaleMount) plan().actions().getFirst()).marker();
     }
 
+    @Test
+    void aHeartbeatThatWasMissedDuringAnOutageOfTheApiServerDoesNotCount() {
+        WatchedLeases leases = new WatchedLeases(_ -> Optional.empty(), time);
+        NodeHeartbeats heartbeats = new NodeHeartbeats(this, Optional.empty(), leases, time);
+        assertThat(heartbeats.isOverdue("lost")).isFalse();
+        leases.trackConnection(() -> Duration.ofSeconds(30).toNanos());
+        elapsed = Duration.ofSeconds(41);
+        assertThat(heartbeats.isOverdue("lost")).isFalse();
+        elapsed = Duration.ofSeconds(43);
+        assertThat(heartbeats.isOverdue("lost")).isTrue();
+    }
+
     /** The ways by which the volume is to be moved, or the reason against it. */
     private String summary() {
         GuardPlan plan = plan();
@@ -321,7 +333,7 @@ class VolumeMovesTest implements ClusterReads, LeaseObject {
                 new ClusterCache(new StorageReader(this, new VolumeClassifier(true, List.of(DISK.driver()))), time),
                 new WatchedLeases(_ -> Optional.empty(), time),
                 UdpNetwork::new,
-                new NodeHeartbeats(this, Optional.empty(), time),
+                new NodeHeartbeats(this, Optional.empty(), new WatchedLeases(_ -> Optional.empty(), time), time),
                 new WorkloadMemory(), () -> NOW, time);
         GuardPlan _ = plan(observer, "db", waiting);
         elapsed = elapsed.plusSeconds(heartbeatAge);

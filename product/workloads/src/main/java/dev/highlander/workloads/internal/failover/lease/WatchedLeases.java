@@ -36,7 +36,7 @@ public final class WatchedLeases {
     }
 
     /** When the last outage of the API server ended; empty if that is not known. */
-    Optional<Long> connectedSince() {
+    public Optional<Long> connectedSince() {
         return connectedSince.map(LongSupplier::getAsLong);
     }
 
