@@ -2,7 +2,6 @@ package dev.highlander.app.internal.admission;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.highlander.app.lifecycle.Closing;
 import dev.highlander.app.lifecycle.Periodic;
 import dev.highlander.guard.lease.KubernetesApi;
 import dev.highlander.ownership.time.TimeSource;
@@ -13,7 +12,6 @@ import dev.highlander.workloads.internal.label.LabelAdmission;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -21,39 +19,50 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The label's webhooks for an API server on this machine, as in {@code highlander up}. */
-public final class LocalWebhook {
+public final class LocalWebhook implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(LocalWebhook.class);
     private static final String HOST = "127.0.0.1";
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration ROUND = Duration.ofSeconds(10);
 
-    private LocalWebhook() {}
+    private final KubernetesApi api;
+    private final WebhookCertificate certificate;
+    private final WebhookServer server;
+    private final Periodic rounds;
+    // Guarded by this.
+    private boolean registered;
 
-    /** Listens on loopback, and registers what the chart would. The registration stays when the result is closed, so that no pod is created unguarded. */
-    public static Closing start(KubernetesClient client, LabelAdmission admission, TimeSource time, InstantSource clock) throws IOException {
-        Closing closing = new Closing();
+    /** Listens on loopback, and registers what the chart would. A cluster whose store is full must still start, so a failed registration is repeated. */
+    public LocalWebhook(KubernetesClient client, LabelAdmission admission, TimeSource time, InstantSource clock) throws IOException {
+        this.api = new ClientApi(client, TIMEOUT);
+        this.certificate = new WebhookCertificate.Own("highlander-webhook", HOST, clock);
+        this.server = WebhookServer.start(new InetSocketAddress(HOST, 0), certificate.current(), true, admission::respond);
+        this.rounds = Periodic.start("webhook", ROUND, time, this::round);
+        round();
+    }
+
+    /** The registration stays, so that no labelled pod is created unguarded during the next start. */
+    @Override
+    public void close() {
+        rounds.close();
+        server.close();
+    }
+
+    private synchronized void round() {
         try {
-            WebhookCertificate certificate = new WebhookCertificate.Own("highlander-webhook", HOST, clock);
-            WebhookServer server = closing.add("server",
-                    WebhookServer.start(new InetSocketAddress(HOST, 0), certificate.current(), true, admission::respond));
-            for (ObjectNode object : objects()) {
-                for (JsonNode webhook : object.path("webhooks")) {
-                    webhook.withObject("/clientConfig").put("url", "https://" + HOST + ":" + server.port() + "/")
-                            .put("caBundle", CaBundles.encode(certificate.authority().stream().toList()));
+            server.use(certificate.current());
+            if (!registered) {
+                for (ObjectNode object : objects()) {
+                    register(object);
                 }
-                register(new ClientApi(client, TIMEOUT), object);
+                registered = true;
             }
-            closing.add("renewal", Periodic.start("webhook-certificate", Duration.ofHours(1), time, () -> {
-                try {
-                    server.use(certificate.current());
-                } catch (IOException e) {
-                    throw new UncheckedIOException(e);
-                }
-            }));
-            return closing;
-        } catch (IOException | RuntimeException e) {
-            closing.close();
-            throw e;
+        } catch (IOException e) {
+            LOG.warn("cannot set up the webhooks of the guard's label; trying again error=\"{}\"", e.getMessage());
         }
     }
 
@@ -63,7 +72,11 @@ public final class LocalWebhook {
         }
     }
 
-    private static void register(KubernetesApi api, ObjectNode object) throws IOException {
+    private void register(ObjectNode object) throws IOException {
+        for (JsonNode webhook : object.path("webhooks")) {
+            webhook.withObject("/clientConfig").put("url", "https://" + HOST + ":" + server.port() + "/")
+                    .put("caBundle", CaBundles.encode(certificate.authority().stream().toList()));
+        }
         String plural = object.path("kind").asText().toLowerCase(Locale.ROOT).replaceFirst("y$", "ie") + "s";
         String collection = "/apis/" + CaBundles.API_VERSION + "/" + plural;
         KubernetesApi.Response response = api.send("POST", collection, object.toString());
