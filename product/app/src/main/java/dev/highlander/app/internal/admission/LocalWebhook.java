@@ -12,6 +12,7 @@ import dev.highlander.workloads.internal.label.LabelAdmission;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -40,7 +41,7 @@ public final class LocalWebhook implements AutoCloseable {
     public LocalWebhook(KubernetesClient client, LabelAdmission admission, TimeSource time, InstantSource clock) throws IOException {
         this.api = new ClientApi(client, TIMEOUT);
         this.certificate = new WebhookCertificate.Own("highlander-webhook", HOST, clock);
-        this.server = WebhookServer.start(new InetSocketAddress(HOST, 0), certificate.current(), true, admission::respond);
+        this.server = WebhookServer.start(new InetSocketAddress(InetAddress.ofLiteral(HOST), 0), certificate.current(), true, admission::respond);
         this.rounds = Periodic.start("webhook", ROUND, time, this::round);
         round();
     }
