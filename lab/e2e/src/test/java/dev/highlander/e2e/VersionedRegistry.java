@@ -1,11 +1,13 @@
 package dev.highlander.e2e;
 
-import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
 import dev.highlander.e2e.generated.Testbed;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
-import java.net.InetSocketAddress;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.security.MessageDigest;
@@ -25,19 +27,19 @@ final class VersionedRegistry implements AutoCloseable {
     private final Map<String, byte[]> byDigest = new ConcurrentHashMap<>();
     private final byte[] layer;
     private final String architecture;
-    private final HttpServer server;
+    /** The JDK's HTTP server would hang on the TLS handshake that clients try first. */
+    private final ServerSocket server;
     private volatile boolean down;
 
     VersionedRegistry(Cluster cluster) {
         architecture = cluster.client().nodes().withName(Cluster.NODE).require().getStatus().getNodeInfo().getArchitecture();
         try {
             layer = Files.readAllBytes(cluster.folderOf(Cluster.NODE).resolve("image/layer.tar"));
-            server = HttpServer.create(new InetSocketAddress(Cluster.NODE_ADDRESS, PORT), 0);
+            server = new ServerSocket(PORT, 0, InetAddress.ofLiteral(Cluster.NODE_ADDRESS));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        server.createContext("/v2/", this::respond);
-        server.start();
+        Thread.ofVirtual().name("registry").start(this::accept);
     }
 
     /** While it is down, it responds to everything with 503. */
@@ -47,27 +49,52 @@ final class VersionedRegistry implements AutoCloseable {
 
     @Override
     public void close() {
-        server.stop(0);
+        try {
+            server.close();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
-    private void respond(HttpExchange exchange) throws IOException {
-        try (exchange) {
-            String path = exchange.getRequestURI().getPath();
+    private void accept() {
+        try {
+            while (!server.isClosed()) {
+                Socket client = server.accept();
+                Thread.ofVirtual().name("registry").start(() -> respond(client));
+            }
+        } catch (IOException e) {
+            System.out.println("the registry has stopped: " + e.getMessage());
+        }
+    }
+
+    private void respond(Socket client) {
+        try (client) {
+            BufferedReader input = new BufferedReader(new InputStreamReader(client.getInputStream(), StandardCharsets.ISO_8859_1));
+            int first = input.read();
+            if (first != 'G' && first != 'H') {
+                sendHead(client, 400, new byte[0]);
+                return;
+            }
+            String path = input.lines().takeWhile(line -> !line.isEmpty()).toList().getFirst().split("[ ?]", -1)[1];
             String name = path.substring(path.lastIndexOf('/') + 1);
             byte[] body = name.matches("[0-9]*") ? manifest(name) : byDigest.get(name);
             if (down || body == null) {
-                exchange.sendResponseHeaders(down ? 503 : 404, -1);
+                sendHead(client, down ? 503 : 404, new byte[0]);
                 return;
             }
-            exchange.getResponseHeaders().set("Content-Type", path.contains("/manifests/") ? MANIFEST : "application/octet-stream");
-            exchange.getResponseHeaders().set("Docker-Content-Digest", store(body));
-            exchange.getResponseHeaders().set("Content-Length", Integer.toString(body.length));
-            boolean head = exchange.getRequestMethod().equals("HEAD");
-            exchange.sendResponseHeaders(200, head ? -1 : body.length);
-            if (!head) {
-                exchange.getResponseBody().write(body);
+            sendHead(client, 200, body);
+            if (first == 'G') {
+                client.getOutputStream().write(body);
             }
+        } catch (IOException e) {
+            System.out.println("a request to the registry has failed: " + e.getMessage());
         }
+    }
+
+    /** Clients ignore the content type of a blob. */
+    private void sendHead(Socket client, int status, byte[] body) throws IOException {
+        client.getOutputStream().write(String.join("\r\n", "HTTP/1.1 " + status + " Registry", "Connection: close", "Content-Type: " + MANIFEST,
+                "Docker-Content-Digest: " + store(body), "Content-Length: " + body.length, "", "").getBytes(StandardCharsets.US_ASCII));
     }
 
     private byte[] manifest(String version) {
