@@ -32,7 +32,7 @@ class ChartFilesTest {
     @ParameterizedTest
     @ValueSource(strings = {"crds", "fencing", "guard",
         "../product/workloads/src/main/resources/dev/highlander/workloads/internal/storage",
- "../product/app/src/main/resources/dev/highlander/app/internal/admission"})
+        "../product/app/src/main/resources/dev/highlander/app/internal/admission"})
     void theChartHasCurrentCopies(Path originals) throws IOException {
         Path copies = HelmRelease.CHART.resolve(String.valueOf(originals.getFileName()));
         List<Path> manifests = files(originals).stream().filter(file -> file.toString().endsWith(".yaml")).toList();
@@ -95,7 +95,8 @@ class ChartFilesTest {
             assertThat(release.manifest()).filteredOn(object -> object.getKind().equals("ValidatingAdmissionPolicy"))
                     .extracting(object -> object.getMetadata().getName().replace(".highlander.plexobject.io", ""))
                     .containsExactlyInAnyOrder("epoch", "fence", "agent.guard", "token.guard", "renewal.guard",
-                            "lease.guard", "packaged-k8-highlander.packaged.volumes", "packaged-k8-highlander-webhook.packaged", "packaged-k8-highlander.packaged.ca-bundle");
+                            "lease.guard", "packaged-k8-highlander.packaged.volumes",
+                            "packaged-k8-highlander-webhook.packaged", "packaged-k8-highlander.packaged.ca-bundle");
             assertThat(release.manifest()).extracting(GenericKubernetesResource::getKind).contains("FlowSchema",
                     "PriorityLevelConfiguration");
             assertThat(cluster.client().apiextensions().v1().customResourceDefinitions().list().getItems())

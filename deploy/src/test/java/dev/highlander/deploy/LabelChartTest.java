@@ -32,10 +32,12 @@ class LabelChartTest {
         HelmRelease release = HelmRelease.install(cluster, "k8-highlander", "system", Map.of());
 
         admin.resource(set("true", "{note: any}")).serverSideApply();
-        assertThatThrownBy(() -> admin.resource(set("true", "{inject.highlander.plexobject.io/passive: log}")).serverSideApply())
+        assertThatThrownBy(
+                () -> admin.resource(set("true", "{inject.highlander.plexobject.io/passive: log}")).serverSideApply())
                 .hasMessageContaining("failed calling webhook");
         admin.resource(set("false", "{}")).serverSideApply();
-        assertThatThrownBy(() -> admin.resource(set("true", "{}")).serverSideApply()).hasMessageContaining("failed calling webhook");
+        assertThatThrownBy(() -> admin.resource(set("true", "{}")).serverSideApply())
+                .hasMessageContaining("failed calling webhook");
 
         release.uninstall();
         admin.resource(set("true", "{}")).serverSideApply();
@@ -47,15 +49,19 @@ class LabelChartTest {
     void theControllersMayChangeOnlyTheCaBundleAndAnUpgradeKeepsIt() {
         HelmRelease release = HelmRelease.install(cluster, "k8-highlander", "system", Map.of());
         KubernetesClient account = cluster.client("system:serviceaccount:system:k8-highlander", "system:authenticated");
-        var webhooks = account.resource(admin.admissionRegistration().v1().mutatingWebhookConfigurations().withName(NAME).require());
+        var webhooks = account
+                .resource(admin.admissionRegistration().v1().mutatingWebhookConfigurations().withName(NAME).require());
         String patch = "[{\"op\": \"add\", \"path\": \"/webhooks/0/%s\", \"value\": \"abcd\"}]";
 
         webhooks.patch(PatchContext.of(PatchType.JSON), patch.formatted("clientConfig/caBundle"));
-        for (String field : List.of("clientConfig/service/name", "rules/0/resources/-", "objectSelector/matchLabels/other")) {
-            assertThatThrownBy(() -> webhooks.patch(PatchContext.of(PatchType.JSON), patch.formatted(field))).hasMessageContaining("only the caBundle");
+        for (String field : List.of("clientConfig/service/name", "rules/0/resources/-",
+                "objectSelector/matchLabels/other")) {
+            assertThatThrownBy(() -> webhooks.patch(PatchContext.of(PatchType.JSON), patch.formatted(field)))
+                    .hasMessageContaining("only the caBundle");
         }
         release.upgrade(Map.of("allNamespaces", "true"));
-        assertThat(admin.admissionRegistration().v1().mutatingWebhookConfigurations().withName(NAME).require().getWebhooks()
+        assertThat(admin.admissionRegistration().v1().mutatingWebhookConfigurations().withName(NAME).require()
+                .getWebhooks()
                 .getFirst().getClientConfig().getCaBundle()).isEqualTo("abcd");
     }
 

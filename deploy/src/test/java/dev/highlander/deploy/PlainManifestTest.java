@@ -30,7 +30,8 @@ class PlainManifestTest {
         try (TestCluster cluster = TestCluster.start()) {
             HelmRelease release = HelmRelease.install(cluster, "k8-highlander", "k8-highlander",
                     Map.of("existingConfigMap", "k8-highlander-config", "console.bind", "127.0.0.1", "fencing.enabled",
-                            "false", "guard.admissionPolicy", "false", "guard.flowSchema", "false", "guard.label.enabled", "false"));
+                            "false", "guard.admissionPolicy", "false", "guard.flowSchema", "false",
+                            "guard.label.enabled", "false"));
             String text = HEAD + release.manifestText().lines().filter(line -> !OF_HELM.matcher(line).matches())
                     .collect(Collectors.joining("\n", "", "\n"));
             if ("write".equals(System.getProperty("highlander.deploy"))) {

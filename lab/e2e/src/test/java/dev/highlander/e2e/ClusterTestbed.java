@@ -74,14 +74,16 @@ final class ClusterTestbed implements Testbed, AutoCloseable {
         List<String> before = webhooks.authorities();
         cluster.kubectl("rollout restart " + own.controllers().workload() + " -n " + own.controllers().namespace());
         own.controllers().awaitReady();
-        Cluster.await("only a new CA").untilAsserted(() -> assertThat(webhooks.authorities()).hasSize(1).doesNotContainAnyElementsOf(before));
+        Cluster.await("only a new CA")
+                .untilAsserted(() -> assertThat(webhooks.authorities()).hasSize(1).doesNotContainAnyElementsOf(before));
     }
 
     @Override
     public void uninstallController(String served) {
         Release own = ownRelease(served);
         run("", List.of("helm", "uninstall", "--ignore-not-found", own.name(), "-n", own.controllers().namespace()));
-        assertThat(cluster.kubectl("get mutatingwebhookconfigurations,validatingwebhookconfigurations,validatingadmissionpolicies -o name"))
+        assertThat(cluster.kubectl(
+                "get mutatingwebhookconfigurations,validatingwebhookconfigurations,validatingadmissionpolicies -o name"))
                 .doesNotContain(new Webhooks(own).name());
     }
 
@@ -113,9 +115,9 @@ final class ClusterTestbed implements Testbed, AutoCloseable {
         if (release != null) {
             release.uninstall();
         }
- if (registry != null) {
- registry.close();
-}
+        if (registry != null) {
+            registry.close();
+        }
     }
 
     /** The default chart. It serves one namespace and not all, because some cases are to have no controller. */
@@ -128,7 +130,8 @@ final class ClusterTestbed implements Testbed, AutoCloseable {
     }
 
     private Release install(String name, int controllers) {
-        return Release.install(cluster, name, "{replicaCount: " + controllers + ", guard: " + VersionedRegistry.GUARD_VALUES + "}");
+        return Release.install(cluster, name,
+                "{replicaCount: " + controllers + ", guard: " + VersionedRegistry.GUARD_VALUES + "}");
     }
 
     private Release ownRelease(String served) {

@@ -77,7 +77,8 @@ class LabelledChartTest {
         stopControllers();
         assertOnlyLabelledPodsNeedThem();
         step("label removed without a controller", app, 1, () -> upgrade("version: 1"));
-        assertThat(cluster.kubectl("get pod app-0 -o yaml -n " + release.namespace())).doesNotContain("highlander-gate");
+        assertThat(cluster.kubectl("get pod app-0 -o yaml -n " + release.namespace()))
+                .doesNotContain("highlander-gate");
         System.out.printf("%d starts, %d overlaps%n", witness.starts(), witness.overlaps());
         assertThat(witness.overlaps() + twinsWitness.overlaps()).isZero();
         assertThat(extra.stream().sorted().toList().get(1)).as("the median of %s", extra).isLessThanOrEqualTo(MARGIN);
@@ -88,11 +89,13 @@ class LabelledChartTest {
         writeChart("Deployment", "strategy: {type: {{ .Values.strategy }} }");
         upgrade("version: 1\nstrategy: Recreate");
         EpochService app = new EpochService(cluster, release.namespace(), "app");
-        assertThatThrownBy(() -> upgrade(LABELLED + "version: 1\nstrategy: RollingUpdate")).hasMessageContaining("expected `Recreate`");
+        assertThatThrownBy(() -> upgrade(LABELLED + "version: 1\nstrategy: RollingUpdate"))
+                .hasMessageContaining("expected `Recreate`");
         step("label added", app, 1, () -> upgrade(LABELLED + "version: 1\nstrategy: Recreate"));
 
         scale("deployment/app", 2);
-        Cluster.await("a warning").until(() -> cluster.kubectl("get events -n " + release.namespace()).contains("all but one wait"));
+        Cluster.await("a warning")
+                .until(() -> cluster.kubectl("get events -n " + release.namespace()).contains("all but one wait"));
         step("scaled to 0 and 1", app, 1, () -> {
             scale("deployment/app", 0);
             Cluster.await("no pod").until(() -> cluster.pods(release.namespace(), "app=app").isEmpty());
@@ -103,7 +106,8 @@ class LabelledChartTest {
 
         assertThat(cluster.tryKubectl("patch mutatingwebhookconfiguration " + new Webhooks(release).name()
                 + " --type=json --as=system:serviceaccount:labelled-system:labelled",
-                "--patch=[{\"op\": \"remove\", \"path\": \"/webhooks/0/objectSelector\"}]").errors()).contains("only the caBundle");
+                "--patch=[{\"op\": \"remove\", \"path\": \"/webhooks/0/objectSelector\"}]").errors())
+                .contains("only the caBundle");
         release.controllers().assertNoCrashOrDenial();
     }
 
@@ -130,10 +134,12 @@ class LabelledChartTest {
 
     /** Returns how much longer than its twin the labelled workload was down. */
     private Duration cut(String node, String next, EpochService app, EpochService twin) {
-        Cluster.await(node + " serves the webhook").until(() -> new Webhooks(release).serving().stream().anyMatch(pod -> pod.getSpec().getNodeName().equals(node)));
+        Cluster.await(node + " serves the webhook").until(() -> new Webhooks(release).serving().stream()
+                .anyMatch(pod -> pod.getSpec().getNodeName().equals(node)));
         awaitWitnesses();
         scheduleOnlyOn(next);
-        assertThat(cluster.pods(release.namespace(), "app")).extracting(pod -> pod.getSpec().getNodeName()).containsOnly(node);
+        assertThat(cluster.pods(release.namespace(), "app")).extracting(pod -> pod.getSpec().getNodeName())
+                .containsOnly(node);
         try (ServiceClient ofApp = new ServiceClient(app); ServiceClient ofTwin = new ServiceClient(twin)) {
             awaitResponse(ofApp);
             awaitResponse(ofTwin);
@@ -146,7 +152,8 @@ class LabelledChartTest {
             } finally {
                 cluster.script("reconnect", List.of(node));
             }
-            System.out.printf("%s cut off: down for %s, the injected twin for %s%n", node, seconds(ofApp), seconds(ofTwin));
+            System.out.printf("%s cut off: down for %s, the injected twin for %s%n", node, seconds(ofApp),
+                    seconds(ofTwin));
             return ofApp.longestGap().minus(ofTwin.longestGap());
         }
     }
@@ -173,11 +180,13 @@ class LabelledChartTest {
         String labelled = run + " -l highlander.plexobject.io/guard=true";
         assertThat(cluster.tryKubectl(labelled).errors()).contains("failed calling webhook");
         cluster.kubectl("delete mutatingwebhookconfiguration " + new Webhooks(release).name());
-        Cluster.await("the policy's rejection").until(() -> cluster.tryKubectl(labelled).errors().contains("must be guarded"));
+        Cluster.await("the policy's rejection")
+                .until(() -> cluster.tryKubectl(labelled).errors().contains("must be guarded"));
     }
 
     private List<String> webhookCalls() {
-        return cluster.kubectl("get --raw /metrics").lines().filter(line -> line.startsWith("apiserver_admission_webhook_request_total")).toList();
+        return cluster.kubectl("get --raw /metrics").lines()
+                .filter(line -> line.startsWith("apiserver_admission_webhook_request_total")).toList();
     }
 
     private void stopControllers() {
@@ -194,8 +203,10 @@ class LabelledChartTest {
     private void installTwin(Witness twinsWitness) {
         Controllers controllers = release.controllers();
         release.apply(Command.run(manifest("twin", "StatefulSet", "serviceName: twin", "", "1", twinsWitness),
-                List.of("kubectl", "exec", "--stdin", "-n", controllers.namespace(), controllers.leader(), "--", "highlander", "inject",
-                        "--image", Release.IMAGE, "--entrypoint", "main=[\"env\", \"VERSION=1\"]")).succeeded());
+                List.of("kubectl", "exec", "--stdin", "-n", controllers.namespace(), controllers.leader(), "--",
+                        "highlander", "inject",
+                        "--image", Release.IMAGE, "--entrypoint", "main=[\"env\", \"VERSION=1\"]"))
+                .succeeded());
     }
 
     private void pullOnEveryNode() {
@@ -207,7 +218,8 @@ class LabelledChartTest {
                     spec: {nodeName: %1$s, restartPolicy: Never, containers: [{name: main, image: '%2$s1'}]}
                     """.formatted(node, Testbed.VERSIONED_IMAGE));
         }
-        cluster.kubectl("wait pods -l pull --for=jsonpath={.status.phase}=Succeeded --timeout=2m -n " + release.namespace());
+        cluster.kubectl(
+                "wait pods -l pull --for=jsonpath={.status.phase}=Succeeded --timeout=2m -n " + release.namespace());
     }
 
     private void scheduleOnlyOn(String node) {
@@ -226,11 +238,13 @@ class LabelledChartTest {
     private void writeChart(String kind, String fields) throws IOException {
         Files.writeString(chart.resolve("Chart.yaml"), "{apiVersion: v2, name: app, version: 1.0.0}");
         Files.writeString(Files.createDirectory(chart.resolve("templates")).resolve("all.yaml"),
-                manifest("app", kind, fields, "{{ with .Values.podLabels }}{{ toYaml . }}{{ end }}", "{{ .Values.version }}", witness));
+                manifest("app", kind, fields, "{{ with .Values.podLabels }}{{ toYaml . }}{{ end }}",
+                        "{{ .Values.version }}", witness));
     }
 
     /** The container has no command, and serves the version that its image's entry point sets. */
-    private static String manifest(String name, String kind, String fields, String label, String version, Witness beats) {
+    private static String manifest(String name, String kind, String fields, String label, String version,
+            Witness beats) {
         return """
                 apiVersion: v1
                 kind: Service
@@ -257,7 +271,9 @@ class LabelledChartTest {
                           args: [sh, -c, 'eval "$0"; echo $VERSION >/tmp/index.html; exec httpd -f -p 8000 -h /tmp', %7$s]
                           volumeMounts: [%8$s]
                           readinessProbe: {httpGet: {port: 8000}, periodSeconds: 1, timeoutSeconds: 5}
-                """.formatted(name, kind, fields, label, beats.volume(), Testbed.VERSIONED_IMAGE + version, beats.command(), beats.mount());
+                """
+                .formatted(name, kind, fields, label, beats.volume(), Testbed.VERSIONED_IMAGE + version,
+                        beats.command(), beats.mount());
     }
 
     private static void awaitResponse(ServiceClient client) {

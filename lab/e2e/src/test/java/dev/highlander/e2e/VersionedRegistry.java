@@ -32,7 +32,8 @@ final class VersionedRegistry implements AutoCloseable {
     private volatile boolean down;
 
     VersionedRegistry(Cluster cluster) {
-        architecture = cluster.client().nodes().withName(Cluster.NODE).require().getStatus().getNodeInfo().getArchitecture();
+        architecture = cluster.client().nodes().withName(Cluster.NODE).require().getStatus().getNodeInfo()
+                .getArchitecture();
         try {
             layer = Files.readAllBytes(cluster.folderOf(Cluster.NODE).resolve("image/layer.tar"));
             server = new ServerSocket(PORT, 0, InetAddress.ofLiteral(Cluster.NODE_ADDRESS));
@@ -69,7 +70,8 @@ final class VersionedRegistry implements AutoCloseable {
 
     private void respond(Socket client) {
         try (client) {
-            BufferedReader input = new BufferedReader(new InputStreamReader(client.getInputStream(), StandardCharsets.ISO_8859_1));
+            BufferedReader input = new BufferedReader(
+                    new InputStreamReader(client.getInputStream(), StandardCharsets.ISO_8859_1));
             int first = input.read();
             if (first != 'G' && first != 'H') {
                 sendHead(client, 400, new byte[0]);
@@ -93,20 +95,24 @@ final class VersionedRegistry implements AutoCloseable {
 
     /** Clients ignore the content type of a blob. */
     private void sendHead(Socket client, int status, byte[] body) throws IOException {
-        client.getOutputStream().write(String.join("\r\n", "HTTP/1.1 " + status + " Registry", "Connection: close", "Content-Type: " + MANIFEST,
-                "Docker-Content-Digest: " + store(body), "Content-Length: " + body.length, "", "").getBytes(StandardCharsets.US_ASCII));
+        client.getOutputStream().write(String
+                .join("\r\n", "HTTP/1.1 " + status + " Registry", "Connection: close", "Content-Type: " + MANIFEST,
+                        "Docker-Content-Digest: " + store(body), "Content-Length: " + body.length, "", "")
+                .getBytes(StandardCharsets.US_ASCII));
     }
 
     private byte[] manifest(String version) {
         byte[] config = """
                 {"architecture": "%s", "os": "linux", "config": {"Env": ["PATH=/bin"], "Entrypoint": ["env", "VERSION=%s"]},
-                 "rootfs": {"type": "layers", "diff_ids": ["%s"]}}""".formatted(architecture, version, store(layer))
+                 "rootfs": {"type": "layers", "diff_ids": ["%s"]}}"""
+                .formatted(architecture, version, store(layer))
                 .getBytes(StandardCharsets.UTF_8);
         return """
                 {"schemaVersion": 2, "mediaType": "%s",
                  "config": {"mediaType": "application/vnd.oci.image.config.v1+json", "digest": "%s", "size": %d},
                  "layers": [{"mediaType": "application/vnd.oci.image.layer.v1.tar", "digest": "%s", "size": %d}]}"""
-                .formatted(MANIFEST, store(config), config.length, store(layer), layer.length).getBytes(StandardCharsets.UTF_8);
+                .formatted(MANIFEST, store(config), config.length, store(layer), layer.length)
+                .getBytes(StandardCharsets.UTF_8);
     }
 
     /** Returns the digest. */

@@ -20,8 +20,11 @@ record Webhooks(Release release) {
 
     /** The CAs that the API server trusts, as PEM. */
     List<String> authorities() {
-        String bundle = release.cluster().kubectl("get mutatingwebhookconfiguration " + name(), "-o=jsonpath={.webhooks[0].clientConfig.caBundle}");
-        return Stream.of(new String(Base64.getDecoder().decode(bundle.strip()), StandardCharsets.US_ASCII).split("-----BEGIN", -1))
+        String bundle = release.cluster().kubectl("get mutatingwebhookconfiguration " + name(),
+                "-o=jsonpath={.webhooks[0].clientConfig.caBundle}");
+        return Stream
+                .of(new String(Base64.getDecoder().decode(bundle.strip()), StandardCharsets.US_ASCII)
+                        .split("-----BEGIN", -1))
                 .filter(text -> !text.isEmpty()).toList();
     }
 }

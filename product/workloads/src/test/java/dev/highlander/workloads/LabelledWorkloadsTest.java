@@ -80,7 +80,8 @@ class LabelledWorkloadsTest {
         assertRejected("/kind", "DaemonSet", "only Deployments and StatefulSets");
         assertRejected("/metadata/namespace", "kube-public", "no Highlander controller serves");
         assertRejected("/spec/template/metadata/labels/highlander.plexobject.io~1guard", "yes", "found `yes`");
-        assertRejected("/spec/template/metadata/labels/highlander.plexobject.io~1controls", "default", "controllers cannot");
+        assertRejected("/spec/template/metadata/labels/highlander.plexobject.io~1controls", "default",
+                "controllers cannot");
         assertRejected("/spec/template/spec/hostPID", true, "hostPID");
         assertRejected("/spec/template/spec/initContainers", List.of(Map.of("name", GuardedPod.AGENT)), "but no guard");
         assertRejected(OPTION + "standbys", "1", "use `highlander inject`");
@@ -109,7 +110,8 @@ class LabelledWorkloadsTest {
     @Test
     void theChangesOfOtherWebhooksSurviveAndATagCanStayUnpinned() throws IOException {
         apply(with(owner("StatefulSet", "db"), OPTION + "pin-image", "false"));
-        Container proxy = new ContainerBuilder().withName("proxy").withImage("mesh").withCommand("proxy").withRestartPolicy("Always").build();
+        Container proxy = new ContainerBuilder().withName("proxy").withImage("mesh").withCommand("proxy")
+                .withRestartPolicy("Always").build();
 
         Pod pod = guard(new PodBuilder(awaitPod("db", _ -> true)).editSpec().withInitContainers(proxy)
                 .editFirstContainer().withImage("mirror/db:1").endContainer().endSpec().build());
@@ -122,14 +124,17 @@ class LabelledWorkloadsTest {
     @Test
     void aDeploymentExcludesItsOwnUnguardedPodsButNotThoseOfASibling() throws IOException {
         ObjectNode worker = with(owner("Deployment", "web"), "/metadata/name", "worker");
- with(worker, MAIN + "args", List.of("worker"));
-        apply(with(with(worker, "/spec/selector/matchLabels/role", "worker"), "/spec/template/metadata/labels/role", "worker"));
+        with(worker, MAIN + "args", List.of("worker"));
+        apply(with(with(worker, "/spec/selector/matchLabels/role", "worker"), "/spec/template/metadata/labels/role",
+                "worker"));
         awaitPod("worker", _ -> true);
         apply(owner("Deployment", "web"));
 
         assertThat(guard(awaitPod("web", _ -> true)).getSpec().getAffinity().getPodAntiAffinity()
-                .getRequiredDuringSchedulingIgnoredDuringExecution().getFirst().getLabelSelector().getMatchExpressions())
-                .extracting(rule -> rule.getKey() + " " + rule.getOperator()).contains(InjectedMarks.INJECTED + " DoesNotExist", "role NotIn");
+                .getRequiredDuringSchedulingIgnoredDuringExecution().getFirst().getLabelSelector()
+                .getMatchExpressions())
+                .extracting(rule -> rule.getKey() + " " + rule.getOperator())
+                .contains(InjectedMarks.INJECTED + " DoesNotExist", "role NotIn");
         assertRejected("/metadata/name", "copy", "the same labels");
     }
 
@@ -141,7 +146,8 @@ class LabelledWorkloadsTest {
         cluster.limit("requests.cpu", 1);
 
         assertThat(review(set, false).at("/status/message").asText()).contains("exceeded quota");
-        assertThat(review(with(set, MAIN + "resources/requests/cpu", "900m"), false).path("allowed").asBoolean()).isTrue();
+        assertThat(review(with(set, MAIN + "resources/requests/cpu", "900m"), false).path("allowed").asBoolean())
+                .isTrue();
     }
 
     @Test
@@ -155,15 +161,19 @@ class LabelledWorkloadsTest {
         cluster.lead();
         cluster.until("it is reported", () -> {
             cluster.pass(Duration.ofSeconds(5));
-            return cluster.all(Event.class).stream().anyMatch(event -> event.getMessage().contains("a pod is not guarded"));
+            return cluster.all(Event.class).stream()
+                    .anyMatch(event -> event.getMessage().contains("a pod is not guarded"));
         });
         assertThat(GuardedPod.lease(guard(pod))).contains("guard.statefulset.db.1");
-        Role role = cluster.client.rbac().roles().inNamespace("default").withName("guard.statefulset.db:label").require();
-        assertThat(role.getRules().getFirst().getResourceNames()).contains("guard.statefulset.db", "guard.statefulset.db.1");
+        Role role = cluster.client.rbac().roles().inNamespace("default").withName("guard.statefulset.db:label")
+                .require();
+        assertThat(role.getRules().getFirst().getResourceNames()).contains("guard.statefulset.db",
+                "guard.statefulset.db.1");
         assertThat(cluster.leader().injectedReports()).singleElement().matches(report -> !report.status().healthy());
 
         digest = "";
-        assertThat(review(with(set.deepCopy(), MAIN + "workingDir", "/data"), true).path("warnings").toString()).contains("db:1 keeps its digest");
+        assertThat(review(with(set.deepCopy(), MAIN + "workingDir", "/data"), true).path("warnings").toString())
+                .contains("db:1 keeps its digest");
 
         store(with(set, "/spec/template/metadata/labels/highlander.plexobject.io~1guard", "false"));
         cluster.until("its rights are gone", () -> {
@@ -181,17 +191,20 @@ class LabelledWorkloadsTest {
     }
 
     private ObjectNode owner(String kind, String name) {
-        return cluster.client.getKubernetesSerialization().unmarshal("""
-                apiVersion: apps/v1
-                kind: %1$s
-                metadata: {name: %2$s, namespace: default}
-                spec:
-                  %3$s
-                  selector: {matchLabels: {app: %2$s}}
-                  template:
-                    metadata: {labels: {app: %2$s, highlander.plexobject.io/guard: "true"}}
-                    spec: {containers: [{name: main, image: "%2$s:1", args: [%2$s]}]}
-                """.formatted(kind, name, kind.equals("Deployment") ? "strategy: {type: Recreate}" : "serviceName: " + name), ObjectNode.class);
+        return cluster.client.getKubernetesSerialization().unmarshal(
+                """
+                        apiVersion: apps/v1
+                        kind: %1$s
+                        metadata: {name: %2$s, namespace: default}
+                        spec:
+                          %3$s
+                          selector: {matchLabels: {app: %2$s}}
+                          template:
+                            metadata: {labels: {app: %2$s, highlander.plexobject.io/guard: "true"}}
+                            spec: {containers: [{name: main, image: "%2$s:1", args: [%2$s]}]}
+                        """.formatted(kind, name,
+                        kind.equals("Deployment") ? "strategy: {type: Recreate}" : "serviceName: " + name),
+                ObjectNode.class);
     }
 
     private static ObjectNode with(ObjectNode object, String path, Object value) {
@@ -208,7 +221,8 @@ class LabelledWorkloadsTest {
 
     /** A webhook sees an object with its defaults. */
     private JsonNode apply(ObjectNode owner) throws IOException {
-        JsonNode response = review(JSON.valueToTree(cluster.client.resource(owner.toString()).dryRun().serverSideApply()), false);
+        JsonNode response = review(
+                JSON.valueToTree(cluster.client.resource(owner.toString()).dryRun().serverSideApply()), false);
         assertThat(response.path("allowed").asBoolean()).as("%s", response).isTrue();
         store(owner);
         return response;

@@ -124,7 +124,8 @@ final class Running implements AutoCloseable {
             boolean _ = firstPods.await(HEAD_START.toMillis(), TimeUnit.MILLISECONDS);
         }
         if (controllers > 0) {
-            closing.add("webhook", new LocalWebhook(client, SingletonController.labelAdmission(config, true, client), time, clock));
+            closing.add("webhook",
+                    new LocalWebhook(client, SingletonController.labelAdmission(config, true, client), time, clock));
         }
         cluster.startShards();
         return new Running(closing, time, config, directory, cluster, controller, processes, file, output, firstPods);

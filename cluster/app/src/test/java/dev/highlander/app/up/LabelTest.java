@@ -41,20 +41,29 @@ class LabelTest {
                 assertThat(starts()).contains("db-0 guarded", "db-1 guarded");
             });
             assertThat(world.workload("default/db/detail").at("/timeline/verdict").asText()).isEqualTo("no-overlap");
-            assertThat(kubectl.resource(stored).require().getMetadata()).as("what an operator or a GitOps tool compares")
-                    .usingRecursiveComparison().comparingOnlyFields("generation", "labels", "annotations").isEqualTo(stored.getMetadata());
-            assertThatThrownBy(() -> kubectl.resource(set("yes")).serverSideApply()).hasMessageContaining("found `yes`");
+            assertThat(kubectl.resource(stored).require().getMetadata())
+                    .as("what an operator or a GitOps tool compares")
+                    .usingRecursiveComparison().comparingOnlyFields("generation", "labels", "annotations")
+                    .isEqualTo(stored.getMetadata());
+            assertThatThrownBy(() -> kubectl.resource(set("yes")).serverSideApply())
+                    .hasMessageContaining("found `yes`");
 
-            Pod bare = new PodBuilder().withNewMetadata().withName("bare").withNamespace("default").addToLabels(InjectedMarks.GUARD, "true")
-                    .endMetadata().withNewSpec().addNewContainer().withName("main").withImage("none").endContainer().endSpec().build();
-            assertThatThrownBy(() -> kubectl.resource(bare).create()).hasMessageContaining("only the pods of a Deployment or StatefulSet");
+            Pod bare = new PodBuilder().withNewMetadata().withName("bare").withNamespace("default")
+                    .addToLabels(InjectedMarks.GUARD, "true")
+                    .endMetadata().withNewSpec().addNewContainer().withName("main").withImage("none").endContainer()
+                    .endSpec().build();
+            assertThatThrownBy(() -> kubectl.resource(bare).create())
+                    .hasMessageContaining("only the pods of a Deployment or StatefulSet");
             kubectl.admissionRegistration().v1().mutatingWebhookConfigurations().delete();
-            assertThatThrownBy(() -> kubectl.resource(bare).create()).hasMessageContaining("must be guarded as it is created");
+            assertThatThrownBy(() -> kubectl.resource(bare).create())
+                    .hasMessageContaining("must be guarded as it is created");
 
             kubectl.resource(set("false")).serverSideApply();
             awaitLong().untilAsserted(() -> assertThat(starts()).endsWith("db-1", "db-0"));
-            assertThatThrownBy(() -> kubectl.pods().inNamespace("default").withName("db-0").patch(PatchContext.of(PatchType.JSON_MERGE),
-                    "{\"metadata\": {\"labels\": {\"" + InjectedMarks.GUARD + "\": \"true\"}}}")).hasMessageContaining("must be guarded");
+            assertThatThrownBy(() -> kubectl.pods().inNamespace("default").withName("db-0").patch(
+                    PatchContext.of(PatchType.JSON_MERGE),
+                    "{\"metadata\": {\"labels\": {\"" + InjectedMarks.GUARD + "\": \"true\"}}}"))
+                    .hasMessageContaining("must be guarded");
         }
     }
 

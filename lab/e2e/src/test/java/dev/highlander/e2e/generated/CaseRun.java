@@ -22,7 +22,7 @@ final class CaseRun {
     private final Testbed testbed;
     private final NodeCut nodeCut;
     private final Case testCase;
- private final String namespace;
+    private final String namespace;
     private final List<Outcome> outcomes = new ArrayList<>();
     /** Whether the standbys have the object's template. */
     private boolean withStandbys = true;
@@ -31,7 +31,9 @@ final class CaseRun {
         this.testbed = testbed;
         this.nodeCut = nodeCut;
         this.testCase = testCase;
- this.namespace = testCase.disturbsController() ? testbed.installController() : testbed.namespace(testCase.hasController());
+        this.namespace = testCase.disturbsController()
+                ? testbed.installController()
+                : testbed.namespace(testCase.hasController());
     }
 
     /** Runs the case, and copies its records into a folder of {@code logs} unless the verdict is clean. */
@@ -58,10 +60,10 @@ final class CaseRun {
             return new Report(testCase, List.copyOf(outcomes), acknowledged.size(), verdict,
                     guarded.manifest().render(new Revision(1, true)), saved);
         } finally {
- if (testCase.disturbsController()) {
- testbed.removeController(namespace);
-}
-}
+            if (testCase.disturbsController()) {
+                testbed.removeController(namespace);
+            }
+        }
     }
 
     private Outcome take(Step step, Workload guarded, Workload twin) {

@@ -70,7 +70,8 @@ final class Generator {
     }
 
     private List<Step> labelSteps(Shape shape, Tool tool) {
-        History history = new History(oneOf(List.of(new Revision(1, false), new Revision(1, true), new Revision(1, true, true))));
+        History history = new History(
+                oneOf(List.of(new Revision(1, false), new Revision(1, true), new Revision(1, true, true))));
         for (int left = random.nextInt(MIN_OPERATIONS, MAX_OPERATIONS + 1); left > 0; left--) {
             Operation operation = history.live().isInjected() ? Operation.MOVE_TO_LABEL : Operation.ADD_LABEL;
             if (history.live().labelled()) {
@@ -78,7 +79,8 @@ final class Generator {
             }
             history.add(operation);
             // No tool removes what an undo has brought back of an injected template.
-            if (operation == Operation.UNINSTALL || (operation == Operation.ROLLOUT_UNDO && history.live().isInjected())) {
+            if (operation == Operation.UNINSTALL
+                    || (operation == Operation.ROLLOUT_UNDO && history.live().isInjected())) {
                 break;
             }
         }
@@ -94,9 +96,9 @@ final class Generator {
         return Stream.concat(Stream.of(Operation.values()), Stream.of(Operation.HELM_ROLLBACK, Operation.ROLLOUT_UNDO))
                 .filter(operation -> switch (operation) {
                     case INSTALL, ADD_GUARD, ADD_LABEL, MOVE_TO_LABEL -> false;
- case REMOVE_LABEL -> history.live().labelled();
- // Such a case has a single controller of its own, which a cut could hit.
- case ROTATE_CERTIFICATE, UNINSTALL -> history.live().labelled() && !history.has(Operation.NODE_CUT);
+                    case REMOVE_LABEL -> history.live().labelled();
+                    // Such a case has a single controller of its own, which a cut could hit.
+                    case ROTATE_CERTIFICATE, UNINSTALL -> history.live().labelled() && !history.has(Operation.NODE_CUT);
                     case HELM_ROLLBACK -> tool.isHelm() && history.canRollBack();
                     case ROLLOUT_UNDO -> history.canUndo();
                     case CRASH_SIDECAR -> shape.crashingSidecar().isPresent();

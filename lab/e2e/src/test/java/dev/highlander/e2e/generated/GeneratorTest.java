@@ -58,7 +58,8 @@ class GeneratorTest {
         }
         assertThat(cases.stream().flatMap(each -> each.steps().stream()).filter(step -> !step.revision().guarded()))
                 .extracting(Step::operation)
-                .containsOnly(Operation.INSTALL, Operation.REMOVE_LABEL, Operation.HELM_ROLLBACK, Operation.ROLLOUT_UNDO);
+                .containsOnly(Operation.INSTALL, Operation.REMOVE_LABEL, Operation.HELM_ROLLBACK,
+                        Operation.ROLLOUT_UNDO);
     }
 
     @Test

@@ -20,9 +20,10 @@ final class History {
             case INSTALL -> throw new IllegalArgumentException("a case is installed once");
             case ADD_GUARD -> write(new Revision(live().version(), true));
             case ADD_LABEL, MOVE_TO_LABEL -> write(new Revision(live().version(), true, true));
- case REMOVE_LABEL -> write(new Revision(live().version(), false));
- case UPGRADE, REPLACE -> write(
-                    new Revision(manifests.stream().mapToInt(Revision::version).max().orElseThrow() + 1, true, live().labelled()));
+            case REMOVE_LABEL -> write(new Revision(live().version(), false));
+            case UPGRADE, REPLACE -> write(
+                    new Revision(manifests.stream().mapToInt(Revision::version).max().orElseThrow() + 1, true,
+                            live().labelled()));
             case REAPPLY, SCALE_TO_0_AND_REAPPLY -> write(manifests.getLast());
             case HELM_ROLLBACK -> write(manifests.get(manifests.size() - 2));
             case ROLLOUT_UNDO -> templates.add(templates.get(templates.size() - 2));

@@ -68,7 +68,7 @@ record Manifest(Case testCase, String name, Path records, boolean isTwin) {
                             spec:
                         %5$s""".formatted(name, shape().kind().isStatefulSet() ? "StatefulSet" : "Deployment",
                         lines(objectFields(), 2), annotations(revision), lines(podFields(revision), 6),
- revision.labelled() && !isTwin ? ", highlander.plexobject.io/guard: 'true'" : "");
+                        revision.labelled() && !isTwin ? ", highlander.plexobject.io/guard: 'true'" : "");
     }
 
     private Shape shape() {
@@ -150,7 +150,8 @@ record Manifest(Case testCase, String name, Path records, boolean isTwin) {
                   env:
                 """.formatted(containerName, arguments,
                 shape().volume() == Volume.NONE ? "" : ", {name: data, mountPath: /data}",
- revision.labelled() ? Testbed.VERSIONED_IMAGE + revision.version() : "busybox:1.36", revision.labelled() ? "args" : "command")
+                revision.labelled() ? Testbed.VERSIONED_IMAGE + revision.version() : "busybox:1.36",
+                revision.labelled() ? "args" : "command")
                 + lines(variables(revision), 4) + lines(fields.toList(), 2);
     }
 

@@ -44,8 +44,11 @@ enum Operation {
     /** Whether the tool writes a whole manifest, after which every pod of that manifest must be there. */
     boolean writesManifest() {
         return switch (this) {
-            case INSTALL, ADD_GUARD, UPGRADE, REPLACE, REAPPLY, HELM_ROLLBACK, SCALE_TO_0_AND_REAPPLY, ADD_LABEL, MOVE_TO_LABEL, REMOVE_LABEL -> true;
-            case ROLLOUT_UNDO, ROLLOUT_RESTART, SCALE_TO_0_AND_1, CRASH_MAIN, CRASH_SIDECAR, DELETE_POD, NODE_CUT, ROTATE_CERTIFICATE, UNINSTALL ->
+            case INSTALL, ADD_GUARD, UPGRADE, REPLACE, REAPPLY, HELM_ROLLBACK, SCALE_TO_0_AND_REAPPLY, ADD_LABEL,
+                    MOVE_TO_LABEL, REMOVE_LABEL ->
+                true;
+            case ROLLOUT_UNDO, ROLLOUT_RESTART, SCALE_TO_0_AND_1, CRASH_MAIN, CRASH_SIDECAR, DELETE_POD, NODE_CUT,
+                    ROTATE_CERTIFICATE, UNINSTALL ->
                 false;
         };
     }
@@ -53,9 +56,12 @@ enum Operation {
     /** Whether the program that served before must be gone afterwards, even if the revision is the same. */
     boolean restartsProgram() {
         return switch (this) {
-            case ROLLOUT_UNDO, ROLLOUT_RESTART, SCALE_TO_0_AND_1, SCALE_TO_0_AND_REAPPLY, CRASH_MAIN, DELETE_POD, MOVE_TO_LABEL, ROTATE_CERTIFICATE ->
+            case ROLLOUT_UNDO, ROLLOUT_RESTART, SCALE_TO_0_AND_1, SCALE_TO_0_AND_REAPPLY, CRASH_MAIN, DELETE_POD,
+                    MOVE_TO_LABEL, ROTATE_CERTIFICATE ->
                 true;
-            case INSTALL, ADD_GUARD, UPGRADE, REPLACE, REAPPLY, HELM_ROLLBACK, CRASH_SIDECAR, NODE_CUT, ADD_LABEL, REMOVE_LABEL, UNINSTALL -> false;
+            case INSTALL, ADD_GUARD, UPGRADE, REPLACE, REAPPLY, HELM_ROLLBACK, CRASH_SIDECAR, NODE_CUT, ADD_LABEL,
+                    REMOVE_LABEL, UNINSTALL ->
+                false;
         };
     }
 }

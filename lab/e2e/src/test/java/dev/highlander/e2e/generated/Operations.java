@@ -18,7 +18,8 @@ record Operations(Workload workload) {
                 installer.apply(step.revision());
                 workload.startClient();
             }
-            case ADD_GUARD, UPGRADE, REAPPLY, ADD_LABEL, MOVE_TO_LABEL, REMOVE_LABEL -> installer.apply(step.revision());
+            case ADD_GUARD, UPGRADE, REAPPLY, ADD_LABEL, MOVE_TO_LABEL, REMOVE_LABEL ->
+                installer.apply(step.revision());
             case REPLACE -> installer.replace(step.revision());
             case HELM_ROLLBACK -> installer.rollBack(step.revision());
             case ROLLOUT_UNDO -> kubectl("rollout undo " + object());
@@ -38,7 +39,7 @@ record Operations(Workload workload) {
             case CRASH_SIDECAR -> crashSidecar();
             case DELETE_POD, ROTATE_CERTIFICATE -> kubectl("delete pod --wait=false " + server().pod());
             case NODE_CUT, UNINSTALL -> {
- // These hit both workloads at once: see CaseRun.
+                // These hit both workloads at once: see CaseRun.
             }
         }
     }

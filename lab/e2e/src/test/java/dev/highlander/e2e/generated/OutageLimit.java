@@ -60,8 +60,9 @@ final class OutageLimit {
                 Allowance.lifts("the outage of a stall goes on",
                         !earlier.isEmpty() && earlier.getLast().guarded().unsettled().isPresent()),
                 Allowance.lifts("neither a standby nor a controller can act", losesAll && !testCase.hasController()),
-                Allowance.adds(LEASE, "the first guarded pod waits for one lease", (operation == Operation.ADD_GUARD || operation == Operation.ADD_LABEL)
-                        && earlier.stream().noneMatch(before -> before.step().revision().guarded())),
+                Allowance.adds(LEASE, "the first guarded pod waits for one lease",
+                        (operation == Operation.ADD_GUARD || operation == Operation.ADD_LABEL)
+                                && earlier.stream().noneMatch(before -> before.step().revision().guarded())),
                 Allowance.adds(LEASE.plus(shape.startDelay()), "the lease expires, and the program starts",
                         losesServer),
                 Allowance.adds(LEASE, "the controller replaces the pod", losesAll),
@@ -69,6 +70,7 @@ final class OutageLimit {
                         shape.hasStandby() && shape.usesSecret() && FAILOVERS.contains(operation)),
                 Allowance.adds(Duration.ofSeconds(shape.stopSeconds()),
                         "the twin's ReplicaSet does not wait for a deleted pod",
-                        (operation == Operation.DELETE_POD || operation == Operation.ROTATE_CERTIFICATE) && !shape.kind().isStatefulSet()));
+                        (operation == Operation.DELETE_POD || operation == Operation.ROTATE_CERTIFICATE)
+                                && !shape.kind().isStatefulSet()));
     }
 }

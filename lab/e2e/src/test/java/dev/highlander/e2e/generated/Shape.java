@@ -62,7 +62,8 @@ record Shape(Kind kind, boolean writesReplicas, List<Container> containers, List
 
     /** The nearest shape that the label can guard. */
     Shape forLabel() {
-        return new Shape(kind.isStatefulSet() ? kind : Kind.DEPLOYMENT_RECREATE, writesReplicas, containers, probes, volume, usesSecret, stopSeconds, 0);
+        return new Shape(kind.isStatefulSet() ? kind : Kind.DEPLOYMENT_RECREATE, writesReplicas, containers, probes,
+                volume, usesSecret, stopSeconds, 0);
     }
 
     /** Whether {@code inject} grants the standby that was asked for. */

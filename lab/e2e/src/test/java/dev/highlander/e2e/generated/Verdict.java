@@ -69,7 +69,9 @@ record Verdict(List<String> violations, List<String> findings) {
     private void checkStarts(Outcome outcome, Heartbeats heartbeats, int endLine) {
         Operation operation = outcome.step().operation();
         long starts = heartbeats.startedBetween(outcome.firstLine(), endLine).stream()
-                .filter(instance -> instance.isMain() && instance.revision().equals(outcome.step().revision().fromInside())).count();
+                .filter(instance -> instance.isMain()
+                        && instance.revision().equals(outcome.step().revision().fromInside()))
+                .count();
         if ((operation == Operation.UPGRADE || operation == Operation.REPLACE) && starts > 1) {
             violations.add("restarted: in " + outcome.step() + ", the new version started " + starts + " times");
         }

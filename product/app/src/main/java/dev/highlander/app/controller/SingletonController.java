@@ -148,9 +148,12 @@ public final class SingletonController implements AutoCloseable {
     }
 
     /** What the label's webhooks decide under a configuration. Its result is no API. */
-    public static LabelAdmission labelAdmission(HighlanderConfig config, boolean everyNamespace, KubernetesClient client) {
+    public static LabelAdmission labelAdmission(HighlanderConfig config, boolean everyNamespace,
+            KubernetesClient client) {
         return new LabelAdmission(client,
-                WorkloadSettings.of(new RenderIdentity(config.id(), config.cluster().name(), config.tenant()), config.namespace(), everyNamespace)
+                WorkloadSettings
+                        .of(new RenderIdentity(config.id(), config.cluster().name(), config.tenant()),
+                                config.namespace(), everyNamespace)
                         .withGuardImage(GuardImage.of(config, client)).withGuard(GuardImage.withArchitecture(config)),
                 GuardImage.registries(config.guard().registries()));
     }

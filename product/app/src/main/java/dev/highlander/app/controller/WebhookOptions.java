@@ -30,7 +30,8 @@ final class WebhookOptions {
             return Optional.empty();
         }
         if (!service.matches("[a-z0-9][-a-z0-9]*/[a-z0-9][-a-z0-9]*")) {
-            throw new UserError("--webhook-service: found `" + service + "`, expected NAMESPACE/NAME, such as k8-highlander/k8-highlander-webhook");
+            throw new UserError("--webhook-service: found `" + service
+                    + "`, expected NAMESPACE/NAME, such as k8-highlander/k8-highlander-webhook");
         }
         if (port < 1 || port > LAST_PORT) {
             throw new UserError("--webhook-port: found `" + port + "`, expected 1 to " + LAST_PORT);

@@ -27,7 +27,8 @@ import java.util.stream.Collectors;
  * @param namespace the one to check if the account may not list all
  * @param given the configuration, if it comes from a file
  */
-record GuardedObjectsCheck(KubernetesClient client, String namespace, Optional<HighlanderConfig> given) implements Check {
+record GuardedObjectsCheck(KubernetesClient client, String namespace,
+        Optional<HighlanderConfig> given) implements Check {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final List<String> PATHS = List.of("/apis/apps/v1%s/deployments", "/apis/apps/v1%s/statefulsets",
             "/apis/batch/v1%s/cronjobs");
@@ -70,7 +71,8 @@ record GuardedObjectsCheck(KubernetesClient client, String namespace, Optional<H
         }
         cluster.errors().forEach(error -> findings.add(Finding.skip(error, "run this again with an account that may")));
         return Finding.orOk(findings.stream().distinct().toList(),
-                "no guarded object" + (only.isEmpty() ? "" : " of namespace " + only) + " lacks a controller or egress");
+                "no guarded object" + (only.isEmpty() ? "" : " of namespace " + only)
+                        + " lacks a controller or egress");
     }
 
     /** The accounts that {@code inject} has added, as namespace/name. They outlast the guard. Empty for an account that may not list them, as a controller's. */
@@ -94,7 +96,8 @@ record GuardedObjectsCheck(KubernetesClient client, String namespace, Optional<H
     private static Finding lostGuard(ManifestObject object) {
         return Finding.warn(name(object) + " has lost its guard: only its agent's rights are left",
                 "deploy it again through `highlander inject`, or with the guard's label\n"
-                        + "if that was intended, wait until its guarded pods are gone and run: kubectl -n " + object.namespace()
+                        + "if that was intended, wait until its guarded pods are gone and run: kubectl -n "
+                        + object.namespace()
                         + " delete serviceaccount,secret,role,rolebinding " + object.guardName() + " "
                         + object.guardName() + ":tokens --ignore-not-found");
     }

@@ -60,7 +60,8 @@ record Singletons(List<ManifestObject> objects, RelatedObjects cluster, Installe
     void print(PrintWriter out) {
         List<ManifestObject> singletons = objects.stream()
                 .filter(object -> List.of("Deployment", "StatefulSet").contains(object.kind()) && object.replicas() == 1
-                        && !object.isGuarded() && !object.hasGuardLabel() && !object.texts("/metadata/labels").containsKey(StandbyObject.LABEL))
+                        && !object.isGuarded() && !object.hasGuardLabel()
+                        && !object.texts("/metadata/labels").containsKey(StandbyObject.LABEL))
                 .sorted(Comparator.comparing(ManifestObject::namespace).thenComparing(ManifestObject::name)).toList();
         if (singletons.isEmpty()) {
             out.println("no unguarded Deployment or StatefulSet has one replica");
@@ -98,9 +99,10 @@ record Singletons(List<ManifestObject> objects, RelatedObjects cluster, Installe
         // Kubernetes takes up to 50 seconds to mark a node unreachable.
         String down = "down for about " + Spans.format(Duration
                 .ofSeconds(50 + toleration.map(Toleration::getTolerationSeconds).orElse(DEFAULT_TOLERATION_SECONDS)));
-        return related(object, "PersistentVolumeClaim").anyMatch(claim -> claim.text("/spec/accessModes/0").startsWith("ReadWriteOnce"))
-                ? down + ", and until its volume is detached"
-                : down + "; runs twice if the node is only cut off";
+        return related(object, "PersistentVolumeClaim")
+                .anyMatch(claim -> claim.text("/spec/accessModes/0").startsWith("ReadWriteOnce"))
+                        ? down + ", and until its volume is detached"
+                        : down + "; runs twice if the node is only cut off";
     }
 
     private String verdict(ManifestObject object) {

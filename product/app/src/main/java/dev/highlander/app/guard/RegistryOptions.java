@@ -53,8 +53,9 @@ final class RegistryOptions {
             try {
                 return source.read(image, architecture);
             } catch (IOException e) {
-                throw new UserError("--strict: the entry point of image `" + image + "` cannot be read: " + e.getMessage()
-                        + ". Or give its container a command or an --entrypoint, or declare it passive");
+                throw new UserError(
+                        "--strict: the entry point of image `" + image + "` cannot be read: " + e.getMessage()
+                                + ". Or give its container a command or an --entrypoint, or declare it passive");
             }
         };
     }

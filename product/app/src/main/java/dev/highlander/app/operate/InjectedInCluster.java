@@ -67,7 +67,8 @@ record InjectedInCluster(KubernetesClient client, InstantSource clock) {
         Optional<LeaseRecord> lease = new ApiReader(client).lease(workload.key().namespace(),
                 InjectedWorkload.leaseName(workload.key()));
         Instant now = clock.instant();
-        WorkloadReport report = workload.report(name -> new ApiReader(client).lease(workload.key().namespace(), name).map(record -> LeaseView.at(record, now)), now);
+        WorkloadReport report = workload.report(name -> new ApiReader(client).lease(workload.key().namespace(), name)
+                .map(record -> LeaseView.at(record, now)), now);
         WorkloadStatusView view = WorkloadDetails.view(report);
         ObjectNode document = (ObjectNode) Json.tree(view);
         document.remove("kind");

@@ -134,8 +134,10 @@ class FailoverCheckTest {
                 {apiVersion: networking.k8s.io/v1, kind: NetworkPolicy, metadata: {name: closed}, spec: {podSelector: {}, policyTypes: [Egress]}}
                 """);
         assertThat(run("doctor", "--singletons", "--kubeconfig", cluster.kubeconfig().toString()))
-                .contains("not yet: a NetworkPolicy", "Before you guard StatefulSet default/media", "NetworkPolicy closed",
-                        "PID 1", "claim data is unfenced").doesNotContain("Not checked");
+                .contains("not yet: a NetworkPolicy", "Before you guard StatefulSet default/media",
+                        "NetworkPolicy closed",
+                        "PID 1", "claim data is unfenced")
+                .doesNotContain("Not checked");
     }
 
     @Test

@@ -51,8 +51,9 @@ class BirthWebhookTest {
         tls.init(null, new TrustManager[]{PemCertificates.trusting(List.of(authority.certificate()))}, null);
         ObjectMapper json = new ObjectMapper();
         Credential own = authority.server(List.of("127.0.0.1"));
- try (WebhookServer server = WebhookServer.start(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-                new OwnKey(own.key(), List.of(own.certificate())), true, body -> json.writeValueAsBytes(json.readTree(body)));
+        try (WebhookServer server = WebhookServer.start(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                new OwnKey(own.key(), List.of(own.certificate())), true,
+                body -> json.writeValueAsBytes(json.readTree(body)));
                 HttpClient client = HttpClient.newBuilder().sslContext(tls).build()) {
             HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("https://127.0.0.1:" + server.port()));
             assertThat(client.send(request.POST(BodyPublishers.ofString("{")).build(), BodyHandlers.discarding())

@@ -141,7 +141,7 @@ record PodView(Map<String, String> fields) {
         return IntStream.iterate(0, i -> i + 1).mapToObj(i -> "/spec/containers/" + i)
                 .takeWhile(container -> fields.containsKey(container + "/name"))
                 .filter(container -> GateCommand.startsGate(PodLayout.TOOLS,
- Stream.concat(items(container + "/command/"), items(container + "/args/")).toList()))
+                        Stream.concat(items(container + "/command/"), items(container + "/args/")).toList()))
                 .findFirst();
     }
 

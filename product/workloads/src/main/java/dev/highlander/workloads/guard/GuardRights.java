@@ -29,14 +29,16 @@ import org.jspecify.annotations.Nullable;
 public final class GuardRights {
     /** Helm, Argo CD and Flux then leave an object when its release is removed. When only the guard is, Argo CD prunes it after the rollout. */
     private static final Map<String, String> KEPT = Map.of("helm.sh/resource-policy", "keep",
-            "argocd.argoproj.io/sync-options", "Delete=false,PruneLast=true", "kustomize.toolkit.fluxcd.io/prune", "disabled");
+            "argocd.argoproj.io/sync-options", "Delete=false,PruneLast=true", "kustomize.toolkit.fluxcd.io/prune",
+            "disabled");
 
     private GuardRights() {}
 
     /** The names of the Leases; one, or one for each of so many ordinals. */
     public static List<String> leases(GuardSettings settings, int ordinals) {
         return settings.perOrdinal()
-                ? IntStream.range(0, Math.max(1, ordinals)).mapToObj(ordinal -> PodLayout.leaseName(settings.name() + ".", "pod-" + ordinal))
+                ? IntStream.range(0, Math.max(1, ordinals))
+                        .mapToObj(ordinal -> PodLayout.leaseName(settings.name() + ".", "pod-" + ordinal))
                         .toList()
                 : List.of(settings.name());
     }

@@ -74,7 +74,8 @@ record LeaderComponents(WorkloadReconciler declared, RolloutReconciler rollouts,
                 heartbeats,
                 new TimelineWriter(leader.api(), authority, context.cache, context.holders, context.timelines,
                         context.injected, context.desired, context.time),
- new LabelReconciler(leader, authority, context.injected, context.guards, context.settings, context.registries, context.time));
+                new LabelReconciler(leader, authority, context.injected, context.guards, context.settings,
+                        context.registries, context.time));
     }
 
     /** A key is both only while a workload changes from declared to injected, or back. */

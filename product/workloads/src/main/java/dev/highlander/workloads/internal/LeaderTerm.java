@@ -111,7 +111,8 @@ public final class LeaderTerm implements AutoCloseable {
     public boolean isIdle() {
         // The first two queues pass work to each other, so the first is looked at again.
         return !starter.isAlive() && Stream
-                .of(queue.metrics(), parts.failovers().queue().metrics(), queue.metrics(), parts.timelines().metrics(), parts.labels().queue().metrics())
+                .of(queue.metrics(), parts.failovers().queue().metrics(), queue.metrics(), parts.timelines().metrics(),
+                        parts.labels().queue().metrics())
                 .allMatch(work -> work.ready() == 0 && work.inHand() == 0);
     }
 

@@ -39,8 +39,9 @@ final class CaBundles {
         this.name = name;
         this.own = own;
         for (String resource : List.of("mutatingwebhookconfigurations", "validatingwebhookconfigurations")) {
-            configurations.put(resource, informers.watch(api.client(), GenericKubernetesResource.class, API_VERSION, resource)
-                    .withField("metadata.name", name).start());
+            configurations.put(resource,
+                    informers.watch(api.client(), GenericKubernetesResource.class, API_VERSION, resource)
+                            .withField("metadata.name", name).start());
         }
     }
 
@@ -58,7 +59,8 @@ final class CaBundles {
     /** The value of a {@code caBundle}. */
     static String encode(List<X509Certificate> authorities) {
         return Base64.getEncoder().encodeToString(
-                authorities.stream().map(Pem::encode).collect(Collectors.joining()).getBytes(StandardCharsets.US_ASCII));
+                authorities.stream().map(Pem::encode).collect(Collectors.joining())
+                        .getBytes(StandardCharsets.US_ASCII));
     }
 
     private boolean publish(String resource, JsonNode configuration, Set<String> pods) throws IOException {
@@ -78,7 +80,8 @@ final class CaBundles {
         }
         ObjectNode patch = JSON.createObjectNode().set("webhooks", webhooks);
         patch.putObject("metadata").set("resourceVersion", configuration.at("/metadata/resourceVersion"));
-        KubernetesApi.Response response = api.send("PATCH", "/apis/" + API_VERSION + "/" + resource + "/" + name, patch.toString());
+        KubernetesApi.Response response = api.send("PATCH", "/apis/" + API_VERSION + "/" + resource + "/" + name,
+                patch.toString());
         if (response.status() == 409) {
             return trusted; // another controller was first
         }
@@ -91,7 +94,8 @@ final class CaBundles {
         try {
             return bundle.isEmpty()
                     ? List.of()
-                    : Pem.certificates("caBundle", new String(Base64.getDecoder().decode(bundle), StandardCharsets.US_ASCII));
+                    : Pem.certificates("caBundle",
+                            new String(Base64.getDecoder().decode(bundle), StandardCharsets.US_ASCII));
         } catch (PkiException e) {
             LOG.warn("the webhook's caBundle is invalid, and is replaced error=\"{}\"", e.getMessage());
             return List.of();

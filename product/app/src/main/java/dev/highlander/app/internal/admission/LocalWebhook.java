@@ -38,10 +38,12 @@ public final class LocalWebhook implements AutoCloseable {
     private boolean registered;
 
     /** Listens on loopback, and registers what the chart would. A cluster whose store is full must still start, so a failed registration is repeated. */
-    public LocalWebhook(KubernetesClient client, LabelAdmission admission, TimeSource time, InstantSource clock) throws IOException {
+    public LocalWebhook(KubernetesClient client, LabelAdmission admission, TimeSource time, InstantSource clock)
+            throws IOException {
         this.api = new ClientApi(client, TIMEOUT);
         this.certificate = new WebhookCertificate.Own("highlander-webhook", HOST, clock);
-        this.server = WebhookServer.start(new InetSocketAddress(InetAddress.ofLiteral(HOST), 0), certificate.current(), true, admission::respond);
+        this.server = WebhookServer.start(new InetSocketAddress(InetAddress.ofLiteral(HOST), 0), certificate.current(),
+                true, admission::respond);
         this.rounds = Periodic.start("webhook", ROUND, time, this::round);
         round();
     }
@@ -69,7 +71,8 @@ public final class LocalWebhook implements AutoCloseable {
 
     private static List<ObjectNode> objects() throws IOException {
         try (InputStream text = Objects.requireNonNull(LocalWebhook.class.getResourceAsStream("label.yaml"))) {
-            return Manifest.read("label.yaml", new String(text.readAllBytes(), StandardCharsets.UTF_8)).objects().stream().map(ManifestObject::tree).toList();
+            return Manifest.read("label.yaml", new String(text.readAllBytes(), StandardCharsets.UTF_8)).objects()
+                    .stream().map(ManifestObject::tree).toList();
         }
     }
 

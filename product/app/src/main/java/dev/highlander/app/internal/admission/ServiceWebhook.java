@@ -44,7 +44,8 @@ public final class ServiceWebhook implements AutoCloseable {
      * @param namespace that of the Service and of the controllers' pods
      * @param tlsDir has {@code tls.crt} and {@code tls.key}; if empty, the controller makes its own certificate
      */
-    public record Place(String namespace, String service, String pod, String tenant, InetSocketAddress address, Optional<Path> tlsDir) {
+    public record Place(String namespace, String service, String pod, String tenant, InetSocketAddress address,
+            Optional<Path> tlsDir) {
         /** The name of both webhook configurations. */
         String configuration() {
             return service + "." + namespace + ".highlander.plexobject.io";
@@ -52,7 +53,8 @@ public final class ServiceWebhook implements AutoCloseable {
     }
 
     /** Listens, and joins the Service in the background. */
-    public ServiceWebhook(KubernetesClient client, Place place, LabelAdmission admission, TimeSource time, InstantSource clock)
+    public ServiceWebhook(KubernetesClient client, Place place, LabelAdmission admission, TimeSource time,
+            InstantSource clock)
             throws IOException {
         ClientApi api = new ClientApi(client, REQUEST_TIMEOUT);
         this.certificate = place.tlsDir.isPresent()
@@ -63,13 +65,15 @@ public final class ServiceWebhook implements AutoCloseable {
         this.controllers = informers.watch(client, Pod.class).inNamespace(place.namespace)
                 .withLabel("highlander.plexobject.io/controls", place.tenant).start();
         this.bundles = certificate.authority().map(own -> new CaBundles(informers, api, place.configuration(), own));
-        this.endpoints = new WebhookEndpoints(api, place.namespace, place.pod, address -> WebhookEndpoints.probe(address, server.port()));
+        this.endpoints = new WebhookEndpoints(api, place.namespace, place.pod,
+                address -> WebhookEndpoints.probe(address, server.port()));
         this.rounds = Periodic.start("webhook", ROUND, time, this::round);
         // At once, so that the label works by the time that `helm install --wait` returns.
-        var _ = informers.whenSynced().thenRunAsync(this::round, Thread.ofVirtual().name("webhook")::start).exceptionally(e -> {
-            LOG.debug("the webhook's first round has failed, and is repeated", e);
-            return null;
-        });
+        var _ = informers.whenSynced().thenRunAsync(this::round, Thread.ofVirtual().name("webhook")::start)
+                .exceptionally(e -> {
+                    LOG.debug("the webhook's first round has failed, and is repeated", e);
+                    return null;
+                });
     }
 
     int port() {
@@ -84,7 +88,8 @@ public final class ServiceWebhook implements AutoCloseable {
         try {
             server.use(certificate.current());
             endpoints.removeSilent(pods);
-            if (bundles.isEmpty() || bundles.get().publish(pods.stream().map(pod -> pod.getMetadata().getName()).collect(Collectors.toSet()))) {
+            if (bundles.isEmpty() || bundles.get()
+                    .publish(pods.stream().map(pod -> pod.getMetadata().getName()).collect(Collectors.toSet()))) {
                 endpoints.join(pods);
             }
         } catch (IOException e) {
@@ -101,7 +106,8 @@ public final class ServiceWebhook implements AutoCloseable {
             endpoints.leave();
             Thread.sleep(DRAIN);
         } catch (IOException e) {
-            LOG.warn("cannot leave the webhook's Service; another controller will see to it error=\"{}\"", e.getMessage());
+            LOG.warn("cannot leave the webhook's Service; another controller will see to it error=\"{}\"",
+                    e.getMessage());
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         } finally {

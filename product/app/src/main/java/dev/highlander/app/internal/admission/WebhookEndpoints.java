@@ -60,7 +60,8 @@ final class WebhookEndpoints {
     }
 
     void join(List<Pod> controllers) throws IOException {
-        if (controllers.stream().anyMatch(pod -> pod.getMetadata().getName().equals(ownPod) && !isServing(pod) && !pod.isMarkedForDeletion())) {
+        if (controllers.stream().anyMatch(
+                pod -> pod.getMetadata().getName().equals(ownPod) && !isServing(pod) && !pod.isMarkedForDeletion())) {
             label(ownPod, true);
             LOG.info("joined the webhook's Service pod={}", ownPod);
         }
@@ -80,7 +81,8 @@ final class WebhookEndpoints {
                 next.put(name, count);
             } else {
                 label(name, false);
-                LOG.warn("took a controller that does not respond out of the webhook's Service pod={} address={}", name, address);
+                LOG.warn("took a controller that does not respond out of the webhook's Service pod={} address={}", name,
+                        address);
             }
         }
         failures = next;
@@ -97,7 +99,8 @@ final class WebhookEndpoints {
     private void label(String pod, boolean serving) throws IOException {
         ObjectNode patch = JsonNodeFactory.instance.objectNode();
         patch.withObject("/metadata/labels").put(SERVING, serving ? "serving" : null);
-        KubernetesApi.Response response = api.send("PATCH", "/api/v1/namespaces/" + namespace + "/pods/" + pod, patch.toString());
+        KubernetesApi.Response response = api.send("PATCH", "/api/v1/namespaces/" + namespace + "/pods/" + pod,
+                patch.toString());
         if (response.status() != 404) {
             String _ = response.succeeded();
         }

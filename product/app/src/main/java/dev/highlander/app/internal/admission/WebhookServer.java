@@ -45,8 +45,9 @@ public final class WebhookServer implements AutoCloseable {
         byte[] respond(byte[] request) throws IOException;
     }
 
-    private WebhookServer(Server server, ServerConnector connector, SslContextFactory.Server tls, KeyManager presented) {
- this.presented = presented;
+    private WebhookServer(Server server, ServerConnector connector, SslContextFactory.Server tls,
+            KeyManager presented) {
+        this.presented = presented;
         this.tls = tls;
         this.server = server;
         this.connector = connector;
@@ -58,7 +59,8 @@ public final class WebhookServer implements AutoCloseable {
      * @param keepAlive false has the API server connect again for each review; it would otherwise keep a connection to a replica on a lost node
      * @throws IOException if the address cannot be bound
      */
-    public static WebhookServer start(InetSocketAddress address, KeyManager own, boolean keepAlive, Webhook webhook) throws IOException {
+    public static WebhookServer start(InetSocketAddress address, KeyManager own, boolean keepAlive, Webhook webhook)
+            throws IOException {
         QueuedThreadPool threads = new QueuedThreadPool(16, 2);
         threads.setName("webhook");
         // After a malformed request Jetty 12.1 may release a buffer that is still in use: pooled, it would reach another client.
@@ -89,13 +91,13 @@ public final class WebhookServer implements AutoCloseable {
 
     /** Presents this certificate to new connections. */
     void use(KeyManager own) throws IOException {
- if (own.equals(presented)) {
-return;
-}
+        if (own.equals(presented)) {
+            return;
+        }
         try {
             SSLContext context = context(own);
             tls.reload(factory -> factory.setSslContext(context));
- presented = own;
+            presented = own;
         } catch (Exception e) {
             throw new IOException("the webhook cannot use its new certificate: " + e.getMessage(), e);
         }
@@ -132,7 +134,8 @@ return;
             }
             // A review that waits for a registry must not hold one of the few threads that all others need.
             Content.Source.asByteArrayAsync(request, MAX_BODY_BYTES, Promise.Invocable.from(InvocationType.BLOCKING,
-                    body -> Thread.ofVirtual().name("review").start(() -> respond(body, response, callback)), failure -> reject(failure, response, callback)));
+                    body -> Thread.ofVirtual().name("review").start(() -> respond(body, response, callback)),
+                    failure -> reject(failure, response, callback)));
             return true;
         }
 

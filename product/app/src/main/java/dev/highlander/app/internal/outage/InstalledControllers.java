@@ -35,7 +35,8 @@ public final class InstalledControllers {
     /** Why there may be others. */
     private final List<String> gaps = new ArrayList<>();
 
-    private record Settings(String tenant, String namespace, boolean allNamespaces, VolumeClassifier classifier, Optional<Pod> runsIn) {
+    private record Settings(String tenant, String namespace, boolean allNamespaces, VolumeClassifier classifier,
+            Optional<Pod> runsIn) {
         boolean serves(Pod pod) {
             String label = new MarkedObject(pod).label(Marks.TENANT);
             return label.isEmpty()
@@ -94,7 +95,8 @@ public final class InstalledControllers {
                 new VolumeClassifier(setting(pod, Setting.GUARD_MOVE_VOLUMES).map(Boolean::parseBoolean)
                         .orElse(file.at("/guard/moveVolumes").asBoolean(true)),
                         setting(pod, Setting.GUARD_FENCING_DRIVERS).map(list -> List.copyOf(PodContainers.split(list)))
-                                .orElseGet(() -> drivers(file.at("/guard/fencingDrivers")))), Optional.of(pod))));
+                                .orElseGet(() -> drivers(file.at("/guard/fencingDrivers")))),
+                Optional.of(pod))));
     }
 
     /** The config file, where the Helm chart and the manifests mount it. */

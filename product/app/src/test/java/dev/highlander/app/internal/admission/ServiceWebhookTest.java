@@ -125,7 +125,8 @@ class ServiceWebhookTest {
                 WorkloadSettings.of(new RenderIdentity("a", "test", "default"), "default", true), (_, _) -> {
                     throw new IOException("no registry");
                 });
-        return new ServiceWebhook(client, new ServiceWebhook.Place("default", "hook", "a", "default", new InetSocketAddress(LOOPBACK, 0), tlsDir),
+        return new ServiceWebhook(client,
+                new ServiceWebhook.Place("default", "hook", "a", "default", new InetSocketAddress(LOOPBACK, 0), tlsDir),
                 admission, time, time.clock());
     }
 
@@ -176,7 +177,8 @@ class ServiceWebhookTest {
 
     private void createPod(String name) {
         Pod pod = client.resource(new PodBuilder().withNewMetadata().withName(name).withNamespace("default")
-                .addToLabels("highlander.plexobject.io/controls", "default").endMetadata().withNewSpec().addNewContainer()
+                .addToLabels("highlander.plexobject.io/controls", "default").endMetadata().withNewSpec()
+                .addNewContainer()
                 .withName("controller").withImage("highlander").endContainer().endSpec().build()).create();
         pod.getStatus().setPodIP(LOOPBACK.getHostAddress());
         client.resource(pod).updateStatus();

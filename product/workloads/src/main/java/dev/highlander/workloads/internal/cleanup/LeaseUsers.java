@@ -73,7 +73,7 @@ final class LeaseUsers {
     private static String withoutOrdinal(String lease) {
         return lease.startsWith(GuardSettings.name(WorkloadKind.PERSISTENT.type(), ""))
                 || lease.startsWith(GuardSettings.name("statefulset", ""))
-                ? lease.replaceFirst("\\.[0-9]+$", "")
-                : lease;
+                        ? lease.replaceFirst("\\.[0-9]+$", "")
+                        : lease;
     }
 }

@@ -69,7 +69,8 @@ public final class EgressCheck {
                     + (mayRunCilium() ? ", or with Cilium to the entity kube-apiserver" : ""));
         } else if (mayRunCilium() && !ciliumAllowsApiServer()
                 && apiServerRules().noneMatch(rule -> rule.path("to").isEmpty())) {
-            warnings.add("only an ipBlock in " + names + " lets the guard's agent reach the API server. With Cilium that"
+            warnings.add("only an ipBlock in " + names
+                    + " lets the guard's agent reach the API server. With Cilium that"
                     + " matches no API server on a node, and no program starts; there, allow the entity kube-apiserver");
         }
         if (usesWitnesses(pod) && rules().noneMatch(EgressCheck::mayAllowWitnesses)) {
@@ -111,7 +112,8 @@ public final class EgressCheck {
     }
 
     private static boolean usesWitnesses(PodSpec pod) {
-        return !GuardedPod.isGuarded(pod) || !GuardedPod.outageTolerance(new PodBuilder().withSpec(pod).build()).isZero();
+        return !GuardedPod.isGuarded(pod)
+                || !GuardedPod.outageTolerance(new PodBuilder().withSpec(pod).build()).isZero();
     }
 
     /** The witnesses' namespaces and addresses are not known here, so only the port counts. */

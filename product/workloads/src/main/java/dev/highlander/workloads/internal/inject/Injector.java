@@ -136,7 +136,8 @@ public final class Injector {
     }
 
     /** The main container of a pod. Rejects a pod that cannot be guarded. */
-    static Container checkedMain(ManifestObject object, PodSpec pod, Optional<String> option, List<ManifestObject> all) {
+    static Container checkedMain(ManifestObject object, PodSpec pod, Optional<String> option,
+            List<ManifestObject> all) {
         Annotations annotations = new Annotations(object);
         List<GuardRules.Obstacle> obstacles = GuardRules.of(pod);
         if (!obstacles.isEmpty()) {
@@ -168,7 +169,9 @@ public final class Injector {
         setRollout(target, shape);
         guardPod(target, settings, shape, all, warn);
         List<ManifestObject> objects = new ArrayList<>(objects(
-                GuardRights.forManifest(settings, settings.perOrdinal() ? OrdinalLeases.withReserve(object.ordinals()) : 1, pod, options.agent().policyInstalled(), sharedMetadata(object))));
+                GuardRights.forManifest(settings,
+                        settings.perOrdinal() ? OrdinalLeases.withReserve(object.ordinals()) : 1, pod,
+                        options.agent().policyInstalled(), sharedMetadata(object))));
         if (objects.stream().noneMatch(right -> right.is("Secret"))) {
             GuardTemplate.removeTokenSecret(pod);
         }
@@ -190,7 +193,10 @@ public final class Injector {
             objects.add(Standbys.of(object, object.replicas() == 0 ? 0 : shape.standbys(), all));
         }
         Original.record(before, object);
-        Preflight.warnings(object, pod, all, new Controller.Unknown("the manifest does not show the controller's settings"), shape).forEach(warn);
+        Preflight
+                .warnings(object, pod, all,
+                        new Controller.Unknown("the manifest does not show the controller's settings"), shape)
+                .forEach(warn);
         return objects;
     }
 
@@ -262,7 +268,8 @@ public final class Injector {
         if (shape.standbys() == 0 && minReadySeconds > object.tree().at("/spec/minReadySeconds").asInt(0)) {
             object.mapping("/spec").put("minReadySeconds", minReadySeconds);
         }
-        if ((object.replicas() > 1 && !Selection.isPerOrdinal(object)) || (object.replicas() == 1 && shape.standbys() > 0)) {
+        if ((object.replicas() > 1 && !Selection.isPerOrdinal(object))
+                || (object.replicas() == 1 && shape.standbys() > 0)) {
             object.mapping("/spec").put("replicas", options.keepReplicas() ? 1 + shape.standbys() : 1);
         }
     }
@@ -295,7 +302,8 @@ public final class Injector {
     private GuardSettings settings(Target target, boolean standbys) {
         Duration lease = target.annotations.leaseDuration().orElse(options.leaseDuration());
         Duration tolerance = target.annotations.outageTolerance(lease, options.outageTolerance());
-        return new GuardSettings(target.object.guardName(), lease, Selection.isPerOrdinal(target.object), standbys, "", options.agent().image(),
+        return new GuardSettings(target.object.guardName(), lease, Selection.isPerOrdinal(target.object), standbys, "",
+                options.agent().image(),
                 Optional.empty()).withOutageTolerance(tolerance);
     }
 

@@ -45,7 +45,8 @@ public final class LabelInjector {
         rejectIf(annotations.standbys().orElse(0) > 0, "standbys");
         rejectIf(annotations.keepOldPod().orElse(false), "keep-old-pod");
         rejectIf(annotations.prePull().orElse(false), "pre-pull");
-        for (String named : List.of(annotations.tenant().orElse(tenant), owner.podLabels().getOrDefault(Marks.TENANT, tenant),
+        for (String named : List.of(annotations.tenant().orElse(tenant),
+                owner.podLabels().getOrDefault(Marks.TENANT, tenant),
                 owner.texts("/metadata/labels").getOrDefault(Marks.TENANT, tenant))) {
             if (!named.equals(tenant)) {
                 throw owner.error("it names the tenant " + named + ", but its namespace is served by " + tenant
@@ -64,7 +65,8 @@ public final class LabelInjector {
     /** The error for one of the {@link #commandless} containers, with the ways to do without its registry. */
     public ManifestException unknownEntrypoint(Container container, String why) {
         return owner.error("container " + container.getName() + " has no command, and the entry point of image `"
-                + container.getImage() + "` is not known: " + why + ". Or set its command, or the annotation " + Annotations.PREFIX
+                + container.getImage() + "` is not known: " + why + ". Or set its command, or the annotation "
+                + Annotations.PREFIX
                 + (isMain(container) ? "entrypoint" : "passive if it may run twice"));
     }
 
@@ -89,7 +91,8 @@ public final class LabelInjector {
         List<Container> init = spec.getInitContainers();
         spec.setContainers(containers.stream().filter(this::isOfTemplate).toList());
         spec.setInitContainers(init.stream().filter(this::isOfTemplate).toList());
-        List<String> warnings = GuardTemplate.applyTo(new PodTemplateSpec(pod.getMetadata(), spec), counterpart(spec, main),
+        List<String> warnings = GuardTemplate.applyTo(new PodTemplateSpec(pod.getMetadata(), spec),
+                counterpart(spec, main),
                 settings(agentImage), new GuardShape(0, false, List.of()), passive(), Map.of(), Optional.empty());
         spec.setContainers(containers);
         spec.setInitContainers(withAdded(spec.getInitContainers(), init));
@@ -102,7 +105,7 @@ public final class LabelInjector {
         }
         pod.getMetadata().getLabels().put(InjectedMarks.INJECTED, "true");
         PodTemplates.annotate(pod.getMetadata(), Marks.MAIN_CONTAINER, main.getName());
- return warnings;
+        return warnings;
     }
 
     private void completeCommands(PodSpec pod, Map<String, ImageConfig> images) {

@@ -108,8 +108,9 @@ public final class ManifestObject {
     public int ordinals() {
         long end = tree.at("/spec/ordinals/start").asLong(0) + replicas();
         if (end > OrdinalLeases.MOST) {
-            throw error("spec.replicas and spec.ordinals.start: found the ordinal " + (end - 1) + ", expected those below "
-                    + OrdinalLeases.MOST + ", because the agent's Role names the Lease of each");
+            throw error(
+                    "spec.replicas and spec.ordinals.start: found the ordinal " + (end - 1) + ", expected those below "
+                            + OrdinalLeases.MOST + ", because the agent's Role names the Lease of each");
         }
         return (int) end;
     }

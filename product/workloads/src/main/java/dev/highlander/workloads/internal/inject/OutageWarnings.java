@@ -29,7 +29,8 @@ final class OutageWarnings {
     private OutageWarnings() {}
 
     /** Unguarded writers have a warning of their own. */
-    static List<String> of(ManifestObject object, PodSpec pod, GuardShape shape, Controller controller, List<ManifestObject> all) {
+    static List<String> of(ManifestObject object, PodSpec pod, GuardShape shape, Controller controller,
+            List<ManifestObject> all) {
         PodStorage storage = controller.classifier().classify(volumes(object, pod, all));
         Pod holder = new PodBuilder().withNewMetadata()
                 .withAnnotations(object.texts(object.template() + "/metadata/annotations")).endMetadata().withSpec(pod)

@@ -22,7 +22,8 @@ public final class Preflight {
      */
     public static List<String> warnings(ManifestObject object, PodSpec pod, List<ManifestObject> related,
             VolumeClassifier classifier) {
-        return warnings(object, pod, related, new Controller.Present(classifier, List.of()), new GuardShape(0, false, List.of()));
+        return warnings(object, pod, related, new Controller.Present(classifier, List.of()),
+                new GuardShape(0, false, List.of()));
     }
 
     static List<String> warnings(ManifestObject object, PodSpec pod, List<ManifestObject> related,

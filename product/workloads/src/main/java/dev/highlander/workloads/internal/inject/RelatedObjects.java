@@ -51,7 +51,8 @@ public final class RelatedObjects {
         List<ManifestObject> related = new ArrayList<>(
                 readIfPossible("/apis/networking.k8s.io/v1" + scope, "networkpolicies", ""));
         if (!related.isEmpty()) {
-            related.addAll(readIfPossible("/apis/discovery.k8s.io/v1/namespaces/default", "endpointslices", "kubernetes"));
+            related.addAll(
+                    readIfPossible("/apis/discovery.k8s.io/v1/namespaces/default", "endpointslices", "kubernetes"));
             List<ManifestObject> cilium = readIfPossible("/apis", "cilium.io", "");
             related.addAll(cilium);
             if (!cilium.isEmpty()) {
@@ -81,8 +82,9 @@ public final class RelatedObjects {
                 return List.of(new ManifestObject(page));
             }
             for (JsonNode item : page.path("items")) {
-                ManifestObject object = new ManifestObject(((ObjectNode) item).put("apiVersion", page.path("apiVersion").asText())
-                        .put("kind", kind.replaceFirst("List$", "")));
+                ManifestObject object = new ManifestObject(
+                        ((ObjectNode) item).put("apiVersion", page.path("apiVersion").asText())
+                                .put("kind", kind.replaceFirst("List$", "")));
                 if (filter.test(object)) {
                     objects.add(object);
                 }
@@ -94,7 +96,8 @@ public final class RelatedObjects {
 
     /** The claims of a workload's first pod. */
     private static List<String> claimNames(ManifestObject workload) {
-        return Stream.concat(workload.tree().at(workload.template() + "/spec/volumes").findValuesAsText("claimName").stream(),
+        return Stream.concat(
+                workload.tree().at(workload.template() + "/spec/volumes").findValuesAsText("claimName").stream(),
                 workload.tree().at("/spec/volumeClaimTemplates").valueStream()
                         .map(template -> claimName(workload, template)))
                 .filter(name -> name.matches("[a-z0-9][-a-z0-9.]*")).toList();

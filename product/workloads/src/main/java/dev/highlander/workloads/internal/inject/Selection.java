@@ -40,8 +40,9 @@ public final class Selection {
         List<ManifestObject> chosen = new ArrayList<>();
         List<String> skipped = new ArrayList<>();
         for (ManifestObject object : enabled) {
-            whyNoSingleton(object, all).or(() -> explicit ? Optional.empty() : whyOnlyIfAsked(object, all)).filter(_ -> !object.isGuarded()).ifPresentOrElse(
-                    why -> skipped.add(object + " is not guarded: " + why), () -> chosen.add(object));
+            whyNoSingleton(object, all).or(() -> explicit ? Optional.empty() : whyOnlyIfAsked(object, all))
+                    .filter(_ -> !object.isGuarded()).ifPresentOrElse(
+                            why -> skipped.add(object + " is not guarded: " + why), () -> chosen.add(object));
         }
         if (!skipped.isEmpty() && (explicit || chosen.isEmpty())) {
             throw new ManifestException(String.join("\n", skipped));
@@ -92,14 +93,16 @@ public final class Selection {
                     + " set `Forbid` or `Replace`");
         }
         return all.stream().filter(other -> scales(other, object) && !staysAtOne(other)).findFirst()
-                .map(scaler -> scaler + " scales it, and would only add standbys; remove the autoscaler, or limit it to 1 replica");
+                .map(scaler -> scaler
+                        + " scales it, and would only add standbys; remove the autoscaler, or limit it to 1 replica");
     }
 
     /** Why an object that can be guarded may not be meant. */
     private static Optional<String> whyOnlyIfAsked(ManifestObject object, List<ManifestObject> all) {
         if (isPerOrdinal(object)) {
-            return Optional.of("each ordinal has volumes of its own (spec.volumeClaimTemplates), so it may have a failover"
-                    + " of its own; to guard each ordinal by itself, name it with --only");
+            return Optional
+                    .of("each ordinal has volumes of its own (spec.volumeClaimTemplates), so it may have a failover"
+                            + " of its own; to guard each ordinal by itself, name it with --only");
         }
         return all.stream().filter(other -> scales(other, object)).findFirst()
                 .map(scaler -> scaler + " scales it; to guard it all the same, name it with --only");

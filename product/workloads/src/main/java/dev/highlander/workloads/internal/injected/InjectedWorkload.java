@@ -76,8 +76,9 @@ public record InjectedWorkload(WorkloadKey key, Optional<HasMetadata> object, Li
     /** The workload that a guarded pod, or an object with a guarded or labelled template, belongs to by the name of its Lease. */
     public static Optional<WorkloadKey> keyOf(HasMetadata object) {
         if (InjectedMarks.hasGuardLabel(object)) {
-            return Optional.of(new WorkloadKey(object instanceof Deployment ? WorkloadKind.SERVICE : WorkloadKind.PERSISTENT,
-                    object.getMetadata().getNamespace(), object.getMetadata().getName()));
+            return Optional
+                    .of(new WorkloadKey(object instanceof Deployment ? WorkloadKind.SERVICE : WorkloadKind.PERSISTENT,
+                            object.getMetadata().getNamespace(), object.getMetadata().getName()));
         }
         return PodTemplates.of(object).map(PodTemplateSpec::getSpec).flatMap(pod -> OrdinalLeases.lease(pod, 0))
                 .flatMap(lease -> keyOf(object.getMetadata().getNamespace(), lease));
@@ -114,13 +115,13 @@ public record InjectedWorkload(WorkloadKey key, Optional<HasMetadata> object, Li
                 () -> object.filter(GuardTarget::namesNode).isPresent());
     }
 
-
     /** Its status for somebody who has read its Leases once, and remembers nothing. */
     public WorkloadReport report(Function<String, Optional<LeaseView>> views, Instant now) {
         GuardTarget target = target("", Optional.empty());
         List<ObservedLease> leases = new ArrayList<>();
         target.podsByLease()
-                .forEach((name, its) -> views.apply(name).ifPresent(view -> leases.add(new ObservedLease(name, its, view))));
+                .forEach((name, its) -> views.apply(name)
+                        .ifPresent(view -> leases.add(new ObservedLease(name, its, view))));
         GuardSnapshot snapshot = new GuardSnapshot(target, leases, now);
         return report(GuardReports.of(snapshot), snapshot, WorkloadStatus.UNKNOWN);
     }
@@ -142,7 +143,8 @@ public record InjectedWorkload(WorkloadKey key, Optional<HasMetadata> object, Li
                 finding.status(
                         Figures.ofReplicas(restarts, replicas(), (int) live().filter(PodFacts::ready).count(), ""), 0,
                         previous, seen.now()),
-                GuardCoverage.ofInjected(pods, object, name).withStorageWarning(guard, false).withWarning(labelWarning()));
+                GuardCoverage.ofInjected(pods, object, name).withStorageWarning(guard, false)
+                        .withWarning(labelWarning()));
         Map<String, Object> details = new LinkedHashMap<>();
         details.put(DETAIL, settings());
         status.condition(Condition.READY).filter(_ -> !status.healthy())
@@ -150,7 +152,9 @@ public record InjectedWorkload(WorkloadKey key, Optional<HasMetadata> object, Li
         details.put("guarded", true);
         details.putAll(GuardedStatus.leaseDetails(status.guard()));
         details.putAll(GuardedStatus.details(status));
-        return new WorkloadReport(key, (isLabelled() ? "labelled " : "injected ") + kindOf(key) + " " + key.namespace() + "/" + key.name(), status,
+        return new WorkloadReport(key,
+                (isLabelled() ? "labelled " : "injected ") + kindOf(key) + " " + key.namespace() + "/" + key.name(),
+                status,
                 details);
     }
 

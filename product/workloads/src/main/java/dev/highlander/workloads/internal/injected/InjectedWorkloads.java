@@ -66,7 +66,8 @@ public final class InjectedWorkloads implements AutoCloseable {
         this.listener = listener;
         this.pods = watch(Pod.class);
         pods.feed(List::of, this::followLease);
-        this.objects = List.of(watchLabelled(Deployment.class), watchLabelled(StatefulSet.class), watch(Deployment.class), watch(StatefulSet.class), watch(CronJob.class));
+        this.objects = List.of(watchLabelled(Deployment.class), watchLabelled(StatefulSet.class),
+                watch(Deployment.class), watch(StatefulSet.class), watch(CronJob.class));
         this.barriers = informers.watch(client, Deployment.class).withLabel(InjectedMarks.BARRIER)
                 .limit(barrier -> !isOurs(barrier), MAX_FOREIGN_BARRIERS)
                 .index(BY_KEY, barrier -> ownerOf(barrier).map(WorkloadKey::toString).stream().toList())
@@ -156,7 +157,9 @@ public final class InjectedWorkloads implements AutoCloseable {
 
     /** The label is on the template, where no selector reaches. So this sees every object of the served namespaces, and keeps the labelled ones. */
     private <T extends HasMetadata> Informer<T> watchLabelled(Class<T> type) {
-        Function<T, List<WorkloadKey>> keys = object -> InjectedMarks.hasGuardLabel(object) ? keysOf(object) : List.of();
+        Function<T, List<WorkloadKey>> keys = object -> InjectedMarks.hasGuardLabel(object)
+                ? keysOf(object)
+                : List.of();
         Informers.Source<T> all = informers.watch(client, type);
         return (settings.everyNamespace() ? all : all.inNamespace(settings.namespace()))
                 .limit(object -> keys.apply(object).isEmpty(), 0)

@@ -41,7 +41,8 @@ public final class LabelAdmission {
     public static void warmUp() throws IOException {
         ManifestObject owner = new ManifestObject(ManifestObject.JSON.readValue(SAMPLE, ObjectNode.class));
         Pod pod = PodTrial.podOf(owner);
-        new Resolution(Resolution.hashOf(owner), "sample", List.of(), Map.of(), false).guard(pod, new LabelInjector(owner), List.of());
+        new Resolution(Resolution.hashOf(owner), "sample", List.of(), Map.of(), false).guard(pod,
+                new LabelInjector(owner), List.of());
         Pod _ = ManifestObject.JSON.treeToValue(ManifestObject.JSON.valueToTree(pod), Pod.class);
     }
 
@@ -61,7 +62,8 @@ public final class LabelAdmission {
         if (object.name().isEmpty()) {
             metadata.put("name", object.text("/metadata/generateName"));
         }
-        ObjectNode review = ManifestObject.JSON.createObjectNode().put("apiVersion", "admission.k8s.io/v1").put("kind", "AdmissionReview");
+        ObjectNode review = ManifestObject.JSON.createObjectNode().put("apiVersion", "admission.k8s.io/v1").put("kind",
+                "AdmissionReview");
         ObjectNode response = review.putObject("response").put("uid", request.path("uid").asText());
         try {
             admit(object, request, response);
@@ -69,7 +71,8 @@ public final class LabelAdmission {
         } catch (ManifestException e) {
             reject(response, 403, e.getMessage());
         } catch (IOException e) {
-            log.warn("cannot review a labelled object namespace={} object=\"{}\" error=\"{}\"", namespace, object, e.getMessage());
+            log.warn("cannot review a labelled object namespace={} object=\"{}\" error=\"{}\"", namespace, object,
+                    e.getMessage());
             reject(response, 500, object + " cannot be guarded now: " + e.getMessage());
         }
         return ManifestObject.JSON.writeValueAsBytes(review);

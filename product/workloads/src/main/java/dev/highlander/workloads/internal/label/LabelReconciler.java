@@ -88,12 +88,14 @@ public final class LabelReconciler implements AutoCloseable {
         this.time = time;
         this.resolver = new Resolver(settings, registries);
         this.records = new LabelRecords(new ClientApi(leader.reader().client(), ApiReader.LEASE_TIMEOUT));
-        this.queue = Controller.named("labels").<WorkloadKey>reconciler(key -> authority.turn(key, () -> reconcile(key)))
+        this.queue = Controller.named("labels")
+                .<WorkloadKey>reconciler(key -> authority.turn(key, () -> reconcile(key)))
                 .workers(WORKERS).time(time).build();
         Informers.Source<WorkloadRecord> all = informers.watch(leader.reader().client(), WorkloadRecord.class)
                 .withLabel(InjectedMarks.GUARD, "true");
         this.stored = (settings.everyNamespace() ? all : all.inNamespace(settings.namespace()))
-                .feedAll(record -> InjectedWorkload.keyOf(record.getMetadata().getNamespace(), record.getMetadata().getName())
+                .feedAll(record -> InjectedWorkload
+                        .keyOf(record.getMetadata().getNamespace(), record.getMetadata().getName())
                         .stream().toList(), queue::enqueue)
                 .start();
     }
@@ -142,7 +144,8 @@ public final class LabelReconciler implements AutoCloseable {
         boolean waits = workload.pods().stream()
                 .anyMatch(pod -> Switchover.isAtGate(pod) && !holders.contains(pod.getMetadata().getName()));
         Duration age = time.since(state.providedAt);
-        if (!version.equals(state.provided) || (state.failed ? age.compareTo(RESYNC) >= 0 : waits && age.compareTo(REPAIR) >= 0)) {
+        if (!version.equals(state.provided)
+                || (state.failed ? age.compareTo(RESYNC) >= 0 : waits && age.compareTo(REPAIR) >= 0)) {
             state.failed = !provide(workload, subject);
             state.provided = version;
             state.providedAt = time.nanos();

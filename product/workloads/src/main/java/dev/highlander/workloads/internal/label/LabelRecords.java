@@ -26,7 +26,8 @@ import org.slf4j.LoggerFactory;
 record LabelRecords(KubernetesApi api) {
     private static final Logger log = LoggerFactory.getLogger(LabelRecords.class);
     private static final String RESOLUTIONS = "highlander.plexobject.io/resolutions";
-    private static final JsonMapper JSON = JsonMapper.builder().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES).build();
+    private static final JsonMapper JSON = JsonMapper.builder()
+            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES).build();
     private static final int MAX_ATTEMPTS = 5;
 
     Resolutions read(ManifestObject owner) throws IOException {

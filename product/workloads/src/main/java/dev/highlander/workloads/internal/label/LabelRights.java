@@ -50,7 +50,9 @@ record LabelRights(String namespace, GuardSettings settings, int ordinals, Strin
             if (e.getCode() != 403) {
                 throw e;
             }
-            log.debug("an agent gets a token Secret, as the controller may not grant serviceaccounts/token error=\"{}\"", ApiErrors.message(e));
+            log.debug(
+                    "an agent gets a token Secret, as the controller may not grant serviceaccounts/token error=\"{}\"",
+                    ApiErrors.message(e));
             rights.stream().filter(Secret.class::isInstance).forEach(secret -> api.createIfAbsent(secret, false));
         }
     }

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 /** Checks a labelled object before it is stored, and so before its running pod stops. It stores what {@link PodAdmission} will need. */
 record OwnerAdmission(KubernetesApi api, WorkloadSettings settings, Resolver resolver) {
     private static final Logger log = LoggerFactory.getLogger(OwnerAdmission.class);
- private static final String INSTALLATIONS = "/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations?labelSelector="
+    private static final String INSTALLATIONS = "/apis/admissionregistration.k8s.io/v1/mutatingwebhookconfigurations?labelSelector="
             + InjectedMarks.GUARD;
 
     /**
@@ -54,14 +54,17 @@ record OwnerAdmission(KubernetesApi api, WorkloadSettings settings, Resolver res
         Resolution resolution = resolver.resolve(owner, records.read(owner), warnings::add);
         Pod pod = PodTrial.podOf(owner);
         warnings.addAll(resolution.guard(pod, injector, siblings));
-        boolean replacesPods = before.isPresent() && owner.replicas() > 0 && !Resolution.hashOf(before.get()).equals(resolution.template());
+        boolean replacesPods = before.isPresent() && owner.replicas() > 0
+                && !Resolution.hashOf(before.get()).equals(resolution.template());
         Optional<Pod> running = replacesPods ? owners.runningPod(owner) : Optional.empty();
         if (running.isPresent()) {
             new PodTrial(api).check(owner, pod, running.get());
         }
         RelatedObjects related = new RelatedObjects(api);
-        warnings.addAll(Preflight.warnings(owner, pod.getSpec(), related.of(owner), VolumeClassifier.of(settings.guard())));
-        related.errors().forEach(error -> log.info("the warnings may be incomplete object=\"{}\" error=\"{}\"", owner, error));
+        warnings.addAll(
+                Preflight.warnings(owner, pod.getSpec(), related.of(owner), VolumeClassifier.of(settings.guard())));
+        related.errors()
+                .forEach(error -> log.info("the warnings may be incomplete object=\"{}\" error=\"{}\"", owner, error));
         if (!dryRun) {
             OwnerReference _ = records.add(owner, resolution);
         }
@@ -70,8 +73,10 @@ record OwnerAdmission(KubernetesApi api, WorkloadSettings settings, Resolver res
 
     /** Each group of controllers has a webhook for the pods of its namespace, or of all. */
     private void requireOtherInstallation(ManifestObject owner) throws IOException {
-        for (JsonNode installation : ManifestObject.JSON.readTree(api.send("GET", INSTALLATIONS, "").succeeded()).path("items")) {
-            JsonNode served = installation.at("/webhooks/0/namespaceSelector/matchLabels").path("kubernetes.io/metadata.name");
+        for (JsonNode installation : ManifestObject.JSON.readTree(api.send("GET", INSTALLATIONS, "").succeeded())
+                .path("items")) {
+            JsonNode served = installation.at("/webhooks/0/namespaceSelector/matchLabels")
+                    .path("kubernetes.io/metadata.name");
             if (served.isMissingNode() || served.asText().equals(owner.namespace())) {
                 return;
             }

@@ -21,10 +21,12 @@ final class OwnerRules {
     /** Rejects a label that would guard nothing, or the wrong thing. */
     static void checkLabel(ManifestObject owner) {
         if (!owner.hasGuardLabel()) {
-            throw owner.error(LABEL + ": found `" + owner.podLabels().get(InjectedMarks.GUARD) + "`, expected \"true\" or \"false\"");
+            throw owner.error(LABEL + ": found `" + owner.podLabels().get(InjectedMarks.GUARD)
+                    + "`, expected \"true\" or \"false\"");
         }
         if (owner.podLabels().containsKey(CONTROLS)) {
-            throw owner.error("Highlander's controllers cannot have " + LABEL + ", because none could start without another; remove it");
+            throw owner.error("Highlander's controllers cannot have " + LABEL
+                    + ", because none could start without another; remove it");
         }
     }
 
@@ -45,7 +47,8 @@ final class OwnerRules {
                     + "; for standbys, use `highlander inject`");
         }
         if (!owner.text("/spec/strategy/type").equals("Recreate")) {
-            throw owner.error("spec.strategy.type: found `" + owner.text("/spec/strategy/type") + "`, expected `Recreate` with "
+            throw owner.error("spec.strategy.type: found `" + owner.text("/spec/strategy/type")
+                    + "`, expected `Recreate` with "
                     + LABEL + "; set `strategy: {type: Recreate, rollingUpdate: null}`, or use `highlander inject`");
         }
     }
@@ -53,15 +56,17 @@ final class OwnerRules {
     /** Under {@code inject}, the further replicas of a StatefulSet without claims are standbys. Under the label they would all run. */
     static void checkMove(ManifestObject before, ManifestObject owner) {
         if (before.isGuarded() && owner.replicas() > 1 && owner.tree().at("/spec/volumeClaimTemplates").isEmpty()) {
-            throw owner.error("spec.replicas: found `" + owner.replicas() + "`. Under `highlander inject` one of them runs the"
-                    + " program, and under " + LABEL + " each would; set 1 for this change");
+            throw owner.error(
+                    "spec.replicas: found `" + owner.replicas() + "`. Under `highlander inject` one of them runs the"
+                            + " program, and under " + LABEL + " each would; set 1 for this change");
         }
     }
 
     static void checkSiblings(ManifestObject owner, List<ManifestObject> siblings) {
         for (ManifestObject other : siblings) {
             if (Owners.haveSameLabels(owner, other)) {
-                throw owner.error("its pods have the same labels as those of " + other + "; give one of them another label");
+                throw owner.error(
+                        "its pods have the same labels as those of " + other + "; give one of them another label");
             }
         }
     }
@@ -69,7 +74,8 @@ final class OwnerRules {
     /** A container that only has the agent's name must not pass for a guard. */
     static void checkExistingGuard(ManifestObject object, PodSpec pod) {
         if (OrdinalLeases.lease(pod, 0).isEmpty() || PodContainers.of(null, pod).guarded().isEmpty()) {
-            throw object.error("it has an init container " + GuardedPod.AGENT + ", but no guard; rename that container");
+            throw object
+                    .error("it has an init container " + GuardedPod.AGENT + ", but no guard; rename that container");
         }
     }
 }

@@ -46,8 +46,10 @@ record Owners(KubernetesApi api) {
             ManifestObject set = new ManifestObject((ObjectNode) item);
             String deployment = controller(set, ManifestObject.DEPLOYMENT);
             // A ReplicaSet without an owner is about to be adopted, and standbys that `inject` has left are guarded.
-            if (!deployment.isEmpty() && !deployment.equals(owner.name()) && !set.podLabels().containsKey(StandbyObject.LABEL)) {
-                set.tree().put("apiVersion", "apps/v1").put("kind", ManifestObject.DEPLOYMENT).withObject("/metadata").put("name", deployment);
+            if (!deployment.isEmpty() && !deployment.equals(owner.name())
+                    && !set.podLabels().containsKey(StandbyObject.LABEL)) {
+                set.tree().put("apiVersion", "apps/v1").put("kind", ManifestObject.DEPLOYMENT).withObject("/metadata")
+                        .put("name", deployment);
                 set.tree().withObject("/spec/selector/matchLabels").remove(TEMPLATE_HASH);
                 siblings.add(withTemplate(set, item.at("/spec/template")));
             }
@@ -97,7 +99,8 @@ record Owners(KubernetesApi api) {
         KubernetesApi.Response response = api.send("GET", path(namespace, resource) + "/" + name, "");
         return response.status() == 404
                 ? Optional.empty()
-                : Optional.of(new ManifestObject(ManifestObject.JSON.readValue(response.succeeded(), ObjectNode.class)));
+                : Optional
+                        .of(new ManifestObject(ManifestObject.JSON.readValue(response.succeeded(), ObjectNode.class)));
     }
 
     /** The name of an object's controller; empty if that is of another kind. */
@@ -115,7 +118,8 @@ record Owners(KubernetesApi api) {
         owner.tree().withObject("/spec").set("template", template);
         owner.tree().withObject("/spec/template/metadata/labels").remove(TEMPLATE_HASH);
         // Helm often sets an annotation in both places. An older template keeps the value that it had.
-        owner.tree().withObject("/metadata/annotations").remove(owner.texts("/spec/template/metadata/annotations").keySet());
+        owner.tree().withObject("/metadata/annotations")
+                .remove(owner.texts("/spec/template/metadata/annotations").keySet());
         return owner;
     }
 

@@ -37,12 +37,14 @@ record PodAdmission(Owners owners, LabelRecords records) {
         // A template's own entry is missing if it is older than the install, or if an upgrade of Kubernetes has added a default to it.
         Resolution resolution = stored.of(Resolution.hashOf(owner))
                 .or(() -> stored.covering(injector.commandless().stream().map(Container::getImage).toList()))
-                .orElseThrow(() -> owner.error("its entry points have not been read yet; if this lasts, its events say why"));
+                .orElseThrow(() -> owner
+                        .error("its entry points have not been read yet; if this lasts, its events say why"));
         resolution.guard(pod, injector,
                 owners.siblings(owner).stream().filter(other -> !Owners.haveSameLabels(owner, other)).toList());
 
         JsonNode guarded = ManifestObject.JSON.valueToTree(pod);
-        CHANGED_FIELDS.forEach(path -> patch.addObject().put("op", "add").put("path", path).set("value", guarded.at(path)));
+        CHANGED_FIELDS
+                .forEach(path -> patch.addObject().put("op", "add").put("path", path).set("value", guarded.at(path)));
         return patch;
     }
 }

@@ -24,7 +24,9 @@ record PodTrial(KubernetesApi api) {
         for (JsonNode claim : owner.tree().at("/spec/volumeClaimTemplates")) {
             String name = claim.at("/metadata/name").asText();
             spec.removeMatchingFromVolumes(volume -> name.equals(volume.getName())).addNewVolume().withName(name)
-                    .withNewPersistentVolumeClaim(name + "-" + owner.name() + "-" + owner.tree().at("/spec/ordinals/start").asInt(0), null).endVolume();
+                    .withNewPersistentVolumeClaim(
+                            name + "-" + owner.name() + "-" + owner.tree().at("/spec/ordinals/start").asInt(0), null)
+                    .endVolume();
         }
         return new PodBuilder().withNewMetadata().withName("highlander-dry-run").withNamespace(owner.namespace())
                 .withLabels(labels).withAnnotations(owner.texts("/spec/template/metadata/annotations")).endMetadata()
@@ -35,7 +37,8 @@ record PodTrial(KubernetesApi api) {
     void check(ManifestObject owner, Pod guarded, Pod running) throws IOException {
         Optional<String> rejection = rejection(guarded, running);
         if (rejection.isPresent() && rejection(podOf(owner), running).isEmpty()) {
-            throw owner.error("its next pod would be rejected with the two containers that the guard adds: " + rejection.get());
+            throw owner.error(
+                    "its next pod would be rejected with the two containers that the guard adds: " + rejection.get());
         }
     }
 

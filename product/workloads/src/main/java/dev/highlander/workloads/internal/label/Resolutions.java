@@ -25,7 +25,8 @@ record Resolutions(List<Resolution> entries) {
 
     /** The newest one that has been applied and knows all of these images. */
     Optional<Resolution> covering(List<String> images) {
-        return entries.stream().filter(entry -> entry.applied() && entry.images().keySet().containsAll(images)).findFirst();
+        return entries.stream().filter(entry -> entry.applied() && entry.images().keySet().containsAll(images))
+                .findFirst();
     }
 
     /** With one more. What is stored for its template wins, as pods may run it already. Templates that were never applied displace only each other. */

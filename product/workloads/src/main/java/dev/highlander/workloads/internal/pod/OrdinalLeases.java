@@ -23,7 +23,8 @@ public final class OrdinalLeases {
     /** The Lease of one ordinal of a template; empty without a guard. */
     public static Optional<String> lease(PodSpec template, int ordinal) {
         return GuardedPod
-                .lease(new Pod("v1", "Pod", new ObjectMetaBuilder().withName("pod-" + ordinal).build(), template, null));
+                .lease(new Pod("v1", "Pod", new ObjectMetaBuilder().withName("pod-" + ordinal).build(), template,
+                        null));
     }
 
     /** One more than the highest ordinal among a StatefulSet's pods. */

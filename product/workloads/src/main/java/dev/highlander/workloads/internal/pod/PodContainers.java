@@ -73,12 +73,14 @@ public record PodContainers(List<String> guarded, List<String> passive, List<Str
 
     /** Whether a container's program runs under the gate. */
     public static boolean isGated(Container container) {
-        return GateCommand.startsGate(PodLayout.TOOLS, Stream.concat(container.getCommand().stream(), container.getArgs().stream()).toList());
+        return GateCommand.startsGate(PodLayout.TOOLS,
+                Stream.concat(container.getCommand().stream(), container.getArgs().stream()).toList());
     }
 
     /** Whether the kubelet leaves a container stopped after a failure. Since Kubernetes 1.35 it may have a policy of its own. */
     public static boolean neverRestarts(PodSpec pod, Container container) {
-        return "Never".equals(container.getRestartPolicy() == null ? pod.getRestartPolicy() : container.getRestartPolicy());
+        return "Never"
+                .equals(container.getRestartPolicy() == null ? pod.getRestartPolicy() : container.getRestartPolicy());
     }
 
     private static List<String> names(PodSpec pod, Predicate<Container> test) {

@@ -23,7 +23,8 @@ final class UnsupportedFields {
 
     /** Remembers a pod's containers before they are guarded. */
     UnsupportedFields(PodSpec unguarded) {
-        PodContainers.all(unguarded).forEach(container -> originals.put(container.getName(), JSON.valueToTree(container)));
+        PodContainers.all(unguarded)
+                .forEach(container -> originals.put(container.getName(), JSON.valueToTree(container)));
     }
 
     List<String> warnings(PodSpec guarded) {
@@ -34,7 +35,8 @@ final class UnsupportedFields {
                         + " the gate has stopped it for a lost lease; remove that field");
             }
             droppedFields(container).forEach(field -> warnings.add("container " + container.getName() + ": the guard"
-                    + " ignores " + field + " when it makes that request; if the request then fails, use `exec` instead"));
+                    + " ignores " + field
+                    + " when it makes that request; if the request then fails, use `exec` instead"));
         }
         return warnings;
     }

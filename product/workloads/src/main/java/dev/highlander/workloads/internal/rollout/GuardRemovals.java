@@ -54,7 +54,8 @@ final class GuardRemovals {
     /** An object also leaves the cache when it is deleted or changes its tenant, so this reads it. Returns whether it has warned. */
     private boolean warnIfUnguarded(WorkloadKey key) {
         HasMetadata object = leader.reader()
-                .get(new ObjectName(Objects.requireNonNull(TYPES.get(key.kind())), key.namespace(), key.name())).orElse(null);
+                .get(new ObjectName(Objects.requireNonNull(TYPES.get(key.kind())), key.namespace(), key.name()))
+                .orElse(null);
         if (object == null || object.isMarkedForDeletion() || InjectedWorkload.keyOf(object).isPresent()) {
             return false;
         }

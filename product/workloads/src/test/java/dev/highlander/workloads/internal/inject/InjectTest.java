@@ -203,15 +203,17 @@ class InjectTest {
                 .contains("guard.statefulset.ring", "guard.statefulset.ring.2", "witnessed.guard.statefulset.ring.9");
         assertThat(set.podSpec().getAffinity().getPodAntiAffinity().getRequiredDuringSchedulingIgnoredDuringExecution())
                 .as("a rule that would stall the rollout at its first ordinal").isEmpty();
-        assertThat(Manifests.objects(manifests.uninject(guarded))).extracting(ManifestObject::replicas).containsExactly(3);
+        assertThat(Manifests.objects(manifests.uninject(guarded))).extracting(ManifestObject::replicas)
+                .containsExactly(3);
     }
 
     @Test
     void anObjectThatIsScaledBetweenZeroAndOneIsGuardedWhenAsked() {
-        String chart = workload("Deployment", "scaled", "", "") + """
-                ---
-                {apiVersion: keda.sh/v1alpha1, kind: ScaledObject, metadata: {name: s}, spec: {maxReplicaCount: 1, scaleTargetRef: {name: scaled}}}
-                """;
+        String chart = workload("Deployment", "scaled", "", "")
+                + """
+                        ---
+                        {apiVersion: keda.sh/v1alpha1, kind: ScaledObject, metadata: {name: s}, spec: {maxReplicaCount: 1, scaleTargetRef: {name: scaled}}}
+                        """;
         assertThatThrownBy(() -> inject(chart)).hasMessageContaining("name it with --only");
 
         manifests.only = Set.of("scaled");

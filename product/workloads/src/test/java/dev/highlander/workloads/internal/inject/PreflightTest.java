@@ -77,10 +77,12 @@ class PreflightTest {
         assertThat(surge(chart.replace("{name: web}", "{name: web, annotations: {" + Annotations.PREFIX
                 + "keep-old-pod: 'true'}}"))).isOne();
         assertThat(surge(chart
-                + "---\n{kind: PersistentVolumeClaim, metadata: {name: outside}, spec: {accessModes: [ReadWriteMany]}}")).isOne();
+                + "---\n{kind: PersistentVolumeClaim, metadata: {name: outside}, spec: {accessModes: [ReadWriteMany]}}"))
+                .isOne();
 
         manifests.inject(deployment("replicas: 2,", OUTSIDE_CLAIM));
-        assertThat(manifests.warnings).anyMatch(warning -> warning.contains("a standby on another node cannot mount it"));
+        assertThat(manifests.warnings)
+                .anyMatch(warning -> warning.contains("a standby on another node cannot mount it"));
     }
 
     @Test
@@ -100,7 +102,8 @@ class PreflightTest {
     }
 
     private int surge(String chart) {
-        return Manifests.object(manifests.inject(chart), "Deployment").at("/spec/strategy/rollingUpdate/maxSurge").asInt(-1);
+        return Manifests.object(manifests.inject(chart), "Deployment").at("/spec/strategy/rollingUpdate/maxSurge")
+                .asInt(-1);
     }
 
     private static String deployment(String spec, String pod) {
@@ -109,13 +112,15 @@ class PreflightTest {
 
     private static String withEgress(String rule) {
         return workload("StatefulSet", "web", "", "")
-                + "---\n{kind: NetworkPolicy, metadata: {name: strict}, spec: {podSelector: {}, egress: [" + rule + "]}}\n";
+                + "---\n{kind: NetworkPolicy, metadata: {name: strict}, spec: {podSelector: {}, egress: [" + rule
+                + "]}}\n";
     }
 
     /** An empty text expects none. */
     private void assertWarning(String chart, String expected) {
         manifests.warnings.clear();
         manifests.inject(chart);
-        assertThat(manifests.warnings).hasSize(expected.isEmpty() ? 0 : 1).allMatch(warning -> warning.contains(expected));
+        assertThat(manifests.warnings).hasSize(expected.isEmpty() ? 0 : 1)
+                .allMatch(warning -> warning.contains(expected));
     }
 }

@@ -235,7 +235,8 @@ class WholePodTest {
     void aNetworkPolicyThatWouldBlockTheAgentIsNamed(String spec, boolean named) {
         manifests.inject(workload("StatefulSet", "web", "", "")
                 + "---\n{kind: NetworkPolicy, metadata: {name: strict}, spec: {" + spec + "}}");
-        assertThat(String.join("", manifests.warnings).contains("NetworkPolicy strict would keep the guard's agent from the API")).isEqualTo(named);
+        assertThat(String.join("", manifests.warnings)
+                .contains("NetworkPolicy strict would keep the guard's agent from the API")).isEqualTo(named);
     }
 
     @Test
