@@ -70,7 +70,10 @@ class ChartTest {
     @ParameterizedTest
     @CsvSource({"false, true", "true, false"})
     void theClusterCanChooseTheUser(boolean arbitrary, boolean fixed) {
-        String manifest = new Helm(HelmRelease.CHART).template().withKubeVersion("1.34.0").set("arbitraryUser", arbitrary).call();
+        String name = "user-" + arbitrary;
+        HelmRelease release = HelmRelease.install(cluster, name, name, Map.of("arbitraryUser", String.valueOf(arbitrary)));
+        String manifest = release.manifestText();
+        release.uninstall();
         assertThat(manifest).contains("runAsNonRoot: true");
         assertThat(manifest.contains(": 65532")).isEqualTo(fixed);
     }

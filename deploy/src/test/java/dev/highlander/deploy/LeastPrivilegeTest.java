@@ -71,6 +71,8 @@ class LeastPrivilegeTest {
             "list networking.k8s.io/networkpolicies",
             // asked a day after a guarded workload was removed
             "delete coordination.k8s.io/leases",
+            // asked when controllers share a node, and for the expected outage
+            "create pods/eviction", "get discovery.k8s.io/endpointslices",
             // asked for guard.prePull
             "get apps/daemonsets", "create apps/daemonsets", "delete apps/daemonsets", "list limitranges",
             // asked when an injected object gains or loses its guard
