@@ -15,6 +15,7 @@
     <module>stores</module>
     <module>fabric8-operator</module>
     <module>sharded-operator</module>
+    <module>raft-operator</module>
     <module>spring-boot</module>
     <module>shedlock</module>
     <module>testkit</module>

@@ -3,7 +3,6 @@ package dev.highlander.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -100,9 +99,7 @@ class ManifestTest {
     @ValueSource(strings = {"self-signed", "self-signed-disk", "cert-manager", "cert-manager-disk"})
     void raft(String folder) {
         cluster.kubectl("apply -f deploy/raft/base/namespace.yaml -f deploy/fencing/");
-        Path tls = raftCertificates();
-        cluster.kubectl("create secret generic highlander-raft-tls -n highlander"
-                + " --from-file=%1$s/ca.crt --from-file=%1$s/tls.crt --from-file=%1$s/tls.key".formatted(tls));
+        RaftCertificates.createSecret(cluster, "highlander", "highlander-raft-tls", "highlander-headless");
         cluster.addVolumes(folder.endsWith("-disk") ? 3 : 0);
         applyRendered(Stream.of(cluster.kubectl("kustomize deploy/raft/" + folder).split("(?m)^---\n"))
                 .filter(object -> !object.startsWith("apiVersion: cert-manager.io/"))
@@ -131,26 +128,5 @@ class ManifestTest {
 
     private void applyRendered(String objects) {
         Command.run(objects, List.of("kubectl", "apply", "-f", "-")).succeeded();
-    }
-
-    /** Runs {@code highlander raft certificates} from the image. */
-    private Path raftCertificates() {
-        Path directory = cluster.newDirectory("raft-tls-");
-        cluster.apply("default", """
-                apiVersion: v1
-                kind: Pod
-                metadata: {name: certificates}
-                spec:
-                  restartPolicy: Never
-                  volumes: [{name: out, hostPath: {path: %s}}]
-                  containers:
-                    - name: main
-                      image: %s
-                      args: [raft, certificates, --out, /out/tls, --hosts,
-                        "*.highlander-headless.highlander.svc,*.highlander-headless.highlander.svc.cluster.local"]
-                      volumeMounts: [{name: out, mountPath: /out}]
-                """.formatted(directory, Release.IMAGE));
-        cluster.kubectl("wait pod/certificates --for=jsonpath={.status.phase}=Succeeded --timeout=2m");
-        return directory.resolve("tls");
     }
 }

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Measures the time from the leader's death to the next reconciliation, with three RaftOperators on loopback. Run it from the repository.
-#   examples/raft-operator/failover.sh [RUNS] [KILL|STOP]     STOP leaves the port open, as when a machine dies
+# Measures the time from the leader's death to the next reconciliation, with three RaftCounters on loopback. Run it from the repository.
+#   examples/raft-counter/failover.sh [RUNS] [KILL|STOP]     STOP leaves the port open, as when a machine dies
 # It passes the environment on, so HIGHLANDER_LEADER_LOCK_TTL and HIGHLANDER_RAFT_ELECTION_TIMEOUT apply. JAVA_HOME names a JDK 25.
 set -euo pipefail
 runs=${1:-10} signal=${2:-KILL} bin=${JAVA_HOME:+$JAVA_HOME/bin/} libraries=${LIBRARIES:-product/app/target/highlander/lib/*}
@@ -16,7 +16,7 @@ now() { echo $((${EPOCHREALTIME//[!0-9]/} / 1000)); }
 note() { while read -r id verb _ _ epoch _; do [ "$verb" != acts ] || echo "$((${EPOCHREALTIME//[!0-9]/} / 1000)) $id ${epoch%,}" >>"$work/acts"; done; }
 start() {
   HIGHLANDER_ID=$1 HIGHLANDER_RAFT_DATA_DIR=$logs/$1 "${bin}java" --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow \
-    -Xmx96m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp "$work:$libraries" RaftOperator > >(note) 2>>"$work/errors" &
+    -Xmx96m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp "$work:$libraries" RaftCounter > >(note) 2>>"$work/errors" &
   pid[$1]=$!
   disown
 }
@@ -26,7 +26,7 @@ first_after() { # epoch; prints the first act under a higher one
   return 1
 }
 
-"${bin}javac" -proc:none -cp "$libraries" -d "$work" "$(dirname "$0")/RaftOperator.java"
+"${bin}javac" -proc:none -cp "$libraries" -d "$work" "$(dirname "$0")/RaftCounter.java"
 : >"$work/acts"
 for id in a b c; do start "$id"; done
 first_after 0 >/dev/null

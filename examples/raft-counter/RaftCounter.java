@@ -6,9 +6,9 @@ import dev.highlander.ownership.time.SystemTime;
 import java.time.Duration;
 import java.time.InstantSource;
 
-/** An operator of which several run and one acts: it counts, on from where the one before stopped. */
-public class RaftOperator {
-    private RaftOperator() {}
+/** The smallest program that embeds Raft: the leader increments a replicated counter, and its successor continues from there. */
+public class RaftCounter {
+    private RaftCounter() {}
 
     public static void main(String[] arguments) throws Exception {
         RaftConfig config = RaftConfig.fromEnvironment(System.getenv());

@@ -28,9 +28,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The program in {@code examples/raft-operator}, three times, each in a process of its own. */
+/** The program in {@code examples/raft-counter}, three times, each in a process of its own. */
 @Tag("long")
-class RaftOperatorTest {
+class RaftCounterTest {
     private static final Duration BOUND = Duration.ofSeconds(90);
     private static final Pattern ACTED = Pattern
             .compile("(?<id>[a-c]) acts with epoch (?<epoch>[0-9]+), round (?<round>[0-9]+)");
@@ -39,7 +39,7 @@ class RaftOperatorTest {
     @SuppressWarnings("NullAway.Init") // filled by JUnit
     private Path folder;
 
-    private final Path program = root().resolve("examples/raft-operator/RaftOperator.java");
+    private final Path program = root().resolve("examples/raft-counter/RaftCounter.java");
     private final List<String> said = new CopyOnWriteArrayList<>();
     private final Map<String, Process> processes = new HashMap<>();
 
@@ -101,7 +101,7 @@ class RaftOperatorTest {
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-XX:TieredStopAtLevel=1",
                 "-Xmx96m", "-classpath",
                 folder + System.getProperty("path.separator") + System.getProperty("java.class.path"),
-                "RaftOperator").redirectErrorStream(true);
+                "RaftCounter").redirectErrorStream(true);
         builder.environment().putAll(environment);
         builder.environment().put("HOSTNAME", id);
         builder.environment().remove("HIGHLANDER_ID");
@@ -145,8 +145,8 @@ class RaftOperatorTest {
 
     private static Path root() {
         Path folder = Path.of("").toAbsolutePath();
-        while (!Files.exists(folder.resolve("examples/raft-operator"))) {
-            folder = Objects.requireNonNull(folder.getParent(), "examples/raft-operator above the working folder");
+        while (!Files.exists(folder.resolve("examples/raft-counter"))) {
+            folder = Objects.requireNonNull(folder.getParent(), "examples/raft-counter above the working folder");
         }
         return folder;
     }
