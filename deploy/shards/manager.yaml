@@ -223,7 +223,7 @@ subjects:
     name: shard-manager
     namespace: shard-manager
 ---
-# Nobody has a reason to connect to a manager, but the kubelet, whose probes no policy blocks.
+# Admits Prometheus to /metrics, from the namespace "monitoring" or any with the label metrics=enabled. No policy blocks the kubelet's probes.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -234,7 +234,14 @@ spec:
     matchLabels:
       app: shard-manager
   policyTypes: ["Ingress"]
-  ingress: []
+  ingress:
+    - from:
+        - namespaceSelector:
+            matchLabels: {kubernetes.io/metadata.name: monitoring}
+        - namespaceSelector:
+            matchLabels: {metrics: enabled}
+      ports:
+        - port: 9781
 ---
 apiVersion: apps/v1
 kind: Deployment
@@ -250,6 +257,9 @@ spec:
     metadata:
       labels:
         app: shard-manager
+      annotations:
+        prometheus.io/scrape: "true"
+        prometheus.io/port: "9781"
     spec:
       serviceAccountName: shard-manager
       enableServiceLinks: false

@@ -13,10 +13,12 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** Shows each object that a config selects, and whose slot is the worker's, to a {@link Processor}. */
 final class KeyDuty implements Duty {
     private final Tenure tenure;
+    private final Processor processor;
     private final Claims claims;
     private final KeyWork work;
     private final KeySource keys;
@@ -42,16 +44,21 @@ final class KeyDuty implements Duty {
         this.time = time;
         this.patience = place.wanted().migration().orElse(Migration.DEFAULT).timeout().dividedBy(2);
         this.capacity = processing.concurrency();
-        this.claims = ConfigMapClaims.of(client, place.config(), KeyRule.parse(place.wanted().keyBy()), tenure::token,
-                tenure::owns);
+        this.processor = processor;
+        // A config that selects no objects has nothing to claim or hand over, and its workers have no rights on ConfigMaps.
+        boolean hasKeys = !place.wanted().sharded().isEmpty();
+        this.claims = hasKeys
+                ? ConfigMapClaims.of(client, place.config(), KeyRule.parse(place.wanted().keyBy()), tenure::token,
+                        tenure::owns)
+                : Claims.NONE;
         this.work = new KeyWork(tenure, claims, processor, processing, place.identity().shard(),
                 place.config().getMetadata().getUid(), time, clock);
         this.keys = new InformedKeys(client, place.wanted(), place.identity().namespace(), work::offer, time);
         this.anew = processor.beginsAnew();
-        if (!anew) {
+        if (hasKeys && !anew) {
             luggage.add(new StateTransfer(client, place.identity(), place.config(), "done", work.marks()));
         }
-        if (place.wanted().migration().filter(Migration::statePreserving).isPresent()) {
+        if (hasKeys && place.wanted().migration().filter(Migration::statePreserving).isPresent()) {
             luggage.add(
                     new StateTransfer(client, place.identity(), place.config(), "state", new StateTransfer.Memory() {
                         @Override
@@ -106,6 +113,11 @@ final class KeyDuty implements Duty {
         KeyWork.Counts counts = work.counts();
         return new Membership.Figures(work.load(), capacity, counts.queued(), count,
                 keys.sample(ShardInstanceStatus.SAMPLE), counts.processed(), counts.failed(), work.deadLetters());
+    }
+
+    @Override
+    public Optional<String> healthProblem() {
+        return processor.healthProblem();
     }
 
     @Override

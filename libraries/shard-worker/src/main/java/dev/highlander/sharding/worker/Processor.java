@@ -2,6 +2,7 @@ package dev.highlander.sharding.worker;
 
 import dev.highlander.sharding.ring.SlotSet;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Works on objects, one at a time for each object and many at once.
@@ -52,6 +53,14 @@ public interface Processor extends AutoCloseable {
 
     /** Takes what the last owner of some slots gave up, before any object of theirs is worked on here. May be given the same twice. */
     default void adopt(SlotSet slots, byte[] state) {}
+
+    /**
+     * Why this processor cannot work at present, such as a lost database connection; empty while it can. The worker's {@code /readyz} then
+     * responds with 503 and this text, which must hold no secret. The worker keeps its keys. Called at each probe from any thread; must not block.
+     */
+    default Optional<String> healthProblem() {
+        return Optional.empty();
+    }
 
     /** Frees what it holds; called once, when nothing is in work any more. */
     @Override

@@ -19,6 +19,7 @@ import io.fabric8.kubernetes.client.informers.ResourceEventHandler;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadLocalRandom;
@@ -133,6 +134,16 @@ public final class ShardWorker implements AutoCloseable {
     /** Whether the manager has admitted it, and its lease stands. */
     public boolean isReady() {
         return tenure.remaining().isPositive();
+    }
+
+    /** The result of {@link Processor#healthProblem}. A check that throws counts as a problem. */
+    public Optional<String> healthProblem() {
+        try {
+            return duty.healthProblem();
+        } catch (RuntimeException e) {
+            log.warn("shard={} the processor's health check failed", place.identity().shard(), e);
+            return Optional.of("the processor's health check failed; see the worker's log");
+        }
     }
 
     private synchronized void wake() {

@@ -14,8 +14,7 @@ import java.net.InetSocketAddress;
 
 /** Metrics under {@code /metrics}, for a scraper on the same machine or in the same pod: it listens on loopback alone. */
 final class MetricsPort implements AutoCloseable {
-    private final ExpositionFormats formats = ExpositionFormats.init();
-    private final PrometheusRegistry registry;
+    private static final ExpositionFormats FORMATS = ExpositionFormats.init();
     private final HttpServer server;
 
     /**
@@ -25,13 +24,12 @@ final class MetricsPort implements AutoCloseable {
      * @throws UserError the port is taken
      */
     MetricsPort(int port, PrometheusRegistry registry) throws IOException {
-        this.registry = registry;
         try {
             this.server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 0);
         } catch (BindException e) {
             throw new UserError("port " + port + " is taken; choose another with --metrics-port");
         }
-        server.createContext("/metrics", this::answer);
+        server.createContext("/metrics", exchange -> answer(exchange, registry));
         server.start();
     }
 
@@ -39,9 +37,9 @@ final class MetricsPort implements AutoCloseable {
         return server.getAddress().getPort();
     }
 
-    private void answer(HttpExchange exchange) throws IOException {
+    static void answer(HttpExchange exchange, PrometheusRegistry registry) throws IOException {
         try (exchange) {
-            ExpositionFormatWriter writer = formats.findWriter(exchange.getRequestHeaders().getFirst("Accept"));
+            ExpositionFormatWriter writer = FORMATS.findWriter(exchange.getRequestHeaders().getFirst("Accept"));
             ByteArrayOutputStream text = new ByteArrayOutputStream();
             writer.write(text, registry.scrape());
             exchange.getResponseHeaders().set("Content-Type", writer.getContentType());

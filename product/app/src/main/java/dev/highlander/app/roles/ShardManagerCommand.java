@@ -49,7 +49,7 @@ public final class ShardManagerCommand implements Callable<Integer> {
     @Nullable
     Integer metricsPort;
 
-    @Option(names = "--health-port", paramLabel = "PORT", description = "Serve /healthz and /readyz on this port of all addresses; 0 picks a free one. Default: none.")
+    @Option(names = "--health-port", paramLabel = "PORT", description = "Serve /healthz, /readyz and /metrics on this port of all addresses; 0 picks a free one. Default: none.")
     @Nullable
     Integer healthPort;
 
@@ -76,6 +76,7 @@ public final class ShardManagerCommand implements Callable<Integer> {
                         () -> latest.get().filter(manager -> !manager.isLive())
                                 .map(_ -> "the work on a ShardConfig hangs"),
                         ready));
+                health.serve("/metrics", exchange -> MetricsPort.answer(exchange, registry));
                 output.line("health on port " + health.port());
             }
             Consumer<String> lines = auditLog == null

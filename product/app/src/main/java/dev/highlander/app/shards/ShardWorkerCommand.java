@@ -100,7 +100,7 @@ public final class ShardWorkerCommand implements Callable<Integer> {
         return new HealthPort(HealthPort.everywhere(port),
                 () -> worker.get().filter(started -> !started.isLive()).map(_ -> "the worker has stopped reporting"),
                 () -> worker.get().filter(ShardWorker::isReady).isPresent()
-                        ? Optional.empty()
+                        ? worker.get().flatMap(ShardWorker::healthProblem)
                         : Optional.of(
                                 "the worker holds no lease: no manager has admitted it, or it cannot reach the API server"));
     }

@@ -25,6 +25,8 @@ final class Conditions {
     /** Where a config stands, and why. */
     record State(Type type, String reason, String message) {
         static final State READY = new State(Type.Ready, "Balanced", "");
+        static final State READY_WITHOUT_KEYS = new State(Type.Ready, "Balanced",
+                "the workers have nothing to process; list the kinds of objects to divide in spec.sharded");
 
         static State reconciling(String reason, String message) {
             return new State(Type.Reconciling, reason, message);

@@ -5,6 +5,7 @@ import dev.highlander.reconcile.Events;
 import dev.highlander.reconcile.Outcome;
 import dev.highlander.resources.shard.ShardConfig;
 import dev.highlander.resources.shard.ShardConfigSpec;
+import dev.highlander.resources.shard.ShardConfigSpec.Processing;
 import dev.highlander.resources.shard.ShardConfigSpec.Workers;
 import dev.highlander.resources.shard.ShardConfigStatus;
 import dev.highlander.resources.shard.ShardInstance;
@@ -165,7 +166,8 @@ final class ConfigWork {
         }
         removeTheEmpty(done.shards(), managed);
         scale(seen.config(), spec, done.shards(), managed);
-        report(seen.config(), done.shards(), managed ? deploy(seen, done.shards()) : Optional.empty());
+        Optional<State> obstacle = managed ? deploy(seen, done.shards()) : Optional.empty();
+        report(seen.config(), done.shards(), obstacle.orElseGet(() -> progress(seen.spec(), done.shards(), managed)));
         return Outcome.again(term.next(LOOK_AGAIN));
     }
 
@@ -178,7 +180,7 @@ final class ConfigWork {
                     .ifPresent(set -> client.resource(set).delete());
         }
         if (!shards.stream().allMatch(Shard::isVacant)) {
-            report(config, shards, Optional.of(State.reconciling("Deleting", "waiting until no worker acts")));
+            report(config, shards, State.reconciling("Deleting", "waiting until no worker acts"));
             return Outcome.again(LOOK_AGAIN);
         }
         ShardConfig last = client.resource(config).get();
@@ -257,17 +259,23 @@ final class ConfigWork {
                 shards.stream().filter(Shard::isReady).count() >= desired);
     }
 
-    private State progress(List<Shard> shards, int ready, int moving) {
+    private State progress(ShardConfigSpec spec, List<Shard> shards, boolean managed) {
+        long ready = shards.stream().filter(Shard::isReady).count();
         if (ready < desired) {
             return State.reconciling("Changing", ready + " of " + desired + " workers have joined");
         }
         if (shards.stream().allMatch(Shard::isEmpty)) {
             return State.reconciling("Changing", "the keys are not assigned yet");
         }
-        return moving > 0 ? State.reconciling("Changing", "keys are moving between workers") : State.READY;
+        if (shards.stream().anyMatch(Shard::isMoving)) {
+            return State.reconciling("Changing", "keys are moving between workers");
+        }
+        // Unmanaged workers and the processor "workloads" find their objects themselves.
+        boolean idle = managed && spec.sharded().isEmpty() && spec.processor().flatMap(Processing::workloads).isEmpty();
+        return idle ? State.READY_WITHOUT_KEYS : State.READY;
     }
 
-    private void report(ShardConfig config, List<Shard> shards, Optional<State> obstacle) {
+    private void report(ShardConfig config, List<Shard> shards, State state) {
         List<Shard> ready = shards.stream().filter(Shard::isReady).toList();
         int moving = (int) shards.stream().filter(Shard::isMoving).count();
         double load = load(ready);
@@ -276,7 +284,6 @@ final class ConfigWork {
         String now = tools.clock().instant().toString();
         long generation = Objects.requireNonNullElse(config.getMetadata().getGeneration(), 0L);
         boolean scaled = old.desiredShards() != 0 && old.desiredShards() != desired;
-        State state = obstacle.orElseGet(() -> progress(shards, ready.size(), moving));
         ShardConfigStatus next = new ShardConfigStatus(term.number(), generation, ready.size(), desired,
                 Math.abs(load - old.load()) < LOAD_STEP ? old.load() : Math.round(load * 100) / 100.0, moving,
                 scaled ? now : old.lastScaleTime(),

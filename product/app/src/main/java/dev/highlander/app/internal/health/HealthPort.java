@@ -1,6 +1,7 @@
 package dev.highlander.app.internal.health;
 
 import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
 import dev.highlander.app.UserError;
 import java.io.IOException;
@@ -53,6 +54,11 @@ public final class HealthPort implements AutoCloseable {
             throw new UserError("--health-port is " + port + "; expected 0 to 65535");
         }
         return new InetSocketAddress(port);
+    }
+
+    /** Serves another path on the same port. */
+    public void serve(String path, HttpHandler handler) {
+        server.createContext(path, handler);
     }
 
     /** The port that it listens on. */
