@@ -37,6 +37,9 @@ public final class ControllerManagerCommand implements Callable<Integer> {
     @Mixin
     ServiceRangeOption services = new ServiceRangeOption();
 
+    @Mixin
+    ElectionStoreOption election = new ElectionStoreOption();
+
     @Spec
     CommandSpec spec;
 
@@ -45,7 +48,7 @@ public final class ControllerManagerCommand implements Callable<Integer> {
         Config config = options.connection.config();
         Controllers.Options settings = Controllers.Options.DEFAULT.withRootCa(rootCa(config))
                 .withApiServer(place(URI.create(config.getMasterUrl())));
-        return options.run("kube-controller-manager", new Output(spec.commandLine().getOut()),
+        return options.run("kube-controller-manager", election.redis(), new Output(spec.commandLine().getOut()),
                 (client, time, clock) -> {
                     LocalVolumes.offer(client);
                     return Controllers.start(client, settings, time, clock);

@@ -19,12 +19,15 @@ public final class SchedulerCommand implements Callable<Integer> {
     @Mixin
     PartOptions options = new PartOptions();
 
+    @Mixin
+    ElectionStoreOption election = new ElectionStoreOption();
+
     @Spec
     CommandSpec spec;
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        return options.run("kube-scheduler", new Output(spec.commandLine().getOut()),
+        return options.run("kube-scheduler", election.redis(), new Output(spec.commandLine().getOut()),
                 (client, time, clock) -> Scheduler.start(client, Scheduler.Settings.DEFAULT, time, clock));
     }
 }

@@ -62,7 +62,7 @@ public final class Controllers implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Controllers.class);
     private static final Duration PATIENCE = Duration.ofSeconds(5);
 
-    private final Informers informers = new Informers();
+    private final Informers informers;
     private final MetadataClient metadata;
     private final GarbageCollector garbage;
     private final ClusterView view;
@@ -105,6 +105,7 @@ public final class Controllers implements AutoCloseable {
     }
 
     private Controllers(KubernetesClient client, Options options, TimeSource time, InstantSource clock) {
+        this.informers = Informers.withResync(time);
         this.metadata = new MetadataClient(client);
         this.view = new ClusterView(client, informers, time, clock);
         var leases = informers.watch(client, Lease.class).inNamespace(NodeController.LEASES).start();

@@ -8,6 +8,7 @@ import dev.highlander.controlplane.scheduler.model.NodeFacts;
 import dev.highlander.controlplane.scheduler.model.PodFacts;
 import dev.highlander.controlplane.scheduler.model.StorageClassFacts;
 import dev.highlander.controlplane.scheduler.model.VolumeFacts;
+import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.reconcile.NamespacedName;
 import dev.highlander.reconcile.informer.Informer;
 import dev.highlander.reconcile.informer.Informers;
@@ -25,6 +26,7 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.informers.ResourceEventHandler;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.ObjLongConsumer;
@@ -32,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The informers whose news the planner is told. Objects are read into facts on the informers' threads, before the planner is asked for. */
 final class ClusterFeed implements AutoCloseable {
-    private final Informers informers = new Informers();
+    private final Informers informers;
     private final Consumer<ObjLongConsumer<Planner>> tell;
     private final Informer<Pod> pods;
 
@@ -41,7 +43,8 @@ final class ClusterFeed implements AutoCloseable {
      *
      * @param tell gives the planner and the time to what it is given, one at a time
      */
-    ClusterFeed(KubernetesClient client, Consumer<ObjLongConsumer<Planner>> tell) {
+    ClusterFeed(KubernetesClient client, Consumer<ObjLongConsumer<Planner>> tell, TimeSource time) {
+        this.informers = Informers.withResync(time);
         this.tell = tell;
         watch(client, Namespace.class, this::seen,
                 (planner, name, _) -> planner.learn(cluster -> cluster.removeNamespace(name.name())));
@@ -123,7 +126,7 @@ final class ClusterFeed implements AutoCloseable {
         })).start();
     }
 
-    private <T> ResourceEventHandler<T> handler(Function<T, ObjLongConsumer<Planner>> seen,
+    private <T extends HasMetadata> ResourceEventHandler<T> handler(Function<T, ObjLongConsumer<Planner>> seen,
             Function<T, ObjLongConsumer<Planner>> gone) {
         return new ResourceEventHandler<>() {
             @Override
@@ -133,6 +136,10 @@ final class ClusterFeed implements AutoCloseable {
 
             @Override
             public void onUpdate(T before, T after) {
+                // A relist shows an object that was deleted and recreated as one update.
+                if (!Objects.equals(before.getMetadata().getUid(), after.getMetadata().getUid())) {
+                    onDelete(before, true);
+                }
                 tell.accept(seen.apply(after));
             }
 

@@ -110,7 +110,7 @@ public final class Scheduler implements AutoCloseable {
         this.outbox = new Outbox(client, settings.names(), time, clock);
         this.volumes = new VolumeWriter(client);
         this.slots = new Semaphore(settings.requests());
-        this.feed = new ClusterFeed(client, this::tell);
+        this.feed = new ClusterFeed(client, this::tell, time);
         this.thread = Thread.ofVirtual().name("scheduler").unstarted(this::run);
     }
 

@@ -20,6 +20,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** A collection as an API server has it, over a Kubernetes client's connections. */
@@ -70,6 +71,13 @@ final class HttpListWatch<T extends HasMetadata> implements ListWatch<T>, Partia
     @Override
     public Listed<T> list() throws IOException, InterruptedException {
         return list("", "");
+    }
+
+    @Override
+    public Listed<T> relist(UnaryOperator<T> intern) throws IOException, InterruptedException {
+        List<T> items = new ArrayList<>();
+        String revision = list("", "", item -> items.add(intern.apply(item))).revision();
+        return new Listed<>(revision, items);
     }
 
     @Override

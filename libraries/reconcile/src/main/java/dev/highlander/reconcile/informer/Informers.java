@@ -1,5 +1,6 @@
 package dev.highlander.reconcile.informer;
 
+import dev.highlander.ownership.time.TimeSource;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.informers.ResourceEventHandler;
@@ -16,9 +17,11 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +35,24 @@ public final class Informers implements AutoCloseable {
     private final List<Informer<?>> informers = new ArrayList<>();
     /** Guarded by this. */
     private boolean closed;
+    private final Supplier<BooleanSupplier> resyncTimers;
+
+    /** Informers that list again only when a watch cannot be resumed. */
+    public Informers() {
+        this(() -> () -> false);
+    }
+
+    private Informers(Supplier<BooleanSupplier> resyncTimers) {
+        this.resyncTimers = resyncTimers;
+    }
+
+    /**
+     * Informers that also list again every five to ten minutes, between two watches. Handlers are told of each difference from the cache, so a
+     * lost event only delays them.
+     */
+    public static Informers withResync(TimeSource time) {
+        return new Informers(() -> new ResyncTimer(time));
+    }
 
     /** Begins the wiring of an informer of a type's objects; nothing runs before {@link Source#start}. */
     public <T extends HasMetadata> Source<T> watch(KubernetesClient client, Class<T> type) {
@@ -244,7 +265,7 @@ public final class Informers implements AutoCloseable {
                     ? all
                     : new LimitedListWatch<>(all, copy, new Limits<>(limits), limitsReady, dropped);
             Informer<T> informer = new Informer<>(name, copy,
-                    new Reflector<>(name, some == null ? whole : some, copy, Thread::sleep), some);
+                    new Reflector<>(name, some == null ? whole : some, copy, Thread::sleep, owner.resyncTimers.get()), some);
             owner.start(informer);
             return informer;
         }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -94,6 +95,11 @@ interface ListWatch<T> {
 
     /** Everything that is there. */
     Listed<T> list() throws IOException, InterruptedException;
+
+    /** Like {@link #list}, but may pass each object through {@code intern} as it arrives, so that it does not hold a second copy of a cache. */
+    default Listed<T> relist(UnaryOperator<T> intern) throws IOException, InterruptedException {
+        return list();
+    }
 
     /**
      * Follows the changes after a revision, and returns when the source ends the watch, as it does now and then.

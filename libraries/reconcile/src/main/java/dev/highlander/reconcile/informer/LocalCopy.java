@@ -44,6 +44,12 @@ final class LocalCopy<T extends HasMetadata> {
         return objects.get(key);
     }
 
+    /** The cached instance if it has this object's resourceVersion, else the object. */
+    T intern(T object) {
+        T cached = objects.get(key(object));
+        return cached != null && Objects.equals(revision(cached), revision(object)) ? cached : object;
+    }
+
     List<T> list() {
         return List.copyOf(objects.values());
     }

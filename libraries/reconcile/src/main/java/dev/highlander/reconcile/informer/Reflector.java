@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,6 +41,7 @@ final class Reflector<T extends HasMetadata> implements Runnable {
     private final ListWatch<T> source;
     private final LocalCopy<T> copy;
     private final Pause pause;
+    private final BooleanSupplier resyncDue;
     private final CompletableFuture<Void> synced = new CompletableFuture<>();
     /** Failures in a row; zero again with the first event. Only the first list counts: its watch may fail every time. */
     private int failures;
@@ -57,12 +59,14 @@ final class Reflector<T extends HasMetadata> implements Runnable {
      * Wires one.
      *
      * @param name what the log calls the collection
+     * @param resyncDue asked before each watch that resumes another; if it returns true, the collection is listed first
      */
-    Reflector(String name, ListWatch<T> source, LocalCopy<T> copy, Pause pause) {
+    Reflector(String name, ListWatch<T> source, LocalCopy<T> copy, Pause pause, BooleanSupplier resyncDue) {
         this.name = name;
         this.source = source;
         this.copy = copy;
         this.pause = pause;
+        this.resyncDue = resyncDue;
     }
 
     /** Complete when the copy holds the first list and every handler has been shown it. */
@@ -83,7 +87,12 @@ final class Reflector<T extends HasMetadata> implements Runnable {
 
     private void turn() throws InterruptedException {
         try {
-            String from = revision == null ? list() : revision;
+            String from = revision;
+            if (from == null) {
+                from = replace(source.list());
+            } else if (resyncDue.getAsBoolean()) {
+                from = replace(source.relist(copy::intern));
+            }
             watched = true;
             source.watch(from, this::take);
             disconnected = false;
@@ -113,8 +122,7 @@ final class Reflector<T extends HasMetadata> implements Runnable {
         }
     }
 
-    private String list() throws IOException, InterruptedException {
-        ListWatch.Listed<T> listed = source.list();
+    private String replace(ListWatch.Listed<T> listed) {
         copy.replace(listed.items(), listed.revision());
         revision = listed.revision();
         disconnected = false;

@@ -86,7 +86,7 @@ class ReflectorTest {
                 told.add("-" + text(last) + (finalStateUnknown ? "?" : ""));
             }
         });
-        Reflector<ConfigMap> reflector = new Reflector<>("maps", new Scripted(), copy, pauses::add);
+        Reflector<ConfigMap> reflector = new Reflector<>("maps", new Scripted(), copy, pauses::add, () -> false);
         reflector.run();
         return reflector;
     }

@@ -2,6 +2,7 @@ package dev.highlander.app.roles;
 
 import dev.highlander.app.connection.KubernetesClients;
 import dev.highlander.ownership.LeaseManager;
+import dev.highlander.ownership.OwnedTask;
 import dev.highlander.ownership.kubernetes.KubernetesLeaseOptions;
 import dev.highlander.ownership.kubernetes.KubernetesLeaseStore;
 import dev.highlander.ownership.time.TimeSource;
@@ -58,6 +59,24 @@ public final class ElectedPart implements AutoCloseable {
         LeaseManager leases = LeaseManager
                 .over(new KubernetesLeaseStore(client, KubernetesLeaseOptions.in(NAMESPACE), time, clock), time)
                 .as(id).open();
+        return run(leases, lease, id, connector, part, _ -> new CountDownLatch(1).await(), said);
+    }
+
+    /**
+     * Becomes a candidate in another store, such as Redis. The Lease then only records the epoch, so that writes are fenced in the same way.
+     *
+     * @param election a manager over that store
+     */
+    static ElectedPart startOn(LeaseManager.Builder election, String lease, String id, KubernetesClient client,
+            Function<KubernetesClient, AutoCloseable> part, TimeSource time, Consumer<String> said) {
+        LeaseObjectFence fence = new LeaseObjectFence(client, time);
+        return run(election.as(id).fencedBy(fence).open(), lease, id,
+                headers -> acting(client.getConfiguration(), headers), part, fence::monitor, said);
+    }
+
+    private static ElectedPart run(LeaseManager leases, String lease, String id,
+            Function<Map<String, String>, KubernetesClient> connector, Function<KubernetesClient, AutoCloseable> part,
+            OwnedTask waiting, Consumer<String> said) {
         leases.runWhileOwner(lease, ownership -> {
             Map<String, String> headers = Map.of(LEASE_HEADER, NAMESPACE + "/" + lease, EPOCH_HEADER,
                     ownership.epoch().toString());
@@ -65,7 +84,7 @@ public final class ElectedPart implements AutoCloseable {
                     AutoCloseable _ = part.apply(acting)) {
                 said.accept(id + " acts as " + lease + " with epoch " + ownership.epoch());
                 // Until the ownership is over, which interrupts.
-                new CountDownLatch(1).await();
+                waiting.run(ownership);
             } finally {
                 said.accept(id + " acts as " + lease + " no more");
             }

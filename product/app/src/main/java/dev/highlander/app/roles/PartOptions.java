@@ -5,13 +5,18 @@ import dev.highlander.app.Version;
 import dev.highlander.app.lifecycle.Closing;
 import dev.highlander.app.lifecycle.Foreground;
 import dev.highlander.app.lifecycle.Output;
+import dev.highlander.ownership.LeaseManager;
+import dev.highlander.ownership.redis.RedisLeaseStore;
+import dev.highlander.ownership.redis.RedisLeaseStoreConfig;
 import dev.highlander.ownership.time.SystemTime;
 import dev.highlander.ownership.time.TimeSource;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.IOException;
 import java.time.InstantSource;
+import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -59,6 +64,12 @@ public final class PartOptions {
      * @return the exit code
      */
     public int run(String lease, Output output, Part part) throws IOException, InterruptedException {
+        return run(lease, Optional.empty(), output, part);
+    }
+
+    /** The same, with the election in a Redis if one is given. */
+    int run(String lease, Optional<RedisLeaseStoreConfig> redis, Output output, Part part)
+            throws IOException, InterruptedException {
         String name = name();
         Config config = connection.config();
         return Foreground.run(stop -> {
@@ -67,9 +78,13 @@ public final class PartOptions {
                 SystemTime time = closing.add("time", new SystemTime(lease + "-timer"));
                 KubernetesClient client = closing.add("client", ConnectionOptions.connect(config));
                 output.line("Highlander " + Version.text() + ": " + name + " is a candidate for " + lease + " at "
-                        + client.getMasterUrl());
-                closing.add(lease, ElectedPart.start(lease, name, client, acting -> part.start(acting, time, clock),
-                        time, clock, line -> output.leadership(clock.instant(), line)));
+                        + client.getMasterUrl() + (redis.isPresent() ? ", elected in " + redis.get().uri() : ""));
+                Function<KubernetesClient, AutoCloseable> starter = acting -> part.start(acting, time, clock);
+                Consumer<String> said = line -> output.leadership(clock.instant(), line);
+                closing.add(lease, redis.isPresent()
+                        ? ElectedPart.startOn(LeaseManager.over(RedisLeaseStore.open(redis.get(), time), time), lease,
+                                name, client, starter, time, said)
+                        : ElectedPart.start(lease, name, client, starter, time, clock, said));
                 stop.await();
                 output.line("stopping");
             }

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.highlander.ownership.InProcessLeaseStore;
+import dev.highlander.ownership.LeaseManager;
 import dev.highlander.ownership.time.SystemTime;
 import dev.highlander.testkit.TestCluster;
 import io.fabric8.kubernetes.api.model.ConfigMap;
@@ -46,10 +48,7 @@ class ElectedPartTest {
     }
 
     private ElectedPart candidate(String id) {
-        return ElectedPart.start("kube-scheduler", id, client, by -> {
-            acting.add(new KubernetesClientBuilder().withConfig(by.getConfiguration()).build());
-            return () -> {};
-        }, time, InstantSource.system(), said::add);
+        return ElectedPart.start("kube-scheduler", id, client, this::keepClient, time, InstantSource.system(), said::add);
     }
 
     private static ConfigMap map(String name) {
@@ -84,5 +83,46 @@ class ElectedPartTest {
         }
         assertThat(client.configMaps().inNamespace("default").list().getItems())
                 .extracting(found -> found.getMetadata().getName()).contains("before", "after").doesNotContain("late");
+    }
+
+    @Test
+    void aLeaderFromAnotherStoreIsFencedEvenIfThatStoreLosesItsData() {
+        try (ElectedPart _ = candidateInEmptyStore("a")) {
+            await().atMost(BOUND).until(() -> !acting.isEmpty());
+        }
+        acting.getLast().resource(map("before")).create();
+        KubernetesClient deposed = acting.getLast();
+        try (ElectedPart _ = candidateInEmptyStore("b")) {
+            await().atMost(BOUND).until(() -> said.getLast().startsWith("b acts as kube-scheduler with"));
+        }
+
+        assertThatThrownBy(() -> deposed.resource(map("late")).create()).hasMessageContaining("is stale")
+                .hasMessageContaining("held by b");
+        acting.getLast().resource(map("after")).create();
+    }
+
+    @Test
+    void aLeaderFromAnotherStoreGetsAboveAnEpochThatTheLeaseWasGiven() {
+        try (ElectedPart _ = candidateInEmptyStore("a")) {
+            await().atMost(BOUND).until(() -> !said.isEmpty());
+            client.leases().inNamespace(ElectedPart.NAMESPACE).withName("kube-scheduler")
+                    .edit(lease -> lease.edit().editSpec().withLeaseTransitions(40).endSpec().build());
+
+            await().atMost(BOUND).until(() -> acting.size() > 1);
+        }
+
+        assertThat(said).contains("a acts as kube-scheduler no more");
+        acting.getLast().resource(map("after")).create();
+    }
+
+    private ElectedPart candidateInEmptyStore(String id) {
+        return ElectedPart.startOn(
+                LeaseManager.over(new InProcessLeaseStore(time), time).with(config -> config.ttl(Duration.ofSeconds(1))),
+                "kube-scheduler", id, client, this::keepClient, time, said::add);
+    }
+
+    private AutoCloseable keepClient(KubernetesClient fenced) {
+        acting.add(new KubernetesClientBuilder().withConfig(fenced.getConfiguration()).build());
+        return () -> {};
     }
 }

@@ -7,11 +7,11 @@ import dev.highlander.controlplane.controllers.loop.ControlLoop;
 import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.reconcile.Backoff;
 import dev.highlander.reconcile.Controller;
+import dev.highlander.reconcile.NamespacedName;
+import dev.highlander.reconcile.Outcome;
 import dev.highlander.reconcile.informer.Informer;
 import dev.highlander.reconcile.informer.Informers;
 import dev.highlander.reconcile.informer.Omissions;
-import dev.highlander.reconcile.NamespacedName;
-import dev.highlander.reconcile.Outcome;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.apiextensions.v1.CustomResourceDefinition;
@@ -50,7 +50,7 @@ public final class GarbageCollector implements ControlLoop {
     private final Discovery discovery;
     private final Collector collector;
     private final OwnerGraph graph = new OwnerGraph();
-    private final Informers informers = new Informers();
+    private final Informers informers;
     private final Controller<String> fates;
     private final Controller<String> resources;
     /** Touched by the resources controller alone, whose one key is never in two hands. */
@@ -64,6 +64,7 @@ public final class GarbageCollector implements ControlLoop {
     public GarbageCollector(KubernetesClient client, MetadataClient metadata,
             Informer<CustomResourceDefinition> definitions,
             TimeSource time, int workers) {
+        this.informers = Informers.withResync(time);
         this.client = client;
         this.discovery = new Discovery(client);
         this.collector = new Collector(metadata);

@@ -2,6 +2,7 @@ package dev.highlander.controlplane.controllers.quota;
 
 import dev.highlander.controlplane.controllers.discovery.ApiResource;
 import dev.highlander.controlplane.controllers.discovery.Discovery;
+import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.reconcile.informer.Informer;
 import dev.highlander.reconcile.informer.Informers;
 import dev.highlander.reconcile.informer.Omissions;
@@ -28,7 +29,7 @@ final class ObjectCounts implements AutoCloseable {
     private final KubernetesClient client;
     private final Discovery discovery;
     private final Consumer<String> changed;
-    private final Informers informers = new Informers();
+    private final Informers informers;
     /** Guarded by this: by the resource's name with its group, as {@code deployments.apps}. */
     private final Map<String, Informer<GenericKubernetesResource>> followed = new HashMap<>();
 
@@ -37,7 +38,8 @@ final class ObjectCounts implements AutoCloseable {
      *
      * @param changed told of the namespace whenever an object that is counted came or went
      */
-    ObjectCounts(KubernetesClient client, Consumer<String> changed) {
+    ObjectCounts(KubernetesClient client, Consumer<String> changed, TimeSource time) {
+        this.informers = Informers.withResync(time);
         this.client = client;
         this.discovery = new Discovery(client);
         this.changed = changed;

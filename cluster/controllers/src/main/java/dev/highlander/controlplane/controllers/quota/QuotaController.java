@@ -61,7 +61,8 @@ public final class QuotaController implements ControlLoop {
         this.quotas = view.all(ResourceQuota.class);
         this.pace = new Pace(view.time());
         this.controller = Controller.named("quotas").reconciler(this::reconcile).time(view.time()).build();
-        this.counts = new ObjectCounts(view.client(), namespace -> quotasOf(namespace).forEach(controller::enqueue));
+        this.counts = new ObjectCounts(view.client(), namespace -> quotasOf(namespace).forEach(controller::enqueue),
+                view.time());
         quotas.feed(quota -> List.of(NamespacedName.of(quota)), controller::enqueue);
         view.all(Pod.class).feed(this::quotasFor, controller::enqueue);
         view.all(Service.class).feed(this::quotasFor, controller::enqueue);

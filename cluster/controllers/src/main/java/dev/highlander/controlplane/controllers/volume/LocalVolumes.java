@@ -44,7 +44,7 @@ public final class LocalVolumes implements AutoCloseable {
     private final LocalDirectories directories;
     private final VolumeWrites writes;
     private final Events events;
-    private final Informers informers = new Informers();
+    private final Informers informers;
     private final Informer<PersistentVolumeClaim> claims;
     private final Informer<PersistentVolume> volumes;
     /** A claim has a namespace, a volume has none; the storage class comes once, first. */
@@ -52,6 +52,7 @@ public final class LocalVolumes implements AutoCloseable {
 
     private LocalVolumes(KubernetesClient client, String name, Predicate<String> nodes, Path root, TimeSource time,
             InstantSource clock) {
+        this.informers = Informers.withResync(time);
         this.client = client;
         this.source = name;
         this.nodes = nodes;
