@@ -58,6 +58,8 @@ lock_omits() {
 # A collector that the user has chosen stays.
 case ${1:-} in
   up | apiserver | scheduler | controller-manager | node | store | envtest | bench) options=$cluster_options ;;
+  # A demo starts up to seven short-lived JVMs at once, which inherit its options.
+  demo) options="-XX:TieredStopAtLevel=1 $cluster_options" ;;
   lock) case ${HIGHLANDER_JAVA_OPTS:-} in
       *-XX:+Use*GC*) options=$common ;;
       *) options="$lock_options ${HIGHLANDER_JAVA_OPTS:-}" ;;

@@ -15,7 +15,7 @@ final class AbsentCommands {
     private static final Map<String, String> NEEDS = Stream.concat(
             Stream.of("up", "apiserver", "scheduler", "controller-manager", "node", "kubeconfig", "store", "envtest")
                     .map(name -> Map.entry(name, CLUSTER)),
-            Stream.of(Map.entry("bench", LAB)))
+            Stream.of(Map.entry("bench", LAB), Map.entry("demo", LAB)))
             .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, Map.Entry::getValue));
 
     private AbsentCommands() {}

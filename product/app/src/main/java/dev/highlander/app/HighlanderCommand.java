@@ -38,6 +38,7 @@ import picocli.CommandLine.Spec;
     "", "Examples:",
     "  highlander up                                starts a local cluster with two singletons",
     "  highlander up --ephemeral                    the same, and keeps no data",
+    "  highlander demo raft                         breaks one system, and shows how it recovers",
     "  highlander controller --config my.yaml       runs the controller for an existing cluster",
     "  highlander --config my.yaml                  the same: options without a command are the controller's",
     "  highlander workloads                         lists the workloads and their state",

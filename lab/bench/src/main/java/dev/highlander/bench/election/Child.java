@@ -225,6 +225,17 @@ public final class Child implements AutoCloseable {
         return process.waitFor(longest.toMillis(), TimeUnit.MILLISECONDS);
     }
 
+    /** Sends it SIGTERM, and returns whether it has ended in time. */
+    public boolean terminate(Duration longest) {
+        process.toHandle().destroy();
+        return !process.onExit().completeOnTimeout(process, longest.toMillis(), TimeUnit.MILLISECONDS).join().isAlive();
+    }
+
+    /** Its exit code, once it has ended. */
+    public int exitCode() {
+        return process.exitValue();
+    }
+
     /** A message's part with the last lines of its log, or that it has none. */
     public String lastWords() {
         try {

@@ -59,7 +59,7 @@ final class UpTestbed implements Testbed {
 
     @Override
     public String imageOf(String program) {
-        return "none";
+        return Witness.NO_IMAGE;
     }
 
     @Override
@@ -125,13 +125,8 @@ final class UpTestbed implements Testbed {
 
     /** Pods outlive a node that is killed, so the nodes are given time to end them. */
     private void stop() {
-        try {
-            ProcessHandle.of(up.pid()).filter(_ -> up.isAlive()).ifPresent(ProcessHandle::destroy);
-            if (!up.awaitEnd(SHUTDOWN)) {
-                LOG.warn("event=up-did-not-stop data={}", data);
-            }
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
+        if (!up.terminate(SHUTDOWN)) {
+            LOG.warn("event=up-did-not-stop data={}", data);
         }
         up.close();
     }

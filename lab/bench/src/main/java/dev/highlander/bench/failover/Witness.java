@@ -22,10 +22,14 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /** A folder to which programs append their heartbeats, past every partition. Not thread-safe. */
-final class Witness {
+public final class Witness {
+    /** The image for the process runtime of {@code up}, whose pods see this machine's files. */
+    public static final String NO_IMAGE = "none";
     static final String HOSTILE_SCRIPT = "hostile.sh";
     static final String CRON_SCRIPT = "cron.sh";
     static final String SCRIPT = "heartbeat.sh";
+    private static final String ENV = "[{name: WITNESS_POD, valueFrom: {fieldRef: {fieldPath: metadata.uid}}},"
+            + " {name: WITNESS_NODE, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}]";
     private static final Duration POLL = Duration.ofMillis(250);
     private static final Duration FRESH = Duration.ofSeconds(1);
     private static final Duration TIMEOUT = Duration.ofMinutes(8);
@@ -35,7 +39,8 @@ final class Witness {
     private final Map<String, History> histories = new HashMap<>();
     private final Map<String, Long> offsets = new HashMap<>();
 
-    Witness(Path folder, TimeSource time) throws IOException {
+    /** Creates the folder, with the programs' scripts. */
+    public Witness(Path folder, TimeSource time) throws IOException {
         this.folder = Files.createDirectories(folder);
         this.time = time;
         // Some programs change their user.
@@ -53,7 +58,13 @@ final class Witness {
     }
 
     /** The program as a pod template in YAML, with the label {@code witness}. */
-    String template(String program, String image) {
+    public String template(String program, String image) {
+        if (image.equals(NO_IMAGE)) {
+            // Without a volume, because a mount needs root or user namespaces.
+            return ("{metadata: {labels: {witness: %s}}, spec: {containers: [{name: main, image: %s, command: [bash, '%s', %s],"
+                    + " resources: {requests: {cpu: 20m}}, env: %s}]}}")
+                    .formatted(program, image, folder.resolve(SCRIPT), program, ENV);
+        }
         return template(program, image,
                 "command: [bash, /witness/%s, %s], resources: {requests: {cpu: 20m}}".formatted(SCRIPT, program));
     }
@@ -87,9 +98,8 @@ final class Witness {
     private static String container(String name, String image, String fields) {
         return """
                 {name: %s, image: '%s', %s, volumeMounts: [{name: witness, mountPath: /witness}],
-                  env: [{name: WITNESS_POD, valueFrom: {fieldRef: {fieldPath: metadata.uid}}},
-                    {name: WITNESS_NODE, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}]}"""
-                .formatted(name, image, fields).replace('\n', ' ');
+                  env: %s}"""
+                .formatted(name, image, fields, ENV).replace('\n', ' ');
     }
 
     /** Whether all programs ignore SIGTERM from now on, so that only a kill ends them, or end at once. */
@@ -142,6 +152,16 @@ final class Witness {
     Optional<Instance> running(String program) {
         Duration lately = now().minus(FRESH);
         return history(program).latest().filter(instance -> instance.last().compareTo(lately) > 0);
+    }
+
+    /** How often a program has started. */
+    public int starts(String program) {
+        return history(program).between(Duration.ZERO, now()).size();
+    }
+
+    /** For how long two instances of a program have run at once. */
+    public Duration overlap(String program) {
+        return history(program).overlap();
     }
 
     /** Whether a hostile program has started all its processes in a pod. */

@@ -127,6 +127,7 @@ final class WorkerTrial {
             throws TrialException, InterruptedException {
         double[] rates = new double[TURNS - WARM_UPS];
         double[] cpu = new double[TURNS - WARM_UPS];
+        long longestMigration = 0;
         List<Long> gaps = new ArrayList<>();
         long second = slots.stream().filter(two.worker.tenure().owned()::contains).count();
         drain(home, two, true);
@@ -140,10 +141,12 @@ final class WorkerTrial {
             to.reset();
             Duration before = ProcessorTime.ofAll();
             try (Gaps watched = Gaps.watch(List.of(one.worker.tenure(), two.worker.tenure()), time)) {
+                long requested = time.nanos();
                 drain(home, from, true);
                 drain(home, to, false);
                 home.await("the other worker has everything", to::ownsAll);
                 home.await("all keys are processed", () -> to.done.get() >= keys);
+                longestMigration = Math.max(longestMigration, to.last.get() - requested);
                 if (turn >= WARM_UPS) {
                     gaps.addAll(watched.found());
                     cpu[turn - WARM_UPS] = ProcessorTime.ofAll().minus(before).toNanos() / 1e3 / keys;
@@ -160,6 +163,8 @@ final class WorkerTrial {
                 Row.of("resources", "resources processed by a worker that has nothing to do for them",
                         rates[rates.length / 2], "/s").atLeast(20_000),
                 Row.of("resource-cpu", "processor time for each, its move included", cpu[cpu.length / 2], "µs"),
+                Row.of("migration", "a whole migration, from the drain to the last key; longest of " + TURNS,
+                        longestMigration / 1e6, "ms").atMost(30_000),
                 Row.of("pause", "a planned move: how long nobody may begin with a key, median",
                         sorted[sorted.length / 2] / 1e6, "ms"),
                 Row.of("longest-pause", "the longest of %,d such pauses".formatted(sorted.length),

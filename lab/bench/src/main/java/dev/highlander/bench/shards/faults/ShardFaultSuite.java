@@ -4,6 +4,7 @@ import dev.highlander.bench.election.Child;
 import dev.highlander.bench.election.ElectionException;
 import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.resources.shard.ShardInstance;
+import dev.highlander.sharding.ring.SlotSet;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -11,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /** Does one fault after the other to the same workers, while objects change all the time. */
 public final class ShardFaultSuite {
@@ -53,6 +55,7 @@ public final class ShardFaultSuite {
                 join(party);
             }
             party.awaitSettled(FEW);
+            tellOwners(party);
             awaitDone(receiver);
             receiver.take();
             for (ShardFault fault : options.faults()) {
@@ -62,6 +65,13 @@ public final class ShardFaultSuite {
             changes.requireHealthy();
         }
         return new ShardFaultReport(rows);
+    }
+
+    private void tellOwners(Party party) {
+        progress.accept(party.client().resources(ShardInstance.class).inNamespace("default").list().getItems().stream()
+                .map(shard -> shard.getMetadata().getName() + " owns " + SlotSet.of(shard.getSpec().hashRanges()).size()
+                        + " slots")
+                .collect(Collectors.joining(", ", "  ", "")));
     }
 
     private String join(Party party) throws IOException {
@@ -74,6 +84,7 @@ public final class ShardFaultSuite {
             throws ElectionException, IOException, InterruptedException {
         int workers = happen(fault, party, receiver);
         Duration settled = party.awaitSettled(workers);
+        tellOwners(party);
         List<String> violations = new ArrayList<>(awaitDone(receiver));
         Receiver.Tally tally = receiver.take();
         violations.addAll(tally.doubles());
@@ -110,6 +121,8 @@ public final class ShardFaultSuite {
                 worker.signal(Child.Signal.STOP);
                 party.await(first + " has lost its keys", owns(first).negate());
                 Thread.sleep(options.lease().multipliedBy(3).dividedBy(2));
+                tellOwners(party);
+                progress.accept("  " + first + " resumes");
                 worker.signal(Child.Signal.CONT);
                 yield party.workers().size();
             }

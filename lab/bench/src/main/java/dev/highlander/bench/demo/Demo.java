@@ -1,0 +1,60 @@
+package dev.highlander.bench.demo;
+
+import dev.highlander.bench.election.ElectionException;
+import dev.highlander.bench.election.server.StoreKind;
+import dev.highlander.bench.failover.NodeLossDemo;
+import dev.highlander.bench.shards.faults.ShardFault;
+import dev.highlander.bench.shards.faults.ShardFaultOptions;
+import dev.highlander.bench.shards.faults.ShardFaultReport;
+import dev.highlander.bench.shards.faults.ShardFaultSuite;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+
+/** The systems that {@code highlander demo} shows. */
+public enum Demo {
+    SINGLETON, GUARD, RAFT, SHARDS, CONTROL_PLANE;
+
+    /** Its name on the command line. */
+    public String id() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    /** How many external stores the system can use at once. */
+    public int maxStores() {
+        return switch (this) {
+            case GUARD, RAFT, SHARDS -> 0;
+            case SINGLETON -> 1;
+            case CONTROL_PLANE -> 2;
+        };
+    }
+
+    /** Runs it; {@link DemoRun#passed} then has the result. */
+    public void run(DemoRun run, Set<StoreKind> stores) throws IOException, ElectionException, InterruptedException {
+        switch (this) {
+            case SINGLETON -> new ControllerDemo(run).onStore(stores);
+            case GUARD -> run.checkNoOverlap(NodeLossDemo.run(run.folder, run.time, run::say));
+            case RAFT -> new ControllerDemo(run).onRaft();
+            case SHARDS -> shards(run);
+            case CONTROL_PLANE -> new ControlPlaneDemo(run).run(stores);
+        }
+    }
+
+    private static void shards(DemoRun run) throws IOException, ElectionException, InterruptedException {
+        ShardFaultOptions options = new ShardFaultOptions(List.of(ShardFault.PAUSE, ShardFault.MANAGER_TRANSFER), 3,
+                Duration.ofSeconds(5), 200, 20);
+        run.say("dividing %d ConfigMaps, of which %d change each second, with a lease of %d s"
+                .formatted(options.objects(), options.changes(), options.lease().toSeconds()));
+        List<String> faults = options.faults().stream().map(ShardFault::title).toList();
+        ShardFaultReport report = new ShardFaultSuite(options, run.folder, run.time,
+                line -> run.say(faults.contains(line) ? "FAULT: " + line : line.strip())).run();
+        for (ShardFaultReport.Row row : report.rows()) {
+            row.violations().forEach(run::say);
+            run.check(row.violations().isEmpty(),
+                    "%s: %d objects processed, %d stale writes rejected, %d lost or with two owners"
+                            .formatted(row.fault().id(), row.effects(), row.refused(), row.violations().size()));
+        }
+    }
+}
