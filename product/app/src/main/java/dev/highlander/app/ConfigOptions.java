@@ -3,6 +3,7 @@ package dev.highlander.app;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import dev.highlander.app.lifecycle.JsonLines;
+import dev.highlander.app.lifecycle.PlainLog;
 import dev.highlander.resources.config.LoadedConfig;
 import dev.highlander.resources.config.LogFormat;
 import java.nio.file.Path;
@@ -27,7 +28,7 @@ public final class ConfigOptions {
     @Nullable
     String namespace;
 
-    @Option(names = "--all-namespaces", paramLabel = "BOOLEAN", arity = "0..1", fallbackValue = "true", description = "Serve custom resources without a tenant label in every namespace. Default: only in --namespace.")
+    @Option(names = "--all-namespaces", paramLabel = "BOOLEAN", arity = "0..1", fallbackValue = "true", description = "Serve custom resources without a tenant label in every namespace. Default: only in --namespace; up serves all.")
     @Nullable
     String allNamespaces;
 
@@ -96,7 +97,7 @@ public final class ConfigOptions {
         flags.putAll(given());
         LoadedConfig loaded = Configuration.load(file, flags);
         if (logLevel != null && LoggerFactory.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME) instanceof Logger root) {
-            root.setLevel(Level.valueOf(logLevel));
+            PlainLog.setLevel(root.getLoggerContext(), Level.valueOf(logLevel));
         }
         if (loaded.config().logging().format() == LogFormat.json) {
             JsonLines.begin();

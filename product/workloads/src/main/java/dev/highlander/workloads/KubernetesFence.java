@@ -9,6 +9,7 @@ import dev.highlander.workloads.internal.apply.StaleEpochException;
 import dev.highlander.workloads.render.Marks;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
+import io.fabric8.kubernetes.api.model.Status;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.nio.charset.StandardCharsets;
@@ -52,16 +53,22 @@ public final class KubernetesFence implements Fence {
             try {
                 answer.complete(raiseNow(holder, epoch));
             } catch (KubernetesClientException e) {
-                answer.completeExceptionally(new IllegalStateException(
-                        (e.getCode() > 0 ? "the cluster refuses" : "no response about") + " ConfigMap " + namespace
-                                + "/"
-                                + name() + ", in which a new owner shows its epoch: " + ApiErrors.message(e),
-                        e));
+                answer.completeExceptionally(new IllegalStateException(explain(e), e));
             } catch (RuntimeException e) {
                 answer.completeExceptionally(e);
             }
         });
         return answer;
+    }
+
+    private String explain(KubernetesClientException e) {
+        Status status = e.getStatus();
+        if (e.getCode() == 404 && status != null && status.getDetails() != null
+                && "namespaces".equals(status.getDetails().getKind())) {
+            return "namespace " + namespace + " does not exist; run: kubectl create namespace " + namespace;
+        }
+        return (e.getCode() > 0 ? "the cluster refuses" : "no response about") + " ConfigMap " + namespace + "/" + name()
+                + ", in which a new owner shows its epoch: " + ApiErrors.message(e);
     }
 
     /** The highest epoch, or 0 if there is no fence. Waits for the API server. */

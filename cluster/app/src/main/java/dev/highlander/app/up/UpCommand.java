@@ -12,6 +12,7 @@ import dev.highlander.controlplane.node.fleet.Simulation;
 import dev.highlander.controlplane.node.network.ServiceRange;
 import dev.highlander.controlplane.store.postgres.PostgresStoreConfig;
 import dev.highlander.resources.config.LoadedConfig;
+import dev.highlander.resources.config.StorageType;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -148,6 +149,7 @@ public final class UpCommand implements Callable<Integer> {
 
         return Foreground.run(stop -> {
             output.hold(); // the banner comes before any event
+            unusedStoreNotice(loaded.config().storageType(), controllers).ifPresent(output::line);
             try {
                 if (nodes > 0) {
                     runProcesses(defaults, withToken, quickstartOnly, containers, output, stop);
@@ -169,6 +171,16 @@ public final class UpCommand implements Callable<Integer> {
                 output.release(() -> {});
             }
         });
+    }
+
+    /** A file that was written for a real installation must not make {@code up} compete in that installation's election. */
+    static Optional<String> unusedStoreNotice(StorageType configured, int controllers) {
+        if (controllers == 0 || configured == StorageType.MEMORY) {
+            return Optional.empty();
+        }
+        return Optional.of("up elects its controller by itself, and ignores storageType ("
+                + configured
+                + "); to use that store, add --controllers 0 and run \"highlander controller\"");
     }
 
     private void serve(Running running, CountDownLatch stop) throws IOException, InterruptedException {

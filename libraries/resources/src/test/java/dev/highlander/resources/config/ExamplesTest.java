@@ -50,4 +50,14 @@ class ExamplesTest {
         assertThat(resource.read(problems)).isPresent();
         assertThat(problems.list()).isEmpty();
     }
+
+    @Test
+    void theSampleConfigurationNeedsNoOtherServer() throws InvalidConfigException {
+        LoadedConfig loaded = ConfigReader.load(new ConfigSources(
+                Optional.of(EXAMPLES.resolveSibling("config/config.yaml")), Map.of(), Map.of(), "host"));
+
+        assertThat(loaded.warnings()).isEmpty();
+        assertThat(loaded.config().storageType()).isEqualTo(StorageType.LEASE);
+        assertThat(loaded.config().workloads()).hasSize(1);
+    }
 }

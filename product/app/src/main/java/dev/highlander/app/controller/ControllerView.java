@@ -151,6 +151,11 @@ public final class ControllerView implements StatusSource, LeaderControl {
             return Readiness.not("cluster health issue");
         }
         StoreView store = store();
+        String cause = controller.election().trouble();
+        if (!store.connected() && store.type().equals("lease") && cause != null) {
+            // The cluster is healthy, so it has rejected the Lease, as it does in a namespace that does not exist.
+            return Readiness.not("error: " + MissingPermission.explain(cause));
+        }
         if (!store.connected()) {
             return Readiness.not(store.type().equals("redis")
                     ? "redis connection issue"
@@ -160,9 +165,10 @@ public final class ControllerView implements StatusSource, LeaderControl {
             return Readiness.not("error: the store " + store.type() + " does not tell which cluster is active");
         }
         // Who waits while another leads is ready, too: it takes over when it must.
-        return controller.leader().isPresent() || controller.passive()
-                ? Readiness.READY
-                : Readiness.not("recent leadership change");
+        if (controller.leader().isPresent() || controller.passive()) {
+            return Readiness.READY;
+        }
+        return Readiness.not(cause == null ? "recent leadership change" : "error: " + MissingPermission.explain(cause));
     }
 
     @Override

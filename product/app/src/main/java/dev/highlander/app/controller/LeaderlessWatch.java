@@ -8,7 +8,6 @@ import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.workloads.WorkloadController;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -124,10 +123,12 @@ final class LeaderlessWatch implements AutoCloseable {
     }
 
     private void report(boolean nobodyLeads) {
-        if (nobodyLeads) {
+        String cause = elector.status().trouble();
+        if (nobodyLeads && cause != null) {
+            LOG.warn("no controller is known to lead error=\"{}\"", cause);
+        } else if (nobodyLeads) {
             LOG.warn(
-                    "no controller is known to lead; if the store is slow or this process lacks CPU, raise HIGHLANDER_LEADER_LOCK_TTL error=\"{}\"",
-                    Objects.requireNonNullElse(elector.status().trouble(), ""));
+                    "no controller is known to lead; if the store is slow or this process lacks CPU, raise HIGHLANDER_LEADER_LOCK_TTL");
         } else {
             LOG.info("a controller leads again");
         }

@@ -9,6 +9,7 @@ import dev.highlander.app.controller.Clusters;
 import dev.highlander.app.controller.OwnershipStores;
 import dev.highlander.app.controller.StorageOptions;
 import dev.highlander.app.lifecycle.Closing;
+import dev.highlander.app.lifecycle.PlainLog;
 import dev.highlander.app.lifecycle.Signals;
 import dev.highlander.guard.internal.lock.ChildGate;
 import dev.highlander.guard.internal.lock.GateProcess;
@@ -154,7 +155,7 @@ public final class LockCommand implements Callable<Integer> {
     private HighlanderConfig config() {
         // First, so that --log-level wins.
         if (quiet && LoggerFactory.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME) instanceof Logger root) {
-            root.setLevel(Level.ERROR);
+            PlainLog.setLevel(root.getLoggerContext(), Level.ERROR);
         }
         // Advice on the server's settings would be repeated on every command's stderr; `highlander doctor` gives it.
         if (LoggerFactory.getLogger("dev.highlander.ownership.redis.ServerAdvice") instanceof Logger advice) {

@@ -58,9 +58,16 @@ public final class PlainLog extends ContextAwareBase implements Configurator {
         errors.start();
         LEVELS.forEach((name, level) -> context.getLogger(name).setLevel(level));
         Logger root = context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
-        root.setLevel(level("HIGHLANDER_LOG_LEVEL", Level.WARN));
+        setLevel(context, level("HIGHLANDER_LOG_LEVEL", Level.WARN));
         root.addAppender(errors);
         return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
+    }
+
+    /** Sets the log's level. Only Highlander's own loggers go below INFO: drivers log every packet there. */
+    public static void setLevel(LoggerContext context, Level level) {
+        boolean verbose = !level.isGreaterOrEqual(Level.INFO);
+        context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME).setLevel(verbose ? Level.INFO : level);
+        context.getLogger("dev.highlander").setLevel(verbose ? level : null);
     }
 
     private static Level level(String variable, Level usual) {

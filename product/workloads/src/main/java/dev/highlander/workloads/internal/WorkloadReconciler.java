@@ -34,6 +34,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Reconciles one declared workload of any kind.
@@ -52,6 +54,8 @@ record WorkloadReconciler(ApiWriter api, SnapshotReader snapshots, ConfigMapDige
         PlanExecutor executor,
         Map<WorkloadKind, KindSupervisor> supervisors, StatusWriter status, MetricsRecorder metrics,
         Consumer<WorkloadKey> forget) {
+    private static final Logger log = LoggerFactory.getLogger(WorkloadReconciler.class);
+
     /** Returns when to reconcile again. After an exception the caller retries, or calls {@link #reportError}. */
     Optional<Duration> reconcile(WorkloadKey key) {
         long edit = predecessors.edit();
@@ -61,6 +65,11 @@ record WorkloadReconciler(ApiWriter api, SnapshotReader snapshots, ConfigMapDige
         ConfigMapDigests.Result config = configMaps.read(snapshot);
         snapshot = snapshot.withConfigDigest(config.digest());
         Plan plan = restores.awaitRecord(snapshot).orElse(Planner.plan(snapshot, strategy));
+        if (log.isDebugEnabled()) {
+            // Only the actions' types: their objects may hold secrets.
+            log.debug("planned workload=\"{}\" epoch={} actions={} message=\"{}\"", key, api.epoch(),
+                    plan.actions().stream().map(action -> action.getClass().getSimpleName()).toList(), plan.message());
+        }
         predecessors.reconciled(key, snapshot.main(), edit);
         if (snapshot.main().isEmpty()) {
             metrics.absent(key);
