@@ -56,9 +56,9 @@ final class ControllerDemo {
         verify(client, controllers, first);
     }
 
-    /** Three controllers on Raft. The leader is killed, and restarted from its log. */
+    /** Three controllers on Raft. The leader is killed, and restarted from its log; then its successor is killed. */
     void onRaft() throws IOException, ElectionException, InterruptedException {
-        run.say("starting a cluster, and three controllers on Raft with mTLS and a lease of 1 s");
+        run.say("starting a cluster, and three controllers on Raft with mTLS and the chart's lease of 5 s");
         KubernetesClient client = startCluster();
         run.execute("raft", "certificates", "--out", run.path("tls"), "--hosts", "127.0.0.1");
         List<String> ids = List.of("controller-1", "controller-2", "controller-3");
@@ -67,7 +67,7 @@ final class ControllerDemo {
             members.add(id + "=127.0.0.1:" + Ports.free());
         }
         Replicas controllers = new Replicas(run,
-                Map.of("HIGHLANDER_STORAGE_TYPE", "raft", "HIGHLANDER_LEADER_LOCK_TTL", "1s", "HIGHLANDER_RAFT_MEMBERS",
+                Map.of("HIGHLANDER_STORAGE_TYPE", "raft", "HIGHLANDER_LEADER_LOCK_TTL", "5s", "HIGHLANDER_RAFT_MEMBERS",
                         String.join(",", members), "HIGHLANDER_RAFT_BIND", "127.0.0.1", "HIGHLANDER_RAFT_TLS_DIR",
                         run.path("tls")));
         for (String id : ids) {
@@ -80,7 +80,10 @@ final class ControllerDemo {
         controllers.awaitLeaderAbove(first.epoch());
         run.say("restarting " + first.leader() + " from its log");
         controllers.start(first.leader(), arguments("--raft-data-dir", run.path(first.leader())));
-        controllers.awaitLeaderAbove(first.epoch());
+        Replicas.Term second = controllers.awaitLeaderAbove(first.epoch());
+        run.say("FAULT: killing the new leader, " + second.leader() + "; a quorum now needs both other members");
+        run.kill(controllers.process(second));
+        controllers.awaitLeaderAbove(second.epoch());
         verify(client, controllers, first);
     }
 
@@ -106,7 +109,7 @@ final class ControllerDemo {
     private void verify(KubernetesClient client, Replicas controllers, Replicas.Term deposed)
             throws ElectionException, InterruptedException {
         int starts = witness.starts(PROGRAM);
-        run.check(starts == 1, "the failover restarted the program " + (starts - 1) + " times");
+        run.check(starts == 1, "restarts of the program during the failover: " + (starts - 1));
         run.say("FAULT: deleting the program's pod");
         PodResource pod = client.pods().withName(PROGRAM + "-pod");
         pod.delete();

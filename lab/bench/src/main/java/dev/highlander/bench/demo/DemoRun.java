@@ -64,7 +64,7 @@ public final class DemoRun implements AutoCloseable {
     }
 
     void checkNoOverlap(Duration overlap) {
-        check(overlap.isZero(), "two copies of the program ran at once for " + overlap.toMillis() + " ms");
+        check(overlap.isZero(), "time in which two copies of the program ran: " + overlap.toMillis() + " ms");
     }
 
     String path(String name) {

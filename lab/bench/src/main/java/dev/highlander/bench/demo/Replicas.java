@@ -14,7 +14,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Processes that elect a leader. Prints what they say about the election, and records each term. */
+/** Processes that elect a leader. Prints and records the start and the end of each term. */
 final class Replicas {
     private static final Pattern GAIN = Pattern.compile("(?:leads|acts as \\S+) with epoch (\\d+)");
     private static final Pattern NOT_LEADING = Pattern.compile("no more|no longer");
@@ -46,11 +46,12 @@ final class Replicas {
         if (start < 0) {
             return;
         }
-        run.say(line.substring(start).strip());
         Matcher gain = GAIN.matcher(line);
         if (NOT_LEADING.matcher(line).find()) {
+            run.say(line.substring(start).strip());
             terms.stream().filter(term -> term.leader().equals(id)).forEach(ended::add);
         } else if (gain.find()) {
+            run.say(line.substring(start).strip());
             terms.add(new Term(id, Long.parseLong(gain.group(1))));
         }
     }

@@ -32,7 +32,7 @@ public enum Setting {
     PRUNE("prune", "HIGHLANDER_PRUNE", "--prune", "true"),
     /** Whether this controller never tries to lead. */
     REMAINS_FOLLOWER("remainsFollower", "HIGHLANDER_REMAINS_FOLLOWER", "", "false"),
-    /** The lease store: {@code redis}, {@code db} (PostgreSQL or MySQL), {@code raft}, {@code lease} (Kubernetes) or {@code memory}. */
+    /** The lease store: {@code redis}, {@code db} (PostgreSQL or MySQL), {@code raft}, {@code lease} (Kubernetes) or {@code memory}. {@code up} ignores it. */
     STORAGE_TYPE("storageType", "HIGHLANDER_STORAGE_TYPE", "--storage-type", "redis"),
     /** The host and port of Redis. */
     REDIS_ADDR("redis.addr", "HIGHLANDER_REDIS_ADDR", "--redis-addr", "localhost:6379"),
