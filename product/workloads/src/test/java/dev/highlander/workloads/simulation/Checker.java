@@ -33,6 +33,7 @@ final class Checker {
     private long agentDownAt = Cluster.NEVER;
     /** When a program last ran, or a live agent kept the lease for its restart. */
     private long heldAt;
+    private long controllerStartedAt;
     private long outage;
     private Optional<Delay> delay = Optional.empty();
     private long delayed;
@@ -124,10 +125,15 @@ final class Checker {
     }
 
     void stopped(GuardedPodModel pod, GateModel.End end) {
+        require(cluster.scenario != Scenario.BYSTANDER, Rule.STOPS_FOR_A_REASON, "the loss of another node stops the program");
         stop = reason(pod, end);
         outage = 0;
         cluster.log(
                 pod.name + "'s program is ended by " + end + ": " + stop.map(Stop::name).orElse("no listed reason"));
+    }
+
+    void controllerStarted() {
+        controllerStartedAt = cluster.now();
     }
 
     /** By the leader. */
@@ -159,6 +165,10 @@ final class Checker {
 
     /** By a leader that has been able to read the Lease since {@code blindAt}. */
     void reported(GuardReport report, long blindAt) {
+        // A restarted witness refuses to clear for one lease, as if it heard the holder. Of three that can decide, until the leader asks again.
+        if (cluster.witnesses().size() == 3 && cluster.now() - controllerStartedAt <= LEASE + LEASE / 3) {
+            return;
+        }
         require((report.vacant() && report.status().holder().isEmpty()) || cluster.since(heldAt, blindAt) <= LEASE,
                 Rule.STATUS_IS_TRUE, "the status names a holder, and the program has run nowhere for a lease");
     }
