@@ -30,7 +30,7 @@ class DemoTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', value = {"raf | singleton, guard, raft", "raft --store redis | uses no external store",
-        "singleton --store redis,postgres | takes only one", "singleton --store etcd | redis, postgres",
+        "singleton --store redis,postgres | takes only one", "singleton --store etcd | expected redis or postgres",
         "singleton --store redis://:secret@localhost | not an address"})
     void aMistakeIsExplained(String arguments, String message) {
         assertThat(demo(arguments)).isEqualTo(2);

@@ -33,6 +33,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -75,6 +76,7 @@ class RightsTest {
         }
     }
 
+    @Tag("integration")
     @ParameterizedTest
     @ValueSource(strings = {"", "  keyBy: label:team\n  migration: {statePreserving: true}"})
     void aConfigThatSelectsNothingFinishesItsMovesAndSaysSo(String moreFields) throws Exception {

@@ -18,9 +18,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The scheduler and the controllers behind a connection that drops watch events. */
+@Tag("integration")
 class ResyncTest {
     private static final Duration BOUND = Duration.ofSeconds(30);
 

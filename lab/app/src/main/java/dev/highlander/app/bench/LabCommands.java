@@ -2,7 +2,7 @@ package dev.highlander.app.bench;
 
 import dev.highlander.app.CommandGroup;
 import dev.highlander.app.HeapLimit;
-import dev.highlander.bench.DemoCommand;
+import dev.highlander.bench.internal.demo.DemoCommand;
 import java.util.List;
 
 /** The demos, benchmarks and simulators. */

@@ -3,6 +3,7 @@ package dev.highlander.bench.failover;
 import dev.highlander.bench.election.ElectionException;
 import dev.highlander.bench.failover.FailoverOptions.Extra;
 import dev.highlander.bench.failover.Trial.Expected;
+import dev.highlander.bench.internal.HeartbeatPrograms;
 import dev.highlander.ownership.time.TimeSource;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.io.IOException;
@@ -44,6 +45,17 @@ public final class FailoverRun {
         this.config = Files.writeString(folder.resolve("config.yaml"), "workloads: {}\n");
         this.measured.lease = options.lease();
         this.began = time.nanos();
+    }
+
+    /** Cuts off one guarded program's node for {@code demo guard}, and returns for how long two copies ran at once. */
+    public static Duration demonstrate(Path folder, TimeSource time, Consumer<String> progress)
+            throws IOException, ElectionException, InterruptedException {
+        return NodeLossDemo.run(folder, time, progress);
+    }
+
+    /** This benchmark's programs in a new folder, for the other demos. */
+    public static HeartbeatPrograms programs(Path folder, TimeSource time) throws IOException {
+        return new Witness(folder, time);
     }
 
     /** Runs on a {@code highlander up} of its own. */

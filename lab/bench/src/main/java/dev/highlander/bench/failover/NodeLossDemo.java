@@ -11,14 +11,14 @@ import java.util.Locale;
 import java.util.function.Consumer;
 
 /** {@code demo guard}: the benchmark's fault {@code node-cut-off} on one guarded process, told step by step. */
-public final class NodeLossDemo {
+final class NodeLossDemo {
     private static final String PROGRAM = "primary";
-    private static final Duration LEASE = Duration.ofSeconds(15);
+    private static final Duration LEASE = FailoverOptions.LEASE;
 
     private NodeLossDemo() {}
 
     /** Returns for how long two copies of the program ran at once. */
-    public static Duration run(Path folder, TimeSource time, Consumer<String> say)
+    static Duration run(Path folder, TimeSource time, Consumer<String> say)
             throws IOException, ElectionException, InterruptedException {
         Witness witness = new Witness(folder.resolve("witness"), time);
         Path config = Files.writeString(folder.resolve("config.yaml"), "workloads: {}\n");

@@ -5,6 +5,7 @@ import dev.highlander.bench.election.Waiting;
 import dev.highlander.bench.failover.History.Instance;
 import dev.highlander.bench.failover.Trial.Expected;
 import dev.highlander.bench.failover.Trial.Subject;
+import dev.highlander.bench.internal.HeartbeatPrograms;
 import dev.highlander.ownership.time.TimeSource;
 import java.io.IOException;
 import java.io.InputStream;
@@ -22,9 +23,9 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /** A folder to which programs append their heartbeats, past every partition. Not thread-safe. */
-public final class Witness {
+final class Witness implements HeartbeatPrograms {
     /** The image for the process runtime of {@code up}, whose pods see this machine's files. */
-    public static final String NO_IMAGE = "none";
+    static final String NO_IMAGE = "none";
     static final String HOSTILE_SCRIPT = "hostile.sh";
     static final String CRON_SCRIPT = "cron.sh";
     static final String SCRIPT = "heartbeat.sh";
@@ -39,8 +40,7 @@ public final class Witness {
     private final Map<String, History> histories = new HashMap<>();
     private final Map<String, Long> offsets = new HashMap<>();
 
-    /** Creates the folder, with the programs' scripts. */
-    public Witness(Path folder, TimeSource time) throws IOException {
+    Witness(Path folder, TimeSource time) throws IOException {
         this.folder = Files.createDirectories(folder);
         this.time = time;
         // Some programs change their user.
@@ -58,12 +58,9 @@ public final class Witness {
     }
 
     /** The program as a pod template in YAML, with the label {@code witness}. */
-    public String template(String program, String image) {
+    String template(String program, String image) {
         if (image.equals(NO_IMAGE)) {
-            // Without a volume, because a mount needs root or user namespaces.
-            return ("{metadata: {labels: {witness: %s}}, spec: {containers: [{name: main, image: %s, command: [bash, '%s', %s],"
-                    + " resources: {requests: {cpu: 20m}}, env: %s}]}}")
-                    .formatted(program, image, folder.resolve(SCRIPT), program, ENV);
+            return localTemplate(program);
         }
         return template(program, image,
                 "command: [bash, /witness/%s, %s], resources: {requests: {cpu: 20m}}".formatted(SCRIPT, program));
@@ -154,12 +151,19 @@ public final class Witness {
         return history(program).latest().filter(instance -> instance.last().compareTo(lately) > 0);
     }
 
-    /** How often a program has started. */
+    @Override
+    public String localTemplate(String program) {
+        return ("{metadata: {labels: {witness: %s}}, spec: {containers: [{name: main, image: %s, command: [bash, '%s', %s],"
+                + " resources: {requests: {cpu: 20m}}, env: %s}]}}")
+                .formatted(program, NO_IMAGE, folder.resolve(SCRIPT), program, ENV);
+    }
+
+    @Override
     public int starts(String program) {
         return history(program).between(Duration.ZERO, now()).size();
     }
 
-    /** For how long two instances of a program have run at once. */
+    @Override
     public Duration overlap(String program) {
         return history(program).overlap();
     }

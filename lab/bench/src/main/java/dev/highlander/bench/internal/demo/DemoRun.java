@@ -1,4 +1,4 @@
-package dev.highlander.bench.demo;
+package dev.highlander.bench.internal.demo;
 
 import dev.highlander.bench.election.AtExit;
 import dev.highlander.bench.election.Child;
@@ -26,7 +26,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** The processes and the output of one demo. The processes are stopped in reverse order, also on Ctrl-C. */
-public final class DemoRun implements AutoCloseable {
+final class DemoRun implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final Duration SHUTDOWN = Duration.ofMinutes(1);
     private static final Duration POLL = Duration.ofMillis(100);
@@ -40,7 +40,7 @@ public final class DemoRun implements AutoCloseable {
     private boolean passed = true;
 
     /** A run in an empty scratch folder. */
-    public DemoRun(Path folder, TimeSource time, Consumer<String> out) {
+    DemoRun(Path folder, TimeSource time, Consumer<String> out) {
         this.folder = folder;
         this.time = time;
         this.out = out;
@@ -48,14 +48,12 @@ public final class DemoRun implements AutoCloseable {
     }
 
     /** Whether every check has passed. */
-    public boolean passed() {
+    boolean passed() {
         return passed;
     }
 
     void say(String line) {
-        if (!AtExit.isEnding()) {
-            out.accept(String.format(Locale.ROOT, "%5.1f s  %s", time.since(began).toMillis() / 1000.0, line));
-        }
+        out.accept(String.format(Locale.ROOT, "%5.1f s  %s", time.since(began).toMillis() / 1000.0, line));
     }
 
     void check(boolean holds, String finding) {

@@ -1,4 +1,4 @@
-package dev.highlander.bench.demo;
+package dev.highlander.bench.internal.demo;
 
 import dev.highlander.bench.election.ElectionException;
 import dev.highlander.bench.election.server.StoreKind;

@@ -1,8 +1,8 @@
-package dev.highlander.bench.demo;
+package dev.highlander.bench.internal.demo;
 
 import dev.highlander.bench.election.ElectionException;
 import dev.highlander.bench.election.server.StoreKind;
-import dev.highlander.bench.failover.NodeLossDemo;
+import dev.highlander.bench.failover.FailoverRun;
 import dev.highlander.bench.shards.faults.ShardFault;
 import dev.highlander.bench.shards.faults.ShardFaultOptions;
 import dev.highlander.bench.shards.faults.ShardFaultReport;
@@ -14,16 +14,16 @@ import java.util.Locale;
 import java.util.Set;
 
 /** The systems that {@code highlander demo} shows. */
-public enum Demo {
+enum Demo {
     SINGLETON, GUARD, RAFT, SHARDS, CONTROL_PLANE;
 
     /** Its name on the command line. */
-    public String id() {
+    String id() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
     /** How many external stores the system can use at once. */
-    public int maxStores() {
+    int maxStores() {
         return switch (this) {
             case GUARD, RAFT, SHARDS -> 0;
             case SINGLETON -> 1;
@@ -32,10 +32,10 @@ public enum Demo {
     }
 
     /** Runs it; {@link DemoRun#passed} then has the result. */
-    public void run(DemoRun run, Set<StoreKind> stores) throws IOException, ElectionException, InterruptedException {
+    void run(DemoRun run, Set<StoreKind> stores) throws IOException, ElectionException, InterruptedException {
         switch (this) {
             case SINGLETON -> new ControllerDemo(run).onStore(stores);
-            case GUARD -> run.checkNoOverlap(NodeLossDemo.run(run.folder, run.time, run::say));
+            case GUARD -> run.checkNoOverlap(FailoverRun.demonstrate(run.folder, run.time, run::say));
             case RAFT -> new ControllerDemo(run).onRaft();
             case SHARDS -> shards(run);
             case CONTROL_PLANE -> new ControlPlaneDemo(run).run(stores);

@@ -1,4 +1,4 @@
-package dev.highlander.bench.demo;
+package dev.highlander.bench.internal.demo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,9 +1,10 @@
-package dev.highlander.bench.demo;
+package dev.highlander.bench.internal.demo;
 
 import dev.highlander.bench.election.ElectionException;
 import dev.highlander.bench.election.server.Ports;
 import dev.highlander.bench.election.server.StoreKind;
-import dev.highlander.bench.failover.Witness;
+import dev.highlander.bench.failover.FailoverRun;
+import dev.highlander.bench.internal.HeartbeatPrograms;
 import dev.highlander.workloads.render.Marks;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.dsl.PodResource;
@@ -23,11 +24,11 @@ final class ControllerDemo {
     private static final String PROGRAM = "ticker";
 
     private final DemoRun run;
-    private final Witness witness;
+    private final HeartbeatPrograms heartbeats;
 
     ControllerDemo(DemoRun run) throws IOException {
         this.run = run;
-        this.witness = new Witness(run.folder.resolve("witness"), run.time);
+        this.heartbeats = FailoverRun.programs(run.folder.resolve("heartbeats"), run.time);
     }
 
     /** Two controllers on a Lease, Redis or PostgreSQL. The leader is frozen for longer than its lease. */
@@ -89,7 +90,7 @@ final class ControllerDemo {
 
     private KubernetesClient startCluster() throws IOException, ElectionException, InterruptedException {
         Files.writeString(run.folder.resolve("config.yaml"), "workloads: {processes: [{name: %s, template: %s}]}\n"
-                .formatted(PROGRAM, witness.template(PROGRAM, Witness.NO_IMAGE)));
+                .formatted(PROGRAM, heartbeats.localTemplate(PROGRAM)));
         run.startNode("up", "--data-dir", run.path("cluster"), "--config", run.path("config.yaml"), "--controllers", "0",
                 "--runtime", "process", "--api-port", "0", "--port", "0");
         return run.connect(Map.of());
@@ -101,25 +102,25 @@ final class ControllerDemo {
     }
 
     private Replicas.Term awaitProgram(Replicas controllers) throws ElectionException, InterruptedException {
-        run.await("the program", () -> witness.starts(PROGRAM) > 0);
+        run.await("the program", () -> heartbeats.starts(PROGRAM) > 0);
         run.say("the singleton " + PROGRAM + " runs, and writes 20 heartbeats a second");
         return controllers.awaitLeaderAbove(0);
     }
 
     private void verify(KubernetesClient client, Replicas controllers, Replicas.Term deposed)
             throws ElectionException, InterruptedException {
-        int starts = witness.starts(PROGRAM);
+        int starts = heartbeats.starts(PROGRAM);
         run.check(starts == 1, "restarts of the program during the failover: " + (starts - 1));
         run.say("FAULT: deleting the program's pod");
         PodResource pod = client.pods().withName(PROGRAM + "-pod");
         pod.delete();
-        run.await("the program to start again", () -> witness.starts(PROGRAM) > starts);
+        run.await("the program to start again", () -> heartbeats.starts(PROGRAM) > starts);
         run.say("the program runs again, in a pod with epoch "
                 + pod.require().getMetadata().getAnnotations().get(Marks.EPOCH));
 
         run.checkRejected("a write with the old leader's epoch", () -> pod.patch(PatchContext.of(PatchType.JSON_MERGE),
                 "{\"metadata\":{\"annotations\":{\"%s\":\"%d\"}}}".formatted(Marks.EPOCH, deposed.epoch())));
         controllers.checkEpochs();
-        run.checkNoOverlap(witness.overlap(PROGRAM));
+        run.checkNoOverlap(heartbeats.overlap(PROGRAM));
     }
 }
