@@ -30,6 +30,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Reconciles one declared workload of any kind.
@@ -45,6 +47,8 @@ import java.util.function.Supplier;
 record WorkloadReconciler(ApiWriter api, SnapshotReader snapshots, ConfigMapDigests configMaps, Restores restores,
         Bookkeeper books, GuardProvisioner provisioner, PrePuller prePuller, FailoverController failovers,
         PlanExecutor executor, Map<WorkloadKind, KindSupervisor> supervisors) {
+    private static final Logger log = LoggerFactory.getLogger(WorkloadReconciler.class);
+
     /** Returns when to reconcile again. After an exception the caller retries, or calls {@link #reportError}. */
     Optional<Duration> reconcile(WorkloadKey key) {
         long edit = books.predecessors().edit();
@@ -54,6 +58,11 @@ record WorkloadReconciler(ApiWriter api, SnapshotReader snapshots, ConfigMapDige
         ConfigMapDigests.Result config = configMaps.read(snapshot);
         snapshot = snapshot.withConfigDigest(config.digest());
         Plan plan = restores.awaitRecord(snapshot).orElse(Planner.plan(snapshot, strategy));
+        if (log.isDebugEnabled()) {
+            // Only the actions' types: their objects may hold secrets.
+            log.debug("planned workload=\"{}\" epoch={} actions={} message=\"{}\"", key, api.epoch(),
+                    plan.actions().stream().map(action -> action.getClass().getSimpleName()).toList(), plan.message());
+        }
         books.observed(snapshot, edit);
         if (plan.is(Reason.Restoring)) {
             failovers.forget(key);
