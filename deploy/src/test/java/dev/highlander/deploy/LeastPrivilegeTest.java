@@ -71,6 +71,8 @@ class LeastPrivilegeTest {
             "list networking.k8s.io/networkpolicies",
             // asked a day after a guarded workload was removed
             "delete coordination.k8s.io/leases",
+            // asked when controllers share a node, and for the expected outage
+            "create pods/eviction", "get discovery.k8s.io/endpointslices",
             // asked for guard.prePull
             "get apps/daemonsets", "create apps/daemonsets", "delete apps/daemonsets", "list limitranges",
             // asked when an injected object gains or loses its guard
@@ -95,7 +97,7 @@ class LeastPrivilegeTest {
     void itMayDoAllThatItDoesAndDoesAllThatItMay() throws Exception {
         try (TestCluster cluster = TestCluster.start(); SystemTime time = new SystemTime("test-time")) {
             HelmRelease release = HelmRelease.install(cluster, "k8-highlander", "highlander-system",
-                    Map.of("storageType", "lease"));
+                    Map.of("storageType", "lease", "guard.label.enabled", "false")); // LabelChartTest has the webhook's rights
             RecordedRequests requests = new RecordedRequests(cluster.handler());
             Set<String> granted = granted(release);
             granted.removeAll(SELDOM);

@@ -6,6 +6,7 @@ import dev.highlander.app.controller.OwnershipStore;
 import dev.highlander.app.controller.OwnershipStores;
 import dev.highlander.app.controller.RunningController;
 import dev.highlander.app.controller.SingletonController;
+import dev.highlander.app.internal.admission.LocalWebhook;
 import dev.highlander.app.lifecycle.Closing;
 import dev.highlander.app.lifecycle.Output;
 import dev.highlander.ownership.fence.FileFence;
@@ -121,6 +122,10 @@ final class Running implements AutoCloseable {
         if (controller.isPresent() && !config.workloads().isEmpty()) {
             // A start has every processor busy: what somebody waits for comes first.
             boolean _ = firstPods.await(HEAD_START.toMillis(), TimeUnit.MILLISECONDS);
+        }
+        if (controllers > 0) {
+            closing.add("webhook",
+                    new LocalWebhook(client, SingletonController.labelAdmission(config, true, client), time, clock));
         }
         cluster.startShards();
         return new Running(closing, time, config, directory, cluster, controller, processes, file, output, firstPods);

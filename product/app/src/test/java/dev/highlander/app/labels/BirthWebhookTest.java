@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.highlander.app.internal.admission.WebhookServer;
+import dev.highlander.controlplane.apiserver.http.OwnKey;
 import dev.highlander.controlplane.apiserver.http.pki.CertificateAuthority;
+import dev.highlander.controlplane.apiserver.http.pki.Credential;
 import dev.highlander.ownership.time.SystemTime;
 import dev.highlander.resources.document.Problems;
 import dev.highlander.resources.shard.ShardConfig;
@@ -47,8 +50,10 @@ class BirthWebhookTest {
         SSLContext tls = SSLContext.getInstance("TLS");
         tls.init(null, new TrustManager[]{PemCertificates.trusting(List.of(authority.certificate()))}, null);
         ObjectMapper json = new ObjectMapper();
+        Credential own = authority.server(List.of("127.0.0.1"));
         try (WebhookServer server = WebhookServer.start(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-                authority.server(List.of("127.0.0.1")), body -> json.writeValueAsBytes(json.readTree(body)));
+                new OwnKey(own.key(), List.of(own.certificate())), true,
+                body -> json.writeValueAsBytes(json.readTree(body)));
                 HttpClient client = HttpClient.newBuilder().sslContext(tls).build()) {
             HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("https://127.0.0.1:" + server.port()));
             assertThat(client.send(request.POST(BodyPublishers.ofString("{")).build(), BodyHandlers.discarding())

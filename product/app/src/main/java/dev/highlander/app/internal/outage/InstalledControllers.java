@@ -8,6 +8,7 @@ import dev.highlander.resources.config.HighlanderConfig;
 import dev.highlander.resources.config.Setting;
 import dev.highlander.workloads.internal.apply.ApiErrors;
 import dev.highlander.workloads.internal.apply.ApiReader;
+import dev.highlander.workloads.internal.inject.ManifestObject;
 import dev.highlander.workloads.internal.outage.OutageFacts.Controller;
 import dev.highlander.workloads.internal.pod.PodContainers;
 import dev.highlander.workloads.internal.storage.VolumeClassifier;
@@ -17,6 +18,7 @@ import dev.highlander.workloads.report.PodFacts;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -33,7 +35,8 @@ public final class InstalledControllers {
     /** Why there may be others. */
     private final List<String> gaps = new ArrayList<>();
 
-    private record Settings(String tenant, String namespace, boolean allNamespaces, VolumeClassifier classifier, Optional<Pod> runsIn) {
+    private record Settings(String tenant, String namespace, boolean allNamespaces, VolumeClassifier classifier,
+            Optional<Pod> runsIn) {
         boolean serves(Pod pod) {
             String label = new MarkedObject(pod).label(Marks.TENANT);
             return label.isEmpty()
@@ -68,6 +71,12 @@ public final class InstalledControllers {
                                 "the controller and its guard.fencingDrivers are unknown: " + gaps.getFirst()));
     }
 
+    /** The one that serves the pods of a Deployment, StatefulSet or CronJob. */
+    public Controller of(ManifestObject object) {
+        return of(new PodBuilder().withNewMetadata().withNamespace(object.namespace()).withLabels(object.podLabels())
+                .endMetadata().build());
+    }
+
     private void read(KubernetesClient client, Pod pod) {
         Container container = ControllerPods.container(pod);
         String name = pod.getMetadata().getNamespace() + "/" + pod.getMetadata().getName();
@@ -86,7 +95,8 @@ public final class InstalledControllers {
                 new VolumeClassifier(setting(pod, Setting.GUARD_MOVE_VOLUMES).map(Boolean::parseBoolean)
                         .orElse(file.at("/guard/moveVolumes").asBoolean(true)),
                         setting(pod, Setting.GUARD_FENCING_DRIVERS).map(list -> List.copyOf(PodContainers.split(list)))
-                                .orElseGet(() -> drivers(file.at("/guard/fencingDrivers")))), Optional.of(pod))));
+                                .orElseGet(() -> drivers(file.at("/guard/fencingDrivers")))),
+                Optional.of(pod))));
     }
 
     /** The config file, where the Helm chart and the manifests mount it. */

@@ -22,11 +22,12 @@ public final class Uninjector {
                 ? Selection.of(manifest, only, 1, warnings)
                 : guarded.stream().filter(object -> only.isEmpty() || only.contains(object.name())).toList();
         if (!guarded.isEmpty()) {
+            Selection.requireNames(manifest, only);
             only.stream().filter(name -> chosen.stream().noneMatch(object -> object.name().equals(name))).sorted()
                     .forEach(name -> warnings.accept("--only: " + manifest.source() + " has no guarded " + name));
             chosen.forEach(object -> restore(object, manifest, all, warnings));
         }
-        chosen.stream().filter(object -> !object.is(ManifestObject.CRON_JOB))
+        chosen.stream().filter(object -> !object.is(ManifestObject.CRON_JOB) && !Selection.isPerOrdinal(object))
                 .forEach(object -> runOnce(object, warnings));
     }
 

@@ -1,12 +1,10 @@
-package dev.highlander.app.labels;
+package dev.highlander.app.internal.admission;
 
-import dev.highlander.controlplane.apiserver.http.OwnKey;
-import dev.highlander.controlplane.apiserver.http.pki.Credential;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.security.GeneralSecurityException;
 import java.time.Duration;
-import java.util.List;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import org.eclipse.jetty.http.HttpHeader;
@@ -31,21 +29,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** An HTTPS server that passes the JSON body of each request to one function. A slow client holds no thread. */
-final class WebhookServer implements AutoCloseable {
+public final class WebhookServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(WebhookServer.class);
     private static final int MAX_BODY_BYTES = 8 << 20;
     private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(30);
 
     private final Server server;
     private final ServerConnector connector;
+    private final SslContextFactory.Server tls;
+    private volatile KeyManager presented;
 
     /** Turns the body of a request into that of its response. */
     @FunctionalInterface
-    interface Webhook {
+    public interface Webhook {
         byte[] respond(byte[] request) throws IOException;
     }
 
-    private WebhookServer(Server server, ServerConnector connector) {
+    private WebhookServer(Server server, ServerConnector connector, SslContextFactory.Server tls,
+            KeyManager presented) {
+        this.presented = presented;
+        this.tls = tls;
         this.server = server;
         this.connector = connector;
     }
@@ -53,9 +56,11 @@ final class WebhookServer implements AutoCloseable {
     /**
      * Starts to listen.
      *
+     * @param keepAlive false has the API server connect again for each review; it would otherwise keep a connection to a replica on a lost node
      * @throws IOException if the address cannot be bound
      */
-    static WebhookServer start(InetSocketAddress address, Credential own, Webhook webhook) throws IOException {
+    public static WebhookServer start(InetSocketAddress address, KeyManager own, boolean keepAlive, Webhook webhook)
+            throws IOException {
         QueuedThreadPool threads = new QueuedThreadPool(16, 2);
         threads.setName("webhook");
         // After a malformed request Jetty 12.1 may release a buffer that is still in use: pooled, it would reach another client.
@@ -73,20 +78,32 @@ final class WebhookServer implements AutoCloseable {
         connector.setPort(address.getPort());
         connector.setIdleTimeout(IDLE_TIMEOUT.toMillis());
         server.addConnector(connector);
-        server.setHandler(new Reviews(webhook));
+        server.setHandler(new Reviews(webhook, keepAlive));
         try {
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(new KeyManager[]{new OwnKey(own.key(), List.of(own.certificate()))}, null, null);
-            tls.setSslContext(context);
+            tls.setSslContext(context(own));
             server.start();
         } catch (Exception e) {
             LifeCycle.stop(server);
             throw new IOException("the webhook cannot listen on " + address + ": " + e.getMessage(), e);
         }
-        return new WebhookServer(server, connector);
+        return new WebhookServer(server, connector, tls, own);
     }
 
-    int port() {
+    /** Presents this certificate to new connections. */
+    void use(KeyManager own) throws IOException {
+        if (own.equals(presented)) {
+            return;
+        }
+        try {
+            SSLContext context = context(own);
+            tls.reload(factory -> factory.setSslContext(context));
+            presented = own;
+        } catch (Exception e) {
+            throw new IOException("the webhook cannot use its new certificate: " + e.getMessage(), e);
+        }
+    }
+
+    public int port() {
         return connector.getLocalPort();
     }
 
@@ -95,17 +112,30 @@ final class WebhookServer implements AutoCloseable {
         LifeCycle.stop(server);
     }
 
+    private static SSLContext context(KeyManager own) throws GeneralSecurityException {
+        SSLContext context = SSLContext.getInstance("TLS");
+        context.init(new KeyManager[]{own}, null, null);
+        return context;
+    }
+
     private static final class Reviews extends Handler.Abstract {
         private final Webhook webhook;
+        private final boolean keepAlive;
 
-        Reviews(Webhook webhook) {
+        Reviews(Webhook webhook, boolean keepAlive) {
+            this.keepAlive = keepAlive;
             this.webhook = webhook;
         }
 
         @Override
         public boolean handle(Request request, Response response, Callback callback) {
+            if (!keepAlive) {
+                response.getHeaders().put(HttpHeader.CONNECTION, "close");
+            }
+            // A review that waits for a registry must not hold one of the few threads that all others need.
             Content.Source.asByteArrayAsync(request, MAX_BODY_BYTES, Promise.Invocable.from(InvocationType.BLOCKING,
-                    body -> respond(body, response, callback), failure -> reject(failure, response, callback)));
+                    body -> Thread.ofVirtual().name("review").start(() -> respond(body, response, callback)),
+                    failure -> reject(failure, response, callback)));
             return true;
         }
 
