@@ -28,7 +28,8 @@ class CommandsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"--help", "up --help", "demo --help", "bench --help", "bench simulate --help", "bench faults --help",
+    @ValueSource(strings = {"--help", "up --help", "demo --help", "bench --help", "bench simulate --help",
+        "bench faults --help",
         "bench election --help", "bench raft --help", "bench api --help",
         "bench jmh --help", "validate --help", "doctor --help", "completion --help", "controller --help",
         "step-down --help",

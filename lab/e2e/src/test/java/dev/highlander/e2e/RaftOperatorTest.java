@@ -133,7 +133,8 @@ class RaftOperatorTest {
     }
 
     private String get(String path) {
-        return cluster.tryKubectl("get --request-timeout=5s --raw /api/v1/namespaces/" + NAMESPACE + "/" + path).output();
+        return cluster.tryKubectl("get --request-timeout=5s --raw /api/v1/namespaces/" + NAMESPACE + "/" + path)
+                .output();
     }
 
     private String kubectl(String line) {

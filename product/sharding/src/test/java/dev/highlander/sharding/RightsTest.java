@@ -131,7 +131,8 @@ class RightsTest {
 
     private static ShardWorker worker(TestCluster cluster, ShardConfig config, String name, SystemTime time) {
         await().atMost(Duration.ofSeconds(30))
-                .until(() -> cluster.client().apps().statefulSets().inNamespace("default").withName("keys").get() != null);
+                .until(() -> cluster.client().apps().statefulSets().inNamespace("default").withName("keys")
+                        .get() != null);
         return ShardWorker.start(cluster.client("system:serviceaccount:default:keys", "system:serviceaccounts"),
                 new ShardWorker.Place(new Identity("default", "keys", name, "", ""), config,
                         config.read(new Problems()).orElseThrow(), Duration.ZERO),

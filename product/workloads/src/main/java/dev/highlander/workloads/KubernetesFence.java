@@ -67,7 +67,8 @@ public final class KubernetesFence implements Fence {
                 && "namespaces".equals(status.getDetails().getKind())) {
             return "namespace " + namespace + " does not exist; run: kubectl create namespace " + namespace;
         }
-        return (e.getCode() > 0 ? "the cluster refuses" : "no response about") + " ConfigMap " + namespace + "/" + name()
+        return (e.getCode() > 0 ? "the cluster refuses" : "no response about") + " ConfigMap " + namespace + "/"
+                + name()
                 + ", in which a new owner shows its epoch: " + ApiErrors.message(e);
     }
 

@@ -265,7 +265,8 @@ public final class Informers implements AutoCloseable {
                     ? all
                     : new LimitedListWatch<>(all, copy, new Limits<>(limits), limitsReady, dropped);
             Informer<T> informer = new Informer<>(name, copy,
-                    new Reflector<>(name, some == null ? whole : some, copy, Thread::sleep, owner.resyncTimers.get()), some);
+                    new Reflector<>(name, some == null ? whole : some, copy, Thread::sleep, owner.resyncTimers.get()),
+                    some);
             owner.start(informer);
             return informer;
         }

@@ -56,7 +56,8 @@ class ControllerViewTest {
     @ValueSource(strings = {"memory", "lease"})
     void readinessNamesAMissingNamespaceUntilItIsCreated(String storageType) throws Exception {
         HighlanderConfig config = ConfigReader
-                .read("c.yaml", "{tenant: tenant-a, namespace: tenant-a, workloads: {}, storageType: " + storageType + "}",
+                .read("c.yaml",
+                        "{tenant: tenant-a, namespace: tenant-a, workloads: {}, storageType: " + storageType + "}",
                         new ConfigSources(Optional.empty(), Map.of(), Map.of(), "host"))
                 .config();
         InstantSource clock = InstantSource.system();

@@ -48,7 +48,8 @@ class ElectedPartTest {
     }
 
     private ElectedPart candidate(String id) {
-        return ElectedPart.start("kube-scheduler", id, client, this::keepClient, time, InstantSource.system(), said::add);
+        return ElectedPart.start("kube-scheduler", id, client, this::keepClient, time, InstantSource.system(),
+                said::add);
     }
 
     private static ConfigMap map(String name) {
@@ -117,7 +118,8 @@ class ElectedPartTest {
 
     private ElectedPart candidateInEmptyStore(String id) {
         return ElectedPart.startOn(
-                LeaseManager.over(new InProcessLeaseStore(time), time).with(config -> config.ttl(Duration.ofSeconds(1))),
+                LeaseManager.over(new InProcessLeaseStore(time), time)
+                        .with(config -> config.ttl(Duration.ofSeconds(1))),
                 "kube-scheduler", id, client, this::keepClient, time, said::add);
     }
 

@@ -91,7 +91,8 @@ final class ControllerDemo {
     private KubernetesClient startCluster() throws IOException, ElectionException, InterruptedException {
         Files.writeString(run.folder.resolve("config.yaml"), "workloads: {processes: [{name: %s, template: %s}]}\n"
                 .formatted(PROGRAM, heartbeats.localTemplate(PROGRAM)));
-        run.startNode("up", "--data-dir", run.path("cluster"), "--config", run.path("config.yaml"), "--controllers", "0",
+        run.startNode("up", "--data-dir", run.path("cluster"), "--config", run.path("config.yaml"), "--controllers",
+                "0",
                 "--runtime", "process", "--api-port", "0", "--port", "0");
         return run.connect(Map.of());
     }

@@ -138,7 +138,8 @@ final class DemoRun implements AutoCloseable {
                 }
             }
             if (time.since(start).compareTo(TIMEOUT) > 0) {
-                throw new ElectionException("timed out after " + TIMEOUT.toMinutes() + " min waiting for " + what, null);
+                throw new ElectionException("timed out after " + TIMEOUT.toMinutes() + " min waiting for " + what,
+                        null);
             }
             Waiting.pause(time, POLL);
         }
