@@ -111,7 +111,8 @@ public final class LeaderTerm implements AutoCloseable {
     public boolean isIdle() {
         // The first two queues pass work to each other, so the first is looked at again.
         return !starter.isAlive() && Stream
-                .of(queue.metrics(), parts.failovers().queue().metrics(), queue.metrics(), parts.timelines().metrics())
+                .of(queue.metrics(), parts.failovers().queue().metrics(), queue.metrics(), parts.timelines().metrics(),
+                        parts.labels().queue().metrics())
                 .allMatch(work -> work.ready() == 0 && work.inHand() == 0);
     }
 
@@ -127,8 +128,8 @@ public final class LeaderTerm implements AutoCloseable {
         queue.close();
         parts.failovers().close();
         markers.close();
-        parts.heartbeats().close();
         parts.timelines().close();
+        parts.labels().close();
         oldLeases.close();
         events.close();
     }
@@ -147,6 +148,7 @@ public final class LeaderTerm implements AutoCloseable {
             context.injected.keys().forEach(queue::enqueue);
             enqueueAll();
             parts.timelines().start();
+            parts.labels().queue().start();
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt(); // the term ended before it began
         } catch (IllegalStateException e) {
@@ -236,6 +238,7 @@ public final class LeaderTerm implements AutoCloseable {
         if (!context.injected.synced()) {
             return Optional.of(SYNC_POLL);
         }
+        parts.labels().queue().enqueue(key);
         if (context.injected.get(key).isEmpty()) {
             return parts.rollouts().reconcile(key, GuardReport.NONE);
         }
