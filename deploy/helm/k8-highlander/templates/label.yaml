@@ -76,7 +76,7 @@ rules:
   - apiGroups: ["admissionregistration.k8s.io"]
     resources: ["mutatingwebhookconfigurations", "validatingwebhookconfigurations"]
     resourceNames: {{ toJson $names }}
-    verbs: ["list", "watch", "patch"]
+    verbs: ["get", "list", "watch", "patch"]
   {{- end }}
 ---
 # To label the controllers that serve.
