@@ -90,7 +90,7 @@ record GuardedObjectsCheck(KubernetesClient client, String namespace,
     }
 
     private static boolean isGuarded(ManifestObject object) {
-        return object.isGuarded();
+        return object.isGuarded() || object.hasGuardLabel();
     }
 
     private static Finding lostGuard(ManifestObject object) {
