@@ -71,7 +71,8 @@ class ChartTest {
     @CsvSource({"false, true", "true, false"})
     void theClusterCanChooseTheUser(boolean arbitrary, boolean fixed) {
         String name = "user-" + arbitrary;
-        HelmRelease release = HelmRelease.install(cluster, name, name, Map.of("arbitraryUser", String.valueOf(arbitrary)));
+        HelmRelease release = HelmRelease.install(cluster, name, name,
+                Map.of("arbitraryUser", String.valueOf(arbitrary)));
         String manifest = release.manifestText();
         release.uninstall();
         assertThat(manifest).contains("runAsNonRoot: true");

@@ -128,7 +128,8 @@ public final class ControllerContext implements AutoCloseable {
         outages = new OutageEstimates(key -> new OutageReader(client, clock.instant()).estimate(
                 injected.get(key).isPresent() ? injected.target(key) : snapshots.guardTarget(key),
                 new OutageFacts.Controller.Present(VolumeClassifier.of(settings.guard()), controllerPods.get())), time);
-        heartbeats = new NodeHeartbeats(ClusterReads.of(new ApiReader(client)), Optional.of(client), watchedLeases, time);
+        heartbeats = new NodeHeartbeats(ClusterReads.of(new ApiReader(client)), Optional.of(client), watchedLeases,
+                time);
         leases.subscribe((lease, _, _) -> holders.workloadOf(lease).filter(this::mayMoveVolumes)
                 .ifPresent(_ -> heartbeats.watch()));
         var _ = CompletableFuture.allOf(cache.whenObjectsKnown(), injected.whenSynced())
@@ -155,8 +156,9 @@ public final class ControllerContext implements AutoCloseable {
 
     /** A standby does not read the claims, so any counts. */
     private boolean mayMoveVolumes(WorkloadKey key) {
-        return settings.guard().moveVolumes() && podsOf(key).stream().flatMap(pod -> pod.getSpec().getVolumes().stream())
-                .anyMatch(volume -> volume.getPersistentVolumeClaim() != null);
+        return settings.guard().moveVolumes()
+                && podsOf(key).stream().flatMap(pod -> pod.getSpec().getVolumes().stream())
+                        .anyMatch(volume -> volume.getPersistentVolumeClaim() != null);
     }
 
     /** A workload that has no pod at present is told by its Lease's name. */

@@ -50,7 +50,8 @@ final class ControllerPod extends PodModel implements ClusterReads {
     private static final WorkloadKey KEY = new WorkloadKey(WorkloadKind.SERVICE, "default", "web");
     private static final String LEASE = "default/" + Shape.LEASE_NAME;
     private static final Deployment OWNER = new DeploymentBuilder().withNewMetadata().withName("web").withUid("web")
-            .endMetadata().withNewSpec().withNewSelector().addToMatchLabels("app", "web").endSelector().endSpec().build();
+            .endMetadata().withNewSpec().withNewSelector().addToMatchLabels("app", "web").endSelector().endSpec()
+            .build();
 
     private Optional<Promises> promises = Optional.empty();
     private Optional<LeaseWatch.Seen> seen = Optional.empty();

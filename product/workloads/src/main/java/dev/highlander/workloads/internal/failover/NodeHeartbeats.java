@@ -38,7 +38,8 @@ public final class NodeHeartbeats implements AutoCloseable {
     }
 
     /** Without a client there is no watch, and a node's timer starts when {@link #isOverdue} is first asked. */
-    public NodeHeartbeats(ClusterReads reads, Optional<KubernetesClient> client, WatchedLeases leases, TimeSource time) {
+    public NodeHeartbeats(ClusterReads reads, Optional<KubernetesClient> client, WatchedLeases leases,
+            TimeSource time) {
         this.leases = leases;
         this.reads = reads;
         this.client = client;

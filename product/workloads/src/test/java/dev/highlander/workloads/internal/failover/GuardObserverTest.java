@@ -67,7 +67,8 @@ class GuardObserverTest implements ClusterReads, LeaseObject {
     private final GuardObserver observer = new GuardObserver(
             new ClusterCache(new StorageReader(this, VolumeClassifier.DEFAULT), time),
             new WatchedLeases(_ -> Optional.empty(), time),
-            UdpNetwork::new, new NodeHeartbeats(this, Optional.empty(), new WatchedLeases(_ -> Optional.empty(), time), time),
+            UdpNetwork::new,
+            new NodeHeartbeats(this, Optional.empty(), new WatchedLeases(_ -> Optional.empty(), time), time),
             new WorkloadMemory(),
             () -> Instant.EPOCH.plus(now), time);
 
