@@ -163,6 +163,14 @@ groups:
         annotations:
           summary: "{{ $labels.type }} {{ $labels.namespace }}/{{ $labels.name }} lost its lease ({{ $labels.cause }})"
           description: The program was stopped and started again. The event Failover or RenewalFailed names the pods and the gap.
+      - alert: HighlanderGuardAtRisk
+        expr: k8_highlander_guard_at_risk == 1
+        for: 30m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.type }} {{ $labels.namespace }}/{{ $labels.name }} would not survive the loss of its node"
+          description: The console and `highlander describe` give the cause and the remedy.
       - alert: HighlanderGuardUnprotected
         expr: k8_highlander_guard_protected == 0
         for: 30m

@@ -49,6 +49,7 @@ final class Overview {
     private static final Map<String, Predicate<WorkloadRow>> GUARDS = Map.of(
             "guarded", WorkloadRow::guarded,
             "unguarded", row -> !row.guarded(),
+            "at-risk", WorkloadRow::atRisk,
             "no-standby", row -> row.guarded() && !row.hasStandby(),
             "failed-over", WorkloadRow::failedOver);
     private static final Comparator<PodView> POD_NAME = Comparator.comparing(PodView::namespace)
@@ -90,7 +91,7 @@ final class Overview {
         Map<String, Object> overview = new LinkedHashMap<>();
         overview.put("counts", Map.of("workloads", workloads.size(), "pods", pods.size(),
                 "healthy", count(workloads, WorkloadRow::healthy), "failed", count(workloads, WorkloadRow::failed),
-                "guarded", count(workloads, WorkloadRow::guarded),
+                "guarded", count(workloads, WorkloadRow::guarded), "atRisk", count(workloads, WorkloadRow::atRisk),
                 "failedOver", count(workloads, WorkloadRow::failedOver)));
         overview.put("namespaces", workloads.stream().map(row -> row.workload().namespace()).distinct().sorted()
                 .limit(MAX_NAMESPACES).toList());

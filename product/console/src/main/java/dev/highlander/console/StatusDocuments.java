@@ -26,6 +26,7 @@ import java.util.stream.Collectors;
 /** The documents of the status API: the shapes that clients know, filled from the source. */
 final class StatusDocuments {
     private static final int MOST_FAILOVERS = 10;
+    private static final int MOST_AT_RISK = 10;
 
     private final StatusSource source;
     private final InstantSource clock;
@@ -61,6 +62,16 @@ final class StatusDocuments {
         List<Map<String, Object>> failedOver = failedOver(workloads);
         if (!failedOver.isEmpty()) {
             status.put("failedOverWorkloads", failedOver);
+        }
+        List<WorkloadStatusView> atRisk = workloads.stream().filter(WorkloadStatusView::atRisk).toList();
+        long failOver = workloads.stream().filter(WorkloadStatusView::failsOver).count();
+        if (failOver > 0 || !atRisk.isEmpty()) {
+            status.put("verdicts", Map.of("failOver", failOver, "atRisk", atRisk.size(),
+                    "atRiskWorkloads", atRisk.stream().limit(MOST_AT_RISK).map(this::workload).toList()));
+        }
+        long failed = workloads.stream().filter(workload -> new WorkloadRow(workload, false).failed()).count();
+        if (failed > 0) {
+            status.put("failedWorkloadCount", failed);
         }
         source.tenantPause().ifPresent(pause -> status.put("tenantPause", pause));
         List<PausedWorkload> paused = pausedWorkloads(workloads);

@@ -33,6 +33,10 @@ record WorkloadRow(WorkloadStatusView workload, boolean changedHands) {
         return workload.guard().isPresent();
     }
 
+    boolean atRisk() {
+        return workload.atRisk();
+    }
+
     boolean hasStandby() {
         return workload.guard().filter(guard -> guard.standbys() > 0).isPresent();
     }
@@ -54,6 +58,9 @@ record WorkloadRow(WorkloadStatusView workload, boolean changedHands) {
         if (!healthy()) {
             return 1;
         }
-        return failedOver() ? 2 : 3;
+        if (atRisk()) {
+            return 2;
+        }
+        return failedOver() ? 3 : 4;
     }
 }

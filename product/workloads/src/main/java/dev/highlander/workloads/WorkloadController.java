@@ -261,6 +261,18 @@ public final class WorkloadController implements AutoCloseable {
         return context.outages.of(key);
     }
 
+    /** Whether a guarded workload would survive the loss of its node, as a JSON tree from memory; empty if it has no verdict. */
+    public Map<String, Object> verdict(WorkloadKey key) {
+        return context.verdicts.of(key);
+    }
+
+    /** Brings each {@link #verdict} up to date. Call it every few seconds, from a thread that may wait for the API server. */
+    public void refreshVerdicts() {
+        if (synced()) {
+            context.verdicts.refresh(context.guardTargets(), context.asController(), hasSilentHolder());
+        }
+    }
+
     private WorkloadInspection inspectOwn(WorkloadKey key) {
         Snapshot snapshot = context.snapshots.readOrBare(key, OptionalLong.empty());
         return new WorkloadInspection(context.reports.of(key), snapshot.rendering().map(Rendering::spec),

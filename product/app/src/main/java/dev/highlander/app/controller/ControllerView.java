@@ -208,8 +208,9 @@ public final class ControllerView implements StatusSource, LeaderControl {
 
     private List<WorkloadStatusView> views(List<WorkloadReport> some) {
         Optional<String> stale = clusterTrouble.get().or(controller::unreachable);
-        return some.stream().map(WorkloadDetails::view)
-                .map(view -> stale.map(why -> unknown(view, why)).orElse(view)).toList();
+        return some.stream().map(report -> stale.isPresent()
+                ? unknown(WorkloadDetails.view(report), stale.get())
+                : WorkloadDetails.view(report).withVerdict(controller.workloads().verdict(report.key()))).toList();
     }
 
     @Override

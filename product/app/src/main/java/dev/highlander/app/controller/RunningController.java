@@ -116,6 +116,7 @@ public final class RunningController implements AutoCloseable {
                                 ? controller.workloads().foreignResources()
                                 : List.of(),
                         time, clock)));
+        closing.add("verdicts", Periodic.start("verdicts", Duration.ofSeconds(5), time, controller.workloads()::refreshVerdicts));
         closing.add("election-permissions",
                 Periodic.start("election-permissions", Duration.ofSeconds(1), time, logDenials(controller)));
         return new RunningController(closing, afterHandOver, place.client(), controller, view, console,

@@ -91,6 +91,11 @@ final class Description {
         details.path("warnings").forEach(warning -> field("Warning", warning.asText()));
     }
 
+    static String causeAndRemedy(JsonNode verdict) {
+        String remedy = verdict.path("remedy").asText();
+        return verdict.path("cause").asText() + (remedy.isEmpty() ? "" : "; " + remedy);
+    }
+
     private void expectedOutage(JsonNode outage) {
         field("Node loss", text(outage, "summary"));
         for (JsonNode part : outage.path("parts")) {

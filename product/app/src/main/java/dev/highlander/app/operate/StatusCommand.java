@@ -84,6 +84,14 @@ public final class StatusCommand extends ConsoleCommand {
         line("cluster", status.path("clusterName").asText()
                 + (status.path("clusterHealth").asBoolean() ? ", reachable" : ", unreachable"));
         line("workloads", workloads(status));
+        JsonNode verdicts = status.path("verdicts");
+        if (verdicts.isObject()) {
+            line("node loss", verdicts.path("failOver").asInt() + " would fail over, " + verdicts.path("atRisk").asInt() + " at risk");
+        }
+        for (JsonNode workload : verdicts.path("atRiskWorkloads")) {
+            line("at risk", workload.path("namespace").asText() + "/" + workload.path("name").asText() + ": "
+                    + Description.causeAndRemedy(workload.at("/details/verdict")));
+        }
         for (JsonNode workload : status.path("failedOverWorkloads")) {
             Description.lastFailover(workload).ifPresent(text -> line("failover",
                     workload.path("namespace").asText() + "/" + workload.path("name").asText() + ": " + text));
@@ -138,6 +146,7 @@ public final class StatusCommand extends ConsoleCommand {
                 ? all
                 : (int) status.path("pausedWorkloads").valueStream().filter(each -> each.path("exists").asBoolean())
                         .count();
-        return all + ", " + active + " active" + (paused == 0 ? "" : ", " + paused + " paused");
+        int failed = status.path("failedWorkloadCount").asInt();
+        return all + ", " + active + " active" + (failed == 0 ? "" : ", " + failed + " failed") + (paused == 0 ? "" : ", " + paused + " paused");
     }
 }

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
@@ -20,12 +21,12 @@ import picocli.CommandLine.Parameters;
 @Command(name = "workloads", mixinStandardHelpOptions = true, description = "Lists the workloads of a tenant, from file and custom resources, with their state.", footer = {
     "", "Examples:", "  highlander workloads", "  highlander workloads heartbeat -o yaml",
     "  highlander workloads --watch                a line for each change",
-    "  highlander workloads -o wide                with their source and last error", "",
+    "  highlander workloads -o wide                with their holder, node, source and last error", "",
     "Exit code 0, 1 if a controller fails to answer, 2 for a usage error or an unreachable controller."})
 public final class WorkloadsCommand extends ConsoleCommand {
     private static final List<String> HEAD = List.of("NAMESPACE", "NAME", "KIND", "PHASE", "HEALTHY", "RESTARTS",
-            "CHANGED");
-    private static final List<String> WIDE = List.of("WRITTEN IN", "LAST ERROR");
+            "CHANGED", "NODE LOSS");
+    private static final List<String> WIDE = List.of("HOLDER", "NODE", "STANDBYS", "PROTECTION", "WRITTEN IN", "LAST ERROR");
 
     @Parameters(arity = "0..*", paramLabel = "NAME", description = "Only these.")
     List<String> names = new ArrayList<>();
@@ -113,12 +114,17 @@ public final class WorkloadsCommand extends ConsoleCommand {
     }
 
     private List<String> row(JsonNode workload) {
+        JsonNode details = workload.path("details");
         List<String> cells = new ArrayList<>(List.of(workload.path("namespace").asText(),
                 workload.path("name").asText(), workload.path("type").asText(),
                 workload.has(Changes.DELETED) ? "Deleted" : phase(workload),
                 workload.path("healthy").asBoolean() ? "yes" : "no", workload.path("restarts").asText(),
-                Ages.since(workload.path("lastTransition").asText(), clock.instant())));
+                Ages.since(workload.path("lastTransition").asText(), clock.instant()),
+                details.at("/verdict/summary").asText(details.path("guarded").asBoolean() ? "-" : "unguarded")));
         if (output.form == OutputOptions.Form.wide) {
+            String nodes = details.at("/verdict/nodes").valueStream().map(JsonNode::asText).collect(Collectors.joining(","));
+            Stream.of(details.path("holder").asText(), nodes, details.path("standbys").asText(), details.path("protection").asText())
+                    .forEach(text -> cells.add(text.isEmpty() ? "-" : text));
             cells.add(workload.path("origin").asText());
             cells.add(workload.path("lastError").asText().replace('\n', ' '));
         }

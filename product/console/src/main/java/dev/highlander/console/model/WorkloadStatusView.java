@@ -46,6 +46,30 @@ public record WorkloadStatusView(Kind kind, String namespace, String name, boole
         return Boolean.TRUE.equals(details.get("paused"));
     }
 
+    /** The same with the verdict on the loss of its node among the details, unless that is empty. */
+    public WorkloadStatusView withVerdict(Map<String, Object> verdict) {
+        if (verdict.isEmpty()) {
+            return this;
+        }
+        Map<String, Object> more = new LinkedHashMap<>(details);
+        more.put("verdict", verdict);
+        return new WorkloadStatusView(kind, namespace, name, active, healthy, phase, restarts, lastTransition, lastError, origin, more, guard);
+    }
+
+    /** Whether its verdict is that it would not survive the loss of its node. */
+    public boolean atRisk() {
+        return hasVerdict("at-risk");
+    }
+
+    /** Whether its verdict is that it would. Without a verdict, neither this nor {@link #atRisk} holds. */
+    public boolean failsOver() {
+        return hasVerdict("fails-over");
+    }
+
+    private boolean hasVerdict(String state) {
+        return details.get("verdict") instanceof Map<?, ?> verdict && state.equals(verdict.get("state"));
+    }
+
     /** The kinds by the names of the status API. */
     public enum Kind {
         /** One pod. */

@@ -5,7 +5,7 @@ import { healthCard } from './health.js';
 import { $, api, now, open, refresh, session, setText, toast } from './link.js';
 import { children } from './morph.js';
 import { pager, table } from './table.js';
-import { badge, duration, eventList, fullName, h, kindOf, podState, sinceText, workloadAddress, workloadState } from './view.js';
+import { badge, duration, eventList, fullName, h, kindOf, podState, sinceText, verdict, workloadAddress, workloadState } from './view.js';
 
 const query = new URLSearchParams(location.search);
 /** The parameters that have a menu, whose id is the parameter's name. */
@@ -17,6 +17,7 @@ const WORKLOAD_COLUMNS = [
   { title: 'State', sort: 'state', style: 'badge', cell: (w) => [workloadState(w), w.details.paused ? [' ', badge('care', 'Paused')] : ''] },
   { title: 'Kind', sort: 'kind', cell: (w) => [kindOf(w), w.details.injected ? h('span', { class: 'note' }, ' injected') : ''] },
   { title: 'Guard', style: 'full', cell: guard },
+  { title: 'Node loss', style: 'full', cell: (w) => verdict(w.details.verdict) },
   { title: 'Restarts', sort: '-restarts', style: 'num', cell: (w) => String(w.restarts) },
   { title: 'Changed', sort: '-changed', style: 'num', cell: (w) => sinceText(w.lastTransition, 'ago') }];
 const ACTIONS = { title: 'Actions', style: 'end', cell: workloadActions };
@@ -41,6 +42,7 @@ function guard({ type, phase, recent, details: d }) {
   return [
     holders.length ? h('span', { class: 'name', title: `Holder: ${holders.join(', ')}` }, holders[0]) : badge(idle ? '' : 'care', 'no holder'),
     h('span', { class: 'note' }, holders.length > 1 ? ` and ${holders.length - 1} more · ` : ' ', `guarded · ${standbys}`),
+    d.verdict?.nodes.length ? h('span', { class: 'note' }, ` on ${d.verdict.nodes.join(', ')}`) : '',
     recent ? h('span', { class: failover ? 'note failover' : 'note' }, failover ? ' failed over ' : ' handed over ', sinceText(d.lastFailoverTime, 'ago'),
       h('span', { class: 'why' }, d.lastFailoverOutage ? ` ready again after ${d.lastFailoverOutage},` : '',
         failover ? ` ${d.lastFailoverCause},` : '', ` gap ${duration(d.lastFailoverGapMillis)}`)) : ''];

@@ -91,6 +91,15 @@ export function workloadState(w) {
   return badge(tone, tone === 'care' && ['Running', 'Scheduled'].includes(w.phase) ? `${w.phase}, unhealthy` : w.phase);
 }
 
+export const causeAndRemedy = ({ cause, remedy }) => withCode([cause, remedy].filter(Boolean).join('; '));
+
+/** Whether a guarded workload would survive the loss of its node; nothing if it has no verdict. */
+export function verdict(v) {
+  if (!v) return '';
+  if (v.state === 'fails-over') return v.summary;
+  return [badge(v.state === 'at-risk' ? 'care' : '', v.summary), h('span', { class: 'note risk' }, causeAndRemedy(v))];
+}
+
 export function podState(status) {
   if (status === 'Running') return badge('good', status);
   if (status === 'Succeeded') return badge('', status);

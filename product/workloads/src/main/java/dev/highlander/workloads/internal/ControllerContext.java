@@ -21,6 +21,7 @@ import dev.highlander.workloads.internal.desired.Overrides;
 import dev.highlander.workloads.internal.desired.Predecessors;
 import dev.highlander.workloads.internal.desired.RenderCache;
 import dev.highlander.workloads.internal.failover.lease.GuardCache;
+import dev.highlander.workloads.internal.failover.lease.GuardTarget;
 import dev.highlander.workloads.internal.failover.lease.WatchedLeases;
 import dev.highlander.workloads.internal.injected.InjectedReports;
 import dev.highlander.workloads.internal.injected.InjectedWorkload;
@@ -29,6 +30,7 @@ import dev.highlander.workloads.internal.observe.SnapshotReader;
 import dev.highlander.workloads.internal.outage.OutageEstimates;
 import dev.highlander.workloads.internal.outage.OutageFacts;
 import dev.highlander.workloads.internal.outage.OutageReader;
+import dev.highlander.workloads.internal.outage.Verdicts;
 import dev.highlander.workloads.internal.snapshot.Tracker;
 import dev.highlander.workloads.internal.status.StatusCache;
 import dev.highlander.workloads.internal.storage.VolumeClassifier;
@@ -74,6 +76,7 @@ public final class ControllerContext implements AutoCloseable {
     public final InjectedWorkloads injected;
     public final InjectedReports injectedReports;
     public final OutageEstimates outages;
+    public final Verdicts verdicts;
     private final ReferencedResources references;
     /** Empty if this controller runs outside the cluster. */
     public volatile Supplier<List<Pod>> controllerPods = List::of;
@@ -120,11 +123,25 @@ public final class ControllerContext implements AutoCloseable {
         reports = new WorkloadReports(snapshots, statuses, watchedLeases);
         injected = new InjectedWorkloads(client, settings, desired, overrides, holders, changed);
         injectedReports = new InjectedReports(injected, guards, watchedLeases, holders, clock);
-        outages = new OutageEstimates(key -> new OutageReader(client, clock.instant()).estimate(
-                injected.get(key).isPresent() ? injected.target(key) : snapshots.guardTarget(key),
-                new OutageFacts.Controller.Present(VolumeClassifier.of(settings.guard()), controllerPods.get())), time);
+        outages = new OutageEstimates(key -> new OutageReader(client, clock.instant()).estimate(guardTarget(key), asController()), time);
+        verdicts = new Verdicts(client, lease -> leases.latest(lease).map(LeaseWatch.Seen::record), time, clock);
         var _ = CompletableFuture.allOf(cache.whenObjectsKnown(), injected.whenSynced())
                 .thenRun(() -> objectsKnown.complete(null));
+    }
+
+    /** The workloads that have a guarded pod. */
+    public List<GuardTarget> guardTargets() {
+        return Stream.concat(desired.unsortedKeys(), injected.keys()).distinct().map(this::guardTarget)
+                .filter(target -> !target.pods().isEmpty()).toList();
+    }
+
+    /** This controller as an estimate sees it. */
+    public OutageFacts.Controller asController() {
+        return new OutageFacts.Controller.Present(VolumeClassifier.of(settings.guard()), controllerPods.get());
+    }
+
+    private GuardTarget guardTarget(WorkloadKey key) {
+        return injected.get(key).isPresent() ? injected.target(key) : snapshots.guardTarget(key);
     }
 
     /** The pods of an injected workload, or else those of the controller's own with that key. */

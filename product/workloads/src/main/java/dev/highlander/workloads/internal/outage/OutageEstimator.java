@@ -82,6 +82,9 @@ public final class OutageEstimator {
         if (facts.pinned()) {
             parts.add(new OutagePart(Kind.REPLACEMENT, Delay.INDEFINITE, true, "nodeName ties the pod to its node",
                     "use a nodeSelector that several nodes match"));
+        } else if (facts.candidates() instanceof Candidates.Full(String why)) {
+            parts.add(new OutagePart(Kind.REPLACEMENT, Delay.INDEFINITE, true, why,
+                    "free or add capacity, unless an autoscaler or the pod's priority would"));
         } else if (facts.candidates() instanceof Candidates.Known(List<Node> nodes) && nodes.isEmpty()
                 && !VolumeDelays.tiePod(facts.storage())) {
             parts.add(new OutagePart(Kind.REPLACEMENT, Delay.INDEFINITE, true, "no other ready node accepts the pod",
@@ -126,7 +129,7 @@ public final class OutageEstimator {
     }
 
     /** Only a ReplicaSet replaces a pod that is still terminating. */
-    private static Delay eviction(Pod pod) {
+    static Delay eviction(Pod pod) {
         boolean replaced = pod.getMetadata().getOwnerReferences().stream()
                 .anyMatch(owner -> "ReplicaSet".equals(owner.getKind()));
         List<Toleration> tolerations = pod.getSpec().getTolerations().stream()

@@ -65,6 +65,9 @@ public record OutageFacts(Pod holder, Optional<Pod> standby, boolean injected, b
         /** The standby's node, or else the other ready nodes that accept the pod and reach its volumes; of a large cluster a sample. */
         record Known(List<Node> nodes) implements Candidates {}
 
+        /** Other nodes accept the pod, but their pods leave no room for it. */
+        record Full(String why) implements Candidates {}
+
         record Unknown(String why) implements Candidates {}
     }
 }

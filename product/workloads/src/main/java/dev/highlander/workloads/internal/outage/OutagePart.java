@@ -2,6 +2,7 @@ package dev.highlander.workloads.internal.outage;
 
 import dev.highlander.workloads.internal.pod.Durations;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.Locale;
 
 /**
@@ -29,6 +30,7 @@ public record OutagePart(Kind kind, Delay delay, boolean large, String cause, St
 
     /** What is known of a duration. */
     public record Delay(Duration least, Duration most, Rest rest) {
+        static final Comparator<Delay> BY_LENGTH = Comparator.comparing(Delay::rest).thenComparing(Delay::most);
         static final Delay NONE = of(Duration.ZERO);
         static final Delay UNKNOWN = new Delay(Duration.ZERO, Duration.ZERO, Rest.UNKNOWN);
         static final Delay INDEFINITE = new Delay(Duration.ZERO, Duration.ZERO, Rest.INDEFINITE);

@@ -13,8 +13,10 @@ import dev.highlander.workloads.internal.failover.placement.NodeFit;
 import dev.highlander.workloads.internal.failover.placement.NodeView;
 import dev.highlander.workloads.internal.outage.OutageFacts.Candidates;
 import dev.highlander.workloads.internal.outage.OutageFacts.Controller;
+import dev.highlander.workloads.internal.outage.OutagePart.Delay;
 import dev.highlander.workloads.internal.storage.ClassifiedVolume;
 import dev.highlander.workloads.internal.storage.PodStorage;
+import dev.highlander.workloads.internal.storage.VolumeClassifier;
 import dev.highlander.workloads.report.PodFacts;
 import io.fabric8.kubernetes.api.model.Node;
 import io.fabric8.kubernetes.api.model.NodeAddress;
@@ -22,27 +24,49 @@ import io.fabric8.kubernetes.api.model.PersistentVolume;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiFunction;
 
 /** Estimates outages from what a client may read; what it may not is unknown. It lists the nodes once, so it is for one moment. */
 public final class OutageReader {
     private static final int MOST_NODES = 100;
+    /** Among more candidates than this, one is assumed to have room, which saves listing their pods. */
+    private static final int MOST_CHECKED_FOR_ROOM = 10;
 
     private final KubernetesClient client;
     private final Instant now;
     private final Optional<List<Node>> nodes;
     private final List<String> apiServers;
+    private final ClusterReads reads;
+    private final BiFunction<String, String, Optional<LeaseRecord>> leases;
+    private final BiFunction<Pod, VolumeClassifier, PodStorage> storage;
+    private final Map<String, List<Pod>> podsByNode = new HashMap<>();
+    private final Map<String, List<String>> loneAttachersByNode = new HashMap<>();
+
+    /** The pod that holds one of a workload's Leases, or is the first to wait for it, among that Lease's pods that have a node. */
+    record Placement(Pod holder, List<Pod> pods, Optional<LeaseView> lease) {}
 
     public OutageReader(KubernetesClient client, Instant now) {
+        this(client, now, (namespace, name) -> ApiErrors.ifAllowed(() -> new ApiReader(client).lease(namespace, name)).flatMap(found -> found),
+                (pod, classifier) -> new StorageReader(client, classifier).read(pod));
+    }
+
+    OutageReader(KubernetesClient client, Instant now, BiFunction<String, String, Optional<LeaseRecord>> leases,
+            BiFunction<Pod, VolumeClassifier, PodStorage> storage) {
         this.client = client;
         this.now = now;
-        ClusterReads reads = ClusterReads.of(new ApiReader(client));
+        this.leases = leases;
+        this.storage = storage;
+        this.reads = ClusterReads.of(new ApiReader(client));
         this.nodes = ApiErrors.ifAllowed(() -> reads.nodes(MOST_NODES));
         this.apiServers = reads.jsonIfAllowed("/apis/discovery.k8s.io/v1/namespaces/default/endpointslices/kubernetes")
                 .stream().flatMap(slice -> slice.path("endpoints").valueStream())
@@ -51,54 +75,64 @@ public final class OutageReader {
 
     /** The estimate for a workload's holder, or the longest for a persistent set. Empty without a guarded pod on a node, and for a cron job. */
     public Optional<OutageEstimate> estimate(GuardTarget target, Controller controller) {
-        return target.podsByLease().entrySet().stream().filter(_ -> target.key().kind() != WorkloadKind.CRON_JOB)
-                .flatMap(lease -> facts(target, lease.getKey(), lease.getValue(), controller).stream())
-                .map(OutageEstimator::estimate)
-                .max(Comparator.comparing((OutageEstimate estimate) -> estimate.total().rest())
-                        .thenComparing(estimate -> estimate.total().most()));
+        return holders(target, controller).stream().map(OutageEstimator::estimate)
+                .max(Comparator.comparing(OutageEstimate::total, Delay.BY_LENGTH));
     }
 
-    private Optional<OutageFacts> facts(GuardTarget target, String leaseName, List<Pod> pods, Controller controller) {
-        Optional<LeaseView> lease = ApiErrors
-                .ifAllowed(() -> new ApiReader(client).lease(target.key().namespace(), leaseName))
-                .flatMap(found -> found).map(record -> LeaseView.at(record, now));
-        List<Pod> placed = pods.stream().filter(pod -> pod.getSpec().getNodeName() != null).toList();
-        Optional<Pod> found = placed.stream().filter(pod -> lease.filter(view -> view.isHeldBy(pod)).isPresent())
-                .findFirst().or(() -> placed.stream().findFirst());
-        if (found.isEmpty()) {
-            return Optional.empty();
-        }
-        Pod holder = found.get();
-        Optional<Pod> standby = placed.stream().filter(pod -> Switchover.isAtGate(pod)
-                && !pod.getSpec().getNodeName().equals(holder.getSpec().getNodeName())).findFirst();
+    List<OutageFacts> holders(GuardTarget target, Controller controller) {
+        return placements(target).stream().map(placement -> facts(target, placement, controller)).toList();
+    }
+
+    List<Placement> placements(GuardTarget target) {
+        List<Placement> placements = new ArrayList<>();
+        target.podsByLease().forEach((name, pods) -> {
+            List<Pod> placed = pods.stream().filter(pod -> pod.getSpec().getNodeName() != null).toList();
+            if (!placed.isEmpty() && target.key().kind() != WorkloadKind.CRON_JOB) {
+                Optional<LeaseView> lease = leases.apply(target.key().namespace(), name).map(record -> LeaseView.at(record, now));
+                Pod holder = placed.stream().filter(pod -> lease.isPresent() && lease.get().isHeldBy(pod)).findFirst()
+                        .orElse(placed.getFirst());
+                placements.add(new Placement(holder, placed, lease));
+            }
+        });
+        return placements;
+    }
+
+    OutageFacts facts(GuardTarget target, Placement placement, Controller controller) {
+        Pod holder = placement.holder;
+        Optional<LeaseView> lease = placement.lease;
+        String home = holder.getSpec().getNodeName();
+        Set<String> lost = lostWith(home);
+        Optional<Pod> standby = placement.pods.stream().filter(pod -> Switchover.isAtGate(pod)
+                && !lost.contains(pod.getSpec().getNodeName())).findFirst();
         List<Node> accepting = standby.isEmpty()
                 ? NodeFit.othersAccepting(holder, listedNodes())
                 : listedNodes().stream()
                         .filter(node -> node.getMetadata().getName().equals(standby.get().getSpec().getNodeName()))
                         .toList();
-        PodStorage volumes = new StorageReader(client, controller.classifier()).read(holder);
-        return Optional.of(new OutageFacts(holder, standby, target.injected().isPresent(),
+        PodStorage volumes = storage.apply(holder, controller.classifier());
+        return new OutageFacts(holder, standby, target.injected().isPresent(),
                 target.pause().isPresent()
                         || lease.filter(view -> !view.record().get(LeaseRecord.Field.PAUSED).isEmpty()).isPresent(),
                 target.pinned().getAsBoolean(), controller, storage(holder, volumes, accepting),
-                candidates(accepting, volumes), hostsApiServer(holder),
-                lease.isEmpty() || lease.get().witnessed().isClearableWithout(lostWith(holder))));
+                standby.isPresent() ? candidates(accepting, volumes) : candidatesWithRoom(holder, accepting, volumes),
+                hostsApiServer(home),
+                lease.isEmpty() || lease.get().witnessed().isClearableWithout(lost));
     }
 
-    /** The holder's node, and those that are silent already. */
-    private Set<String> lostWith(Pod holder) {
-        Set<String> lost = new HashSet<>(Set.of(holder.getSpec().getNodeName()));
+    /** A node, and those that are silent already. */
+    Set<String> lostWith(String name) {
+        Set<String> lost = new HashSet<>(Set.of(name));
         listedNodes().stream().map(NodeView::of).filter(NodeView::isSilent).forEach(node -> lost.add(node.name()));
         return lost;
     }
 
     /** The nodes of an embedded cluster all have one address. */
-    private boolean hostsApiServer(Pod holder) {
+    boolean hostsApiServer(String name) {
         List<String> hosts = listedNodes().stream()
                 .filter(node -> node.getStatus() != null && !apiServers.isEmpty() && node.getStatus().getAddresses()
                         .stream().map(NodeAddress::getAddress).toList().containsAll(apiServers))
                 .map(node -> node.getMetadata().getName()).toList();
-        return listedNodes().size() > 1 && hosts.equals(List.of(holder.getSpec().getNodeName()));
+        return listedNodes().size() > 1 && hosts.equals(List.of(name));
     }
 
     private OutageFacts.Storage storage(Pod holder, PodStorage volumes, List<Node> accepting) {
@@ -112,13 +146,14 @@ public final class OutageReader {
         boolean moves = volumes.volumes().stream().anyMatch(ClassifiedVolume::isMovable);
         return new OutageFacts.Storage(volumes, unreachable,
                 moves
-                        ? ApiErrors.ifAllowed(() -> loneAttachers(holder.getSpec().getNodeName())).orElse(List.of())
+                        ? loneAttachersByNode.computeIfAbsent(holder.getSpec().getNodeName(),
+                                node -> ApiErrors.ifAllowed(() -> loneAttachers(node)).orElse(List.of()))
                         : List.of());
     }
 
     /** A CSI controller is recognised by its external-attacher. Nothing in its pod says which driver it serves. */
     private List<String> loneAttachers(String node) {
-        return client.pods().inAnyNamespace().withField("spec.nodeName", node).list().getItems().stream()
+        return reads.podsOn(node).stream()
                 .filter(pod -> !new PodFacts(pod).ended() && pod.getSpec().getContainers().stream()
                         .anyMatch(container -> (container.getName() + " " + container.getImage()).contains("attacher")))
                 .filter(pod -> !hasReplicaElsewhere(pod))
@@ -132,6 +167,19 @@ public final class OutageReader {
                         .disjoint(pod.getMetadata().getOwnerReferences(), other.getMetadata().getOwnerReferences()));
     }
 
+    Candidates candidatesWithRoom(Pod pod, List<Node> accepting, PodStorage volumes) {
+        Candidates candidates = candidates(accepting, volumes);
+        if (candidates instanceof Candidates.Known(List<Node> fitting) && !fitting.isEmpty()
+                && fitting.size() <= MOST_CHECKED_FOR_ROOM && !isSample()) {
+            Optional<String> full = ApiErrors.ifAllowed(() -> NodeFit.whyNoOtherNode(pod, volumes, fitting,
+                    node -> podsByNode.computeIfAbsent(node, reads::podsOn))).flatMap(why -> why);
+            if (full.isPresent()) {
+                return new Candidates.Full(full.get());
+            }
+        }
+        return candidates;
+    }
+
     private Candidates candidates(List<Node> accepting, PodStorage volumes) {
         if (nodes.isEmpty()) {
             return new Candidates.Unknown("this account may not list nodes");
@@ -142,7 +190,7 @@ public final class OutageReader {
                 : new Candidates.Known(fitting);
     }
 
-    private List<Node> listedNodes() {
+    List<Node> listedNodes() {
         return nodes.orElse(List.of());
     }
 
