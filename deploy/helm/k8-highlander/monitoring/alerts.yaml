@@ -164,7 +164,7 @@ groups:
           summary: "{{ $labels.type }} {{ $labels.namespace }}/{{ $labels.name }} lost its lease ({{ $labels.cause }})"
           description: The program was stopped and started again. The event Failover or RenewalFailed names the pods and the gap.
       - alert: HighlanderGuardAtRisk
-        expr: k8_highlander_guard_at_risk == 1
+        expr: max by (job, tenant, type, namespace, name) (k8_highlander_guard_at_risk) == 1
         for: 30m
         labels:
           severity: warning

@@ -50,6 +50,16 @@ tests:
         alertname: HighlanderGuardVacant
         exp_alerts: [{exp_labels: {severity: critical, job: h, tenant: t, type: service, name: down, namespace: n}, exp_annotations: {summary: "service n/down runs nowhere", description: "No pod has held its lease for two minutes. `highlander describe` says why, and whether it is paused."}}]
       - {eval_time: 9m, alertname: HighlanderGuardVacant, exp_alerts: []}
+  # A drain puts "brief" at risk for ten minutes. Two controllers raise one alert.
+  - interval: 1m
+    input_series:
+      - {series: 'k8_highlander_guard_at_risk{job="h",tenant="t",instance="a",type="service",name="db",namespace="n"}', values: '1x40'}
+      - {series: 'k8_highlander_guard_at_risk{job="h",tenant="t",instance="b",type="service",name="db",namespace="n"}', values: '1x40'}
+      - {series: 'k8_highlander_guard_at_risk{job="h",tenant="t",instance="a",type="service",name="brief",namespace="n"}', values: '0x25 1x10'}
+    alert_rule_test:
+      - eval_time: 35m
+        alertname: HighlanderGuardAtRisk
+        exp_alerts: [{exp_labels: {severity: warning, job: h, tenant: t, type: service, name: db, namespace: n}, exp_annotations: {summary: "service n/db would not survive the loss of its node", description: "The console and `highlander describe` give the cause and the remedy."}}]
   # A pause has an alert of its own.
   - interval: 30s
     input_series:

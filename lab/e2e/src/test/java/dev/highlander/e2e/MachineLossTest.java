@@ -3,6 +3,7 @@ package dev.highlander.e2e;
 import static dev.highlander.e2e.Cluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Duration;
 import java.time.Instant;
@@ -14,8 +15,10 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -145,11 +148,15 @@ class MachineLossTest {
         List<Program> lost = programs(true, node::equals);
         List<Program> bystanders = programs(true, home -> !home.equals(node));
         List<Integer> starts = starts(bystanders);
+        // The API server runs on no node here, so doctor cannot foresee its loss.
+        Map<String, String> predicted = withApiServer ? Map.of() : predict(node);
+        Map<String, String> observed = new HashMap<>();
+        List<Integer> startsBefore = starts(programs);
         Map<Program, ServiceClient> clients = new HashMap<>();
         programs.forEach(program -> clients.put(program, new ServiceClient(service(program))));
         try {
             awaitResponses(clients.values());
-            String scheduled = cut(node, withApiServer, lost, clients);
+            String scheduled = cut(node, withApiServer, lost, clients, () -> observed.putAll(observe(node, startsBefore)));
             awaitResponses(clients.values());
             System.out.printf("%d nodes, lost with %d holders: %s | scheduled %s | holder %s, twin %s | bystander %s, twin %s%n",
                     nodes, lost.size(), roles, scheduled, gap(lost, clients), gap(programs(false, node::equals), clients),
@@ -158,13 +165,38 @@ class MachineLossTest {
             clients.values().forEach(ServiceClient::close);
         }
         assertThat(programs).allSatisfy(program -> assertThat(program.witness.overlaps()).isZero());
+        assertThat(observed).as("what happened, against doctor --node").isEqualTo(predicted);
         if (nodes == 3 || !withApiServer) {
             assertThat(starts(bystanders)).as("starts on the other nodes").isEqualTo(starts);
         }
     }
 
+    /** The outcomes that {@code doctor --node} gives for this test's programs, by their names. */
+    private Map<String, String> predict(String node) {
+        System.out.println(controllers.highlander("doctor --node " + node));
+        return cluster.client().getKubernetesSerialization()
+                .unmarshal(controllers.highlander("doctor -o json --node " + node), JsonNode.class).path("workloads").valueStream()
+                .filter(each -> each.path("namespace").asText().equals(namespace.name()))
+                .collect(Collectors.toMap(each -> each.path("name").asText(), each -> each.path("outcome").asText()));
+    }
+
+    /** The outcomes at the end of a cut. A program that has run on undisturbed has none. */
+    private Map<String, String> observe(String node, List<Integer> startsBefore) {
+        Map<String, String> outcomes = new TreeMap<>();
+        for (Program program : programs) {
+            boolean restarted = program.witness.starts() > startsBefore.get(programs.indexOf(program));
+            if (program.home.equals(node)) {
+                outcomes.put(program.name, restarted && !awayFromHome(program).isEmpty() ? "moves" : "stays-down");
+            } else if (restarted) {
+                outcomes.put(program.name, "stops");
+            }
+        }
+        System.out.println("Observed: " + outcomes);
+        return outcomes;
+    }
+
     /** Returns after how long the last replacement had a node. */
-    private String cut(String node, boolean withApiServer, List<Program> lost, Map<Program, ServiceClient> clients) {
+    private String cut(String node, boolean withApiServer, List<Program> lost, Map<Program, ServiceClient> clients, Runnable afterFailover) {
         cluster.script("cut", List.of(node));
         Instant began = clock.instant();
         Runnable waitOut = () -> await("the end of the cut").until(() -> clock.instant().isAfter(began.plus(CUT)));
@@ -178,6 +210,7 @@ class MachineLossTest {
             String scheduled = seconds(Duration.between(began, clock.instant()));
             awaitResponses(lost.stream().map(clients::get).toList());
             waitOut.run();
+            afterFailover.run();
             return scheduled;
         } finally {
             cluster.script("reconnect", List.of(node));

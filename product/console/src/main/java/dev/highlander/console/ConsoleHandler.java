@@ -111,6 +111,9 @@ final class ConsoleHandler extends Handler.Abstract {
         } else if (WorkloadRoutes.isOutage(path)) {
             Fields query = Request.extractQueryParameters(request);
             aside(request, response, callback, () -> send(request, response, callback, workloads.outage(path, query)));
+        } else if (path.equals("/api/node-loss")) {
+            Fields query = Request.extractQueryParameters(request);
+            aside(request, response, callback, () -> send(request, response, callback, workloads.nodeLoss(query)));
         } else if (workloads.isDetail(path)) {
             Fields query = Request.extractQueryParameters(request);
             aside(request, response, callback, () -> send(request, response, callback, workloads.detail(path, query)));

@@ -15,7 +15,7 @@ final class Page {
     private static final String SCRIPT = "text/javascript; charset=utf-8";
     private static final List<String> SCRIPTS = List.of("actions.js", "console.js", "controllers.js", "health.js",
             "leader.js",
-            "link.js", "logs.js", "morph.js", "ring.js", "shards.js", "table.js", "timeline.js", "view.js",
+            "link.js", "logs.js", "morph.js", "nodes.js", "ring.js", "shards.js", "table.js", "timeline.js", "view.js",
             "workload.js");
     /** {@code /workloads/KIND/NAMESPACE/NAME}. The page is the same for all, so it reveals no name before sign-in. */
     private static final Pattern WORKLOAD = Pattern.compile("/workloads/[^/]+/[^/]+/[^/]+");
@@ -32,6 +32,7 @@ final class Page {
         // The Go controller's address of the dashboard.
         files.put("/dashboard", overview);
         files.put("/dashboard/", overview);
+        files.put("/nodes", page("nodes.html", "nodes.js", "/nodes"));
         files.put("/controllers", page("controllers.html", "controllers.js", "/controllers"));
         files.put("/shards", page("shards.html", "shards.js", "/shards"));
     }

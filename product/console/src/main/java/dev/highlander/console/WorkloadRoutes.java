@@ -135,6 +135,10 @@ final class WorkloadRoutes {
         return show(OUTAGE, path, query, workload -> Answer.success(control.expectedOutage(workload.fullName())));
     }
 
+    Answer nodeLoss(Fields query) {
+        return Answer.success(control.nodeLoss(Objects.requireNonNullElse(query.getValue("node"), "")));
+    }
+
     private Answer show(Pattern pattern, String path, Fields query, Function<WorkloadStatusView, Answer> answer) {
         try {
             return answer.apply(status(pattern, path, query));

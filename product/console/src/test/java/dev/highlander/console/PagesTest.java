@@ -102,6 +102,16 @@ class PagesTest {
     }
 
     @Test
+    void theViewByNodeKeepsItsNodeInTheAddress() {
+        open("/nodes");
+        shows("#effects", "db-0 on node-1", "stays down", "paused; run highlander unpause");
+        browser.find("#node").sendKeys("node-2");
+        shows("#loss-title", "If node-2 is lost");
+        assertThat(browser.address()).endsWith("/nodes?node=node-2");
+        audit();
+    }
+
+    @Test
     void pausesAreShownAndEndedWithTheirButtons() {
         source.workloadPauses.put(new WorkloadControl.Name(WorkloadStatusView.Kind.PROCESS, "default", "gone"),
                 new PauseView(Optional.empty(), ""));

@@ -14,6 +14,8 @@ import dev.highlander.workloads.internal.apply.RecordStore;
 import dev.highlander.workloads.internal.cron.CronStrategy;
 import dev.highlander.workloads.internal.desired.Rendering;
 import dev.highlander.workloads.internal.failover.lease.ControllerWitness;
+import dev.highlander.workloads.internal.outage.NodeLoss;
+import dev.highlander.workloads.internal.outage.NodeLossReader;
 import dev.highlander.workloads.internal.snapshot.Snapshot;
 import dev.highlander.workloads.internal.status.UnknownStatus;
 import dev.highlander.workloads.render.Marks;
@@ -271,6 +273,19 @@ public final class WorkloadController implements AutoCloseable {
         if (synced()) {
             context.verdicts.refresh(context.guardTargets(), context.asController(), hasSilentHolder());
         }
+    }
+
+    /**
+     * The cluster's {@code nodes} and, if the node exists, what its {@code loss} would do, as a JSON tree. Waits for the API server.
+     *
+     * @param node empty for the first
+     */
+    public Map<String, Object> nodeLoss(String node) {
+        NodeLossReader reader = new NodeLossReader(context.client, context.verdicts.reader());
+        List<String> nodes = reader.nodes();
+        Optional<NodeLoss> loss = reader.read(node.isEmpty() && !nodes.isEmpty() ? nodes.getFirst() : node, context.guardTargets(),
+                _ -> context.asController());
+        return loss.isEmpty() ? Map.of("nodes", nodes) : Map.of("nodes", nodes, "loss", loss.get().document());
     }
 
     private WorkloadInspection inspectOwn(WorkloadKey key) {

@@ -31,7 +31,7 @@ final class RouteInventory {
             "POST /api/workloads/sample/sample/restart?kind=process&namespace=sample", "GET /api/logs/sample",
             "GET /api/logs/sample?pod=a&container=b&previous=true&tail=1&timestamps=true&sinceSeconds=1",
             "GET /api/logs/sample?sinceTime=2026-01-01T00:00:00Z", "GET /dashboard", "GET /controllers",
-            "GET /workloads/process/sample/sample", "GET /api/summary", "GET /api/overview", "GET /api/controllers",
+            "GET /workloads/process/sample/sample", "GET /api/summary", "GET /api/overview", "GET /api/controllers", "GET /nodes", "GET /api/node-loss",
             "GET /api/events", "GET /api/workloads/sample/sample/detail", "POST /api/workloads/sample/switchover",
             "GET /api/timeline/sample", "POST /api/workloads/sample/pause", "POST /api/workloads/sample/unpause",
             "POST /api/pause", "POST /api/unpause", "GET /api/expected-outage/sample",

@@ -7,9 +7,11 @@ import dev.highlander.resources.WorkloadKind;
 import dev.highlander.workloads.OrderRefusedException;
 import dev.highlander.workloads.WorkloadController;
 import dev.highlander.workloads.WorkloadLogs;
+import dev.highlander.workloads.internal.apply.ApiErrors;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -66,6 +68,15 @@ public final class ControllerOrders implements WorkloadControl {
     @Override
     public Map<String, Object> expectedOutage(Name workload) {
         return workloads.expectedOutage(key(workload));
+    }
+
+    @Override
+    public Map<String, Object> nodeLoss(String node) {
+        try {
+            return workloads.nodeLoss(node);
+        } catch (KubernetesClientException e) {
+            return Map.of("nodes", List.of(), "problem", "The cluster cannot be read: " + ApiErrors.message(e));
+        }
     }
 
     @Override

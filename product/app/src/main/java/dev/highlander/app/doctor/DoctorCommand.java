@@ -15,12 +15,14 @@ import dev.highlander.resources.config.LoadedConfig;
 import dev.highlander.resources.config.StorageType;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
+import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -36,6 +38,7 @@ import picocli.CommandLine.Spec;
     "Takes the options of `controller`. Run it where the controller runs, with its credentials."}, footer = {"",
         "Examples:",
         "  highlander doctor --config my.yaml --kubeconfig ~/.kube/config",
+        "  highlander doctor --node worker-2",
         "  highlander doctor --singletons",
         "  highlander doctor --failover --kubeconfig ~/.kube/config",
         "  kubectl exec -n k8-highlander deploy/k8-highlander -- highlander doctor", "",
@@ -51,6 +54,17 @@ public final class DoctorCommand implements Callable<Integer> {
     @Option(names = "--failover", description = "Only estimate the outages of guarded workloads, which needs no access to the controller's store.")
     boolean failoverOnly;
 
+    @Option(names = "--node", paramLabel = "NAME", description = "Predict the loss of this node instead: which singletons would move and how soon, stay down, or stop elsewhere. Needs only read rights, and no controller.")
+    @Nullable
+    String node;
+
+    @Option(names = {"-o", "--output"}, paramLabel = "FORM", description = "text or json. Default: text.")
+    Form form = Form.text;
+
+    enum Form {
+        text, json
+    }
+
     @Mixin
     ConfigOptions options = new ConfigOptions();
 
@@ -62,12 +76,18 @@ public final class DoctorCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
+        if (Stream.of("--node", "--singletons", "--failover").filter(spec.commandLine().getParseResult()::hasMatchedOption).count() > 1) {
+            throw new UserError("--node, --singletons and --failover are separate reports; choose one");
+        }
+        if (node != null) {
+            return predictLoss(node);
+        }
         if (singletons) {
             return listSingletons();
         }
         LoadedConfig loaded = load();
         HighlanderConfig config = loaded.config();
-        Report report = new Report(spec.commandLine().getOut());
+        Report report = new Report(spec.commandLine().getOut(), form == Form.json);
         if (failoverOnly) {
             try (KubernetesClient client = Clusters.connect(config.cluster(), storage.context())) {
                 checkFailover(loaded, client, report);
@@ -102,6 +122,21 @@ public final class DoctorCommand implements Callable<Integer> {
         }
     }
 
+    private int predictLoss(String name) {
+        LoadedConfig loaded = load();
+        PrintWriter out = spec.commandLine().getOut();
+        try (KubernetesClient client = Clusters.connect(loaded.config().cluster(), storage.context())) {
+            NodeReport report = NodeReport.read(client, name, loaded.file().map(_ -> loaded.config()), InstantSource.system().instant());
+            if (form == Form.json) {
+                Report.printJson(report.loss().document(), out);
+            } else {
+                report.print(out);
+            }
+        }
+        out.flush();
+        return 0;
+    }
+
     private int listSingletons() {
         ParseResult given = spec.commandLine().getParseResult();
         try (KubernetesClient client = Clusters.open(matched(given, "--kubeconfig").map(Path::of), storage.context())) {
@@ -109,8 +144,12 @@ public final class DoctorCommand implements Callable<Integer> {
                     || matched(given, "--all-namespaces").filter(Boolean::parseBoolean).isPresent();
             Optional<String> namespace = matched(given, "--namespace")
                     .or(() -> everywhere ? Optional.empty() : Optional.of(KubectlPlugin.namespace(client)));
-            Singletons.read(client, namespace, spec.commandLine().getErr())
-                    .print(spec.commandLine().getOut());
+            Singletons found = Singletons.read(client, namespace, spec.commandLine().getErr());
+            if (form == Form.json) {
+                Report.printJson(found.document(), spec.commandLine().getOut());
+            } else {
+                found.print(spec.commandLine().getOut());
+            }
         }
         return 0;
     }

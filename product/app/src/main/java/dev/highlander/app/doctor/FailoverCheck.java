@@ -42,22 +42,27 @@ record FailoverCheck(KubernetesClient client, String namespace, Optional<Highlan
     }
 
     private List<Finding> check(List<Pod> pods, String scope) {
-        Map<WorkloadKey, List<Pod>> workloads = new TreeMap<>();
-        pods.forEach(pod -> new MarkedObject(pod).workload().or(() -> injectedKey(pod))
-                .ifPresent(key -> workloads.computeIfAbsent(key, _ -> new ArrayList<>()).add(pod)));
         InstalledControllers controllers = new InstalledControllers(client, given);
         OutageReader reader = new OutageReader(client, now);
         List<Finding> findings = new ArrayList<>();
-        workloads.forEach((key, its) -> reader.estimate(target(key, its), controllers.of(its.getFirst()))
-                .ifPresent(estimate -> findings.add(finding(key, estimate))));
+        targets(client, pods).forEach(target -> reader.estimate(target, controllers.of(target.pods().getFirst()))
+                .ifPresent(estimate -> findings.add(finding(target.key(), estimate))));
         return Finding.orOk(findings, "no guarded workload" + scope + " has a pod that could fail over");
+    }
+
+    /** Groups guarded pods by their workloads. */
+    static List<GuardTarget> targets(KubernetesClient client, List<Pod> pods) {
+        Map<WorkloadKey, List<Pod>> workloads = new TreeMap<>();
+        pods.forEach(pod -> new MarkedObject(pod).workload().or(() -> injectedKey(pod))
+                .ifPresent(key -> workloads.computeIfAbsent(key, _ -> new ArrayList<>()).add(pod)));
+        return workloads.entrySet().stream().map(each -> target(client, each.getKey(), each.getValue())).toList();
     }
 
     private static Optional<WorkloadKey> injectedKey(Pod pod) {
         return InjectedWorkload.keyOf(pod).filter(_ -> new MarkedObject(pod).workload().isEmpty());
     }
 
-    private GuardTarget target(WorkloadKey key, List<Pod> pods) {
+    private static GuardTarget target(KubernetesClient client, WorkloadKey key, List<Pod> pods) {
         return new GuardTarget(key, pods,
                 injectedKey(pods.getFirst()).map(_ -> new GuardTarget.Injected(Optional.empty(), true, "")),
                 Optional.empty(), () -> OutageReader.isPinned(client, pods.getFirst()));

@@ -1,5 +1,7 @@
 package dev.highlander.app.doctor;
 
+import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.highlander.app.UserError;
 import dev.highlander.app.lifecycle.Printable;
 import dev.highlander.reconcile.MissingPermission;
@@ -7,14 +9,24 @@ import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
-/** Runs checks and prints their findings as they come. */
+/** Runs checks and prints their findings as they come, or as one JSON document at the end. */
 final class Report {
     private final PrintWriter out;
-    private final List<Finding> findings = new ArrayList<>();
+    private final boolean json;
+    private final List<Entry> findings = new ArrayList<>();
 
-    Report(PrintWriter out) {
+    record Entry(String check, Finding.Level level, String message, String remedy) {}
+
+    Report(PrintWriter out, boolean json) {
         this.out = out;
+        this.json = json;
+    }
+
+    static void printJson(Map<String, Object> document, PrintWriter out) {
+        out.println(JsonMapper.builder().enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS).build().valueToTree(document).toPrettyString());
+        out.flush();
     }
 
     /** Returns whether nothing failed, so that checks which depend on this one make sense. */
@@ -36,7 +48,10 @@ final class Report {
     }
 
     void add(String name, Finding finding) {
-        findings.add(finding);
+        findings.add(new Entry(name, finding.level(), finding.message(), finding.remedy()));
+        if (json) {
+            return;
+        }
         out.printf("%-4s  %-12s  %s%n", finding.level(), name, finding.message().replaceAll("\\s*\\R\\s*", " "));
         finding.remedy().lines().forEach(line -> out.printf("%20s-> %s%n", "", Printable.line(line)));
         out.flush();
@@ -44,10 +59,15 @@ final class Report {
 
     /** Prints the totals, and returns whether nothing failed. */
     boolean finish() {
-        out.printf("%nfailures: %d, warnings: %d, not checked: %d%n", count(Finding.Level.FAIL),
+        if (json) {
+            printJson(Map.of("findings", findings, "failures", count(Finding.Level.FAIL), "warnings", count(Finding.Level.WARN),
+                    "notChecked", count(Finding.Level.SKIP)), out);
+        } else {
+            out.printf("%nfailures: %d, warnings: %d, not checked: %d%n", count(Finding.Level.FAIL),
                 count(Finding.Level.WARN),
                 count(Finding.Level.SKIP));
         out.flush();
+        }
         return count(Finding.Level.FAIL) == 0;
     }
 

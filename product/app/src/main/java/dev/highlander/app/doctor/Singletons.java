@@ -27,6 +27,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -58,10 +59,7 @@ record Singletons(List<ManifestObject> objects, RelatedObjects cluster, Installe
     }
 
     void print(PrintWriter out) {
-        List<ManifestObject> singletons = objects.stream()
-                .filter(object -> List.of("Deployment", "StatefulSet").contains(object.kind()) && object.replicas() == 1
-                        && !object.isGuarded() && !object.hasGuardLabel() && !object.texts("/metadata/labels").containsKey(StandbyObject.LABEL))
-                .sorted(Comparator.comparing(ManifestObject::namespace).thenComparing(ManifestObject::name)).toList();
+        List<ManifestObject> singletons = unguarded();
         if (singletons.isEmpty()) {
             out.println("no unguarded Deployment or StatefulSet has one replica");
             out.flush();
@@ -72,8 +70,7 @@ record Singletons(List<ManifestObject> objects, RelatedObjects cluster, Installe
                 .row(List.of(object.namespace(), object.kind(), object.name(), onNodeLoss(object), verdict(object))));
         table.print(out);
         for (ManifestObject object : singletons) {
-            List<String> warnings = Preflight.warnings(object, object.podSpec(), cluster.of(object),
-                    controllers.of(object).classifier());
+            List<String> warnings = warnings(object);
             if (!warnings.isEmpty()) {
                 out.printf("%nBefore you guard %s %s/%s:%n", object.kind(), object.namespace(), object.name());
                 warnings.forEach(warning -> out.println("  - " + Printable.line(warning)));
@@ -81,6 +78,23 @@ record Singletons(List<ManifestObject> objects, RelatedObjects cluster, Installe
         }
         cluster.errors().forEach(error -> out.printf("%nNot checked: %s%n", Printable.line(error)));
         out.flush();
+    }
+
+    Map<String, Object> document() {
+        return Map.of("singletons", unguarded().stream().map(object -> Map.of("namespace", object.namespace(), "kind", object.kind(),
+                "name", object.name(), "onNodeLoss", onNodeLoss(object), "canBeGuarded", verdict(object), "warnings", warnings(object))).toList(),
+                "notChecked", cluster.errors());
+    }
+
+    private List<ManifestObject> unguarded() {
+        return objects.stream()
+                .filter(object -> List.of("Deployment", "StatefulSet").contains(object.kind()) && object.replicas() == 1
+                        && !object.isGuarded() && !object.hasGuardLabel() && !object.texts("/metadata/labels").containsKey(StandbyObject.LABEL))
+                .sorted(Comparator.comparing(ManifestObject::namespace).thenComparing(ManifestObject::name)).toList();
+    }
+
+    private List<String> warnings(ManifestObject object) {
+        return Preflight.warnings(object, object.podSpec(), cluster.of(object), controllers.of(object).classifier());
     }
 
     private String onNodeLoss(ManifestObject object) {

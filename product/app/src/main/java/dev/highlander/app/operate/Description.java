@@ -51,6 +51,11 @@ final class Description {
             field("Failover", detail.at("/details/failoverPhase").asText() + ": "
                     + detail.at("/details/failoverMessage").asText());
         }
+        JsonNode verdict = detail.at("/details/verdict");
+        if (verdict.isObject()) {
+            String why = causeAndRemedy(verdict);
+            field("Verdict", text(verdict, "summary") + (why.isEmpty() ? "" : " (" + why + ")"));
+        }
         field("Restarts", text(detail, "restarts"));
         lastFailover(detail).ifPresent(text -> field("Last outage", text));
         outdatedPods(detail).ifPresent(text -> field("Old gate", text));

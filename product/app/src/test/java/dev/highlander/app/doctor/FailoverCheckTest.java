@@ -3,6 +3,7 @@ package dev.highlander.app.doctor;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.highlander.app.Configuration;
 import dev.highlander.app.Main;
 import dev.highlander.app.controller.Definitions;
@@ -17,14 +18,20 @@ import dev.highlander.ownership.time.SystemTime;
 import dev.highlander.resources.ResourceAmounts;
 import dev.highlander.resources.config.HighlanderConfig;
 import dev.highlander.resources.custom.CustomResources;
+import dev.highlander.testkit.ManualTime;
 import dev.highlander.testkit.TestCluster;
 import dev.highlander.workloads.guard.ClientApi;
 import dev.highlander.workloads.guard.internal.ImageConfig;
+import dev.highlander.workloads.internal.failover.lease.GuardTarget;
 import dev.highlander.workloads.internal.inject.InjectOptions;
 import dev.highlander.workloads.internal.inject.Injector;
 import dev.highlander.workloads.internal.inject.Manifest;
+import dev.highlander.workloads.internal.outage.NodeLoss;
+import dev.highlander.workloads.internal.outage.OutageFacts.Controller;
+import dev.highlander.workloads.internal.outage.Verdicts;
 import dev.highlander.workloads.internal.storage.CsiVolume;
 import dev.highlander.workloads.internal.storage.LateWrites;
+import dev.highlander.workloads.internal.storage.VolumeClassifier;
 import dev.highlander.workloads.render.Marks;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
 import io.fabric8.kubernetes.api.model.ContainerBuilder;
@@ -34,6 +41,7 @@ import io.fabric8.kubernetes.api.model.NodeBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
+import io.fabric8.kubernetes.api.model.Quantity;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.dsl.NonDeletingOperation;
 import io.fabric8.kubernetes.client.dsl.base.PatchContext;
@@ -49,12 +57,14 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -210,6 +220,11 @@ class FailoverCheckTest {
                 await().atMost(Duration.ofMinutes(1))
                         .untilAsserted(() -> assertThat(run("describe", "db", "--url", url))
                                 .contains("Last outage: 24 s", "Node loss:   22 s to 32 s"));
+                if (readyAfter == 3) {
+                    await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> assertThat(run("workloads", "--url", url))
+                            .contains("fails over in about 22 s to 32 s"));
+                    assertThat(run("status", "--url", url)).contains("1 would fail over, 0 at risk");
+                }
             }
         }
     }
@@ -333,6 +348,94 @@ class FailoverCheckTest {
         database("StatefulSet", DISK);
         controller("[[");
         assertThat(finding(client).remedy()).contains("volume, unknown", "holds no valid YAML");
+    }
+
+    @Test
+    void verdictsAreReadAgainOnlyAfterAChangeOrAMinute() {
+        List<GuardTarget> targets = FailoverCheck.targets(client, List.of(database("StatefulSet", DISK)));
+        GuardTarget db = targets.getFirst();
+        Controller controller = new Controller.Present(new VolumeClassifier(true, List.of("disk.example.com")), List.of());
+        ManualTime time = new ManualTime();
+        Map<Field, String> lease = new HashMap<>();
+        Verdicts verdicts = new Verdicts(client, _ -> Optional.of(new LeaseRecord("", lease)), time, InstantSource.system());
+        verdicts.refresh(targets, controller, false);
+        client.nodes().withName("b").editStatus(node -> new NodeBuilder(node).editStatus()
+                .addToAllocatable("pods", new Quantity("0")).endStatus().build());
+        verdicts.refresh(targets, controller, false);
+        assertThat(verdicts.of(db.key())).containsEntry("state", "fails-over").containsEntry("nodes", List.of("a"));
+
+        time.advance(Duration.ofMinutes(1));
+        verdicts.refresh(targets, controller, false);
+        assertThat(verdicts.of(db.key())).containsEntry("summary", "at risk: stays down");
+
+        lease.put(Field.PAUSED, "workload");
+        verdicts.refresh(targets, controller, true);
+        assertThat(verdicts.of(db.key()).get("cause")).asString().contains("no other node has room");
+        verdicts.refresh(targets, controller, false);
+        assertThat(verdicts.of(db.key()).get("cause")).asString().contains("paused");
+    }
+
+    @Test
+    void theViewByNodeHasGuardedAndUnguardedSingletons() throws IOException {
+        database("StatefulSet", DISK);
+        unguarded("Deployment", "shop", 1);
+        unguarded("Deployment", "many", 2);
+        unguarded("StatefulSet", "queue", 1);
+        assertThat(doctor("--node", "a")).contains("1 would move, 2 would stay down, 0 would stop")
+                .containsPattern("shop-0 +a +no +moves +5 min 40 s").containsPattern("queue-0 +a +no +stays down")
+                .contains("default/db: no controller").doesNotContain("many");
+
+        controller("[disk.example.com]");
+        assertThat(doctor("--node", "a")).containsPattern("db-0 +a +yes +moves +22 s to 32 s");
+        assertThat(new JsonMapper().readTree(doctor("--node", "a", "-o", "json")).findValuesAsText("outcome"))
+                .containsExactly("stays-down", "moves", "moves");
+        assertThat(doctor("--node", "b")).contains("0 would move, 0 would stay down");
+        assertThat(doctor("--node", "../x")).contains("no such node");
+        assertThat(doctor("--node", "a", "--failover")).contains("choose one");
+        assertThat(doctor("--singletons", "-o", "json")).contains("\"name\" : \"shop\"");
+    }
+
+    @Test
+    void aHolderWithoutWitnessesStopsWithTheNodeOfTheOnlyApiServer() throws IOException {
+        Pod pod = database("StatefulSet", DISK);
+        apply("""
+                ---
+                {apiVersion: discovery.k8s.io/v1, kind: EndpointSlice, metadata: {name: kubernetes}, addressType: IPv4,
+                  endpoints: [{addresses: [192.0.2.2]}]}
+                """);
+        client.nodes().withName("b").editStatus(node -> new NodeBuilder(node).editStatus()
+                .addNewAddress("192.0.2.2", "InternalIP").endStatus().build());
+        assertThat(new RemoteLeaseObject(new ClientApi(client, Duration.ofMinutes(1)), "default", "guard.statefulset.db")
+                .write(new LeaseRecord("", Map.of(Field.HOLDER, "db-0", Field.POD_UID, pod.getMetadata().getUid(),
+                        Field.DURATION_MILLIS, "15000")))).isPresent();
+        assertThat(doctor("--node", "b")).contains("with it the only API server").containsPattern("db-0 +a +yes +stops +15 s");
+    }
+
+    @Test
+    void aReaderWithFewRightsGetsAnUnknownOutcomeAndNoGuess() {
+        database("StatefulSet", DISK);
+        controller("[disk.example.com]");
+        allow("pods", "nodes");
+        assertThat(NodeReport.read(cluster.client("user"), "a", Optional.empty(), Instant.EPOCH).loss().effects())
+                .extracting(NodeLoss.Effect::outcome).containsExactly(NodeLoss.Outcome.UNKNOWN);
+    }
+
+    private String doctor(String... options) throws IOException {
+        return run(Stream.concat(Stream.of("doctor", "--kubeconfig", cluster.kubeconfig().toString()), Stream.of(options))
+                .toArray(String[]::new));
+    }
+
+    private void unguarded(String kind, String name, int replicas) {
+        apply("""
+                ---
+                {apiVersion: apps/v1, kind: %1$s, metadata: {name: %2$s}, spec: {replicas: %3$d, selector: {matchLabels: {app: %2$s}},
+                  template: {metadata: {labels: {app: %2$s}}, spec: {containers: [{name: main, image: main}]}}}}
+                ---
+                {apiVersion: v1, kind: Pod, metadata: {name: %2$s-0, ownerReferences: [{apiVersion: apps/v1, uid: owner, %4$s}]},
+                  spec: {nodeName: a, containers: [{name: main, image: main}],
+                    tolerations: [{key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute, tolerationSeconds: 300}]}}
+                """.formatted(kind, name, replicas,
+                kind.equals("Deployment") ? "kind: ReplicaSet, name: " + name + "-5d8f" : "kind: StatefulSet, name: " + name));
     }
 
     private static Finding finding(KubernetesClient as) {

@@ -2,6 +2,7 @@ package dev.highlander.console.model;
 
 import java.io.InputStream;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -93,6 +94,11 @@ public interface WorkloadControl {
     /** What the loss of a guarded workload's node would take, as a JSON tree; empty without a guarded pod. */
     default Map<String, Object> expectedOutage(Name workload) {
         return Map.of();
+    }
+
+    /** The cluster's {@code nodes}, and what the {@code loss} of the named one or else of the first would do. May wait for the API server. */
+    default Map<String, Object> nodeLoss(String node) {
+        return Map.of("nodes", List.of());
     }
 
     /**

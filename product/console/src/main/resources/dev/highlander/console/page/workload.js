@@ -6,7 +6,7 @@ import { followLog, plainLog } from './logs.js';
 import { children } from './morph.js';
 import { table } from './table.js';
 import { timeline, verdict } from './timeline.js';
-import { badge, duration, eventList, fact, fullName, h, kindOf, podState, sinceText, timestamp, withCode, workloadState, workloadTone } from './view.js';
+import { badge, causeAndRemedy, duration, eventList, fact, fullName, h, kindOf, podState, sinceText, timestamp, withCode, workloadState, workloadTone } from './view.js';
 
 const [type, namespace, name] = location.pathname.split('/').slice(2).map(decodeURIComponent);
 const HEALTHY = { Running: 'Healthy.', Scheduled: 'Waiting for its next run.', Completed: 'It has finished and is not started again.' };
@@ -98,6 +98,7 @@ function status(w) {
     w.details.protectionMessage && w.details.protectionMessage !== w.cause.message
       ? h('p', { class: 'cause care' }, `${PROTECTION[w.details.protection] ?? w.details.protection}: ${w.details.protectionMessage}`) : '',
     (w.details.warnings ?? []).filter((warning) => warning !== w.details.failoverMessage).map((warning) => h('p', { class: 'cause care' }, `Warning: ${warning}`)),
+    w.details.verdict?.state === 'at-risk' ? h('p', { class: 'cause care' }, 'At risk if its node is lost: ', causeAndRemedy(w.details.verdict)) : '',
     w.lastExit?.exitCode && !w.healthy ? lastExit(w.lastExit) : '',
     h('dl', { class: 'facts' },
       fact('Last change', sinceText(w.lastTransition, 'ago')),

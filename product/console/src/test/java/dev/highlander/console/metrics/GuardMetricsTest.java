@@ -34,6 +34,14 @@ class GuardMetricsTest {
     }
 
     @Test
+    void onlyAKnownVerdictHasASample() {
+        WorkloadStatusView workload = workload(Kind.PROCESS, "Running", Optional.empty());
+        assertThat(samples(workload.withVerdict(Map.of("state", "at-risk")), "guard_at_risk")).containsExactly(1.0);
+        assertThat(samples(workload.withVerdict(Map.of("state", "fails-over")), "guard_at_risk")).containsExactly(0.0);
+        assertThat(samples(workload.withVerdict(Map.of("state", "unknown")), "guard_at_risk")).isEmpty();
+    }
+
+    @Test
     void theGaugesComeFromTheTypedView() {
         WorkloadStatusView workload = workload(Kind.PROCESS, "Running", Optional.of(new GuardView("a", 3, 1,
                 GuardView.Protection.OnWitnesses, GuardView.Failover.of("not a time", "expired", 2000))));

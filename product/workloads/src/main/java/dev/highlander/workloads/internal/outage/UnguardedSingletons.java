@@ -1,0 +1,113 @@
+package dev.highlander.workloads.internal.outage;
+
+import dev.highlander.resources.WorkloadKey;
+import dev.highlander.resources.WorkloadKind;
+import dev.highlander.workloads.internal.apply.ApiReader;
+import dev.highlander.workloads.internal.failover.StorageReader;
+import dev.highlander.workloads.internal.failover.placement.NodeFit;
+import dev.highlander.workloads.internal.outage.NodeLoss.Effect;
+import dev.highlander.workloads.internal.outage.NodeLoss.Outcome;
+import dev.highlander.workloads.internal.outage.OutageFacts.Candidates;
+import dev.highlander.workloads.internal.outage.OutagePart.Delay;
+import dev.highlander.workloads.internal.outage.OutagePart.Rest;
+import dev.highlander.workloads.internal.storage.ClassifiedVolume;
+import dev.highlander.workloads.internal.storage.PodStorage;
+import dev.highlander.workloads.internal.storage.PodVolume;
+import dev.highlander.workloads.internal.storage.VolumeClassifier;
+import dev.highlander.workloads.render.MarkedObject;
+import io.fabric8.kubernetes.api.model.Node;
+import io.fabric8.kubernetes.api.model.OwnerReference;
+import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.client.KubernetesClient;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** What Kubernetes alone does with the unguarded singletons of a lost node. It lists a namespace's workloads once, so it is for one moment. */
+final class UnguardedSingletons {
+    private static final String GUARD_IT = "`highlander doctor --singletons` tells whether it can be guarded";
+
+    private final KubernetesClient client;
+    private final OutageReader outages;
+    /** By the path of their list: whether each one-replica object, by name, has a nodeName in its template. */
+    private final Map<String, Map<String, Boolean>> singletons = new HashMap<>();
+
+    UnguardedSingletons(KubernetesClient client, OutageReader outages) {
+        this.client = client;
+        this.outages = outages;
+    }
+
+    /** Empty unless the pod is a declared process, has no owner, or is the only replica of a Deployment or StatefulSet. */
+    Optional<Effect> effect(Pod pod) {
+        Optional<WorkloadKey> declared = new MarkedObject(pod).workload();
+        if (declared.isPresent() && declared.get().kind() == WorkloadKind.PROCESS) {
+            return Optional.of(new Effect(declared.get().name(), pod, Outcome.UNKNOWN, "",
+                    "it stays down unless its nodeLossPolicy is `replace`, with which it may run twice", "set `guard` in its workload"));
+        }
+        if (pod.getMetadata().getOwnerReferences().isEmpty()) {
+            return Optional.of(staysDown(pod.getMetadata().getName(), pod, "nothing recreates a pod that has no owner",
+                    "run it in a Deployment or StatefulSet"));
+        }
+        OwnerReference owner = pod.getMetadata().getOwnerReferences().getFirst();
+        boolean stateful = owner.getKind().equals("StatefulSet");
+        if (!stateful && !owner.getKind().equals("ReplicaSet")) {
+            return Optional.empty();
+        }
+        // A Deployment names its ReplicaSets by appending the template's hash.
+        String name = stateful ? owner.getName() : owner.getName().replaceFirst("-[^-]+$", "");
+        String list = "/apis/apps/v1/namespaces/" + pod.getMetadata().getNamespace() + (stateful ? "/statefulsets" : "/deployments");
+        Boolean pinned = singletons.computeIfAbsent(list, this::readSingletons).get(name);
+        if (pinned == null) {
+            return Optional.empty();
+        }
+        return Optional.of(pinned
+                ? staysDown(name, pod, "nodeName ties the pod to its node", "use a nodeSelector that several nodes match")
+                : replacement(name, pod, stateful));
+    }
+
+    private Effect replacement(String name, Pod pod, boolean stateful) {
+        if (outages.hostsApiServer(pod.getSpec().getNodeName())) {
+            return staysDown(name, pod, "no pod is replaced without the API server", "keep the pod off that node, or run three API servers");
+        }
+        PodStorage storage = new StorageReader(client, VolumeClassifier.DEFAULT).read(pod);
+        Candidates candidates = outages.candidatesWithRoom(pod, NodeFit.othersAccepting(pod, outages.listedNodes()), storage);
+        if (candidates instanceof Candidates.Known(List<Node> nodes) && nodes.isEmpty()) {
+            return staysDown(name, pod, "no other ready node accepts the pod and reaches its volumes", "add such a node, or move the data");
+        }
+        if (candidates instanceof Candidates.Full(String why)) {
+            return staysDown(name, pod, why, "free or add capacity");
+        }
+        Delay eviction = OutageEstimator.eviction(pod);
+        if (eviction.rest() == Rest.INDEFINITE) {
+            return staysDown(name, pod, stateful
+                    ? "a StatefulSet does not replace its pod until the node is back or deleted"
+                    : "the pod tolerates an unreachable node for ever", GUARD_IT);
+        }
+        if (candidates instanceof Candidates.Unknown(String why)) {
+            return Effect.unknown(name, pod, why);
+        }
+        for (ClassifiedVolume each : storage.volumes()) {
+            PodVolume volume = each.volume();
+            if (volume.unknown().isPresent()) {
+                return Effect.unknown(name, pod, volume.subject() + ": " + volume.unknown().get());
+            }
+            if (volume.needsDetach()) {
+                return staysDown(name, pod, volume.subject() + " stays attached as long as the lost pod exists", GUARD_IT);
+            }
+        }
+        return Effect.of(name, pod, eviction, "Kubernetes replaces the pod, which runs twice if the node is only cut off", GUARD_IT);
+    }
+
+    private Map<String, Boolean> readSingletons(String path) {
+        return new ApiReader(client).json(path).stream().flatMap(list -> list.path("items").valueStream())
+                .filter(item -> item.at("/spec/replicas").asInt(1) == 1)
+                .collect(Collectors.toMap(item -> item.at("/metadata/name").asText(),
+                        item -> !item.at("/spec/template/spec/nodeName").asText().isEmpty()));
+    }
+
+    private static Effect staysDown(String name, Pod pod, String cause, String remedy) {
+        return Effect.of(name, pod, Delay.INDEFINITE, cause, remedy);
+    }
+}
