@@ -49,7 +49,7 @@ public interface WorkloadListener {
     /**
     * The lease of a guarded workload has a new holder.
     *
-    * @param cause {@code released}, {@code switchover}, {@code expired}, {@code vanished}, {@code renewal-failed} or {@code crashed}
+    * @param cause {@code released}, {@code switchover}, {@code drill}, {@code expired}, {@code vanished}, {@code renewal-failed} or {@code crashed}
     * @param gap since the old holder's release or last renewal
     */
     default void failedOver(WorkloadKey key, String cause, Duration gap) {}

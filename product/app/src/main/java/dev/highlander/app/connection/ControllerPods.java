@@ -117,7 +117,8 @@ public final class ControllerPods {
         return "--controller-namespace " + pod.getMetadata().getNamespace() + " --tenant " + tenant(pod);
     }
 
-    private static String tenant(Pod pod) {
+    /** The tenant of a controller's pod. */
+    public static String tenant(Pod pod) {
         return Optional.ofNullable(pod.getMetadata().getLabels().get(TENANT_LABEL))
                 .or(() -> variable(pod, "HIGHLANDER_TENANT")).orElse("default");
     }

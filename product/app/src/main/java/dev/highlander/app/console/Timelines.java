@@ -128,7 +128,7 @@ final class Timelines {
     }
 
     private static String afterExpiry(Tenure before) {
-        return before.reason().equals("expired")
+        return before.reason().equals("expired") || before.reason().equals("drill")
                 ? before.pod() + " may have run into this gap; its gate stops it before the lease expires"
                 : "";
     }

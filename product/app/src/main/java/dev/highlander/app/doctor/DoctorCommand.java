@@ -35,8 +35,9 @@ import picocli.CommandLine.Spec;
 @Command(name = "doctor", mixinStandardHelpOptions = true, description = {
     "Checks a controller's store, permissions, CRDs, fencing and certificates, and gives a remedy for each finding.",
     "Estimates the outage of each guarded workload after the loss of its node.",
-    "Takes the options of `controller`. Run it where the controller runs, with its credentials."}, footer = {"",
-        "Examples:",
+    "Without a config file or a store option, it checks the installation that the kubeconfig leads to.",
+    "With them it takes the options of `controller`: run it where the controller runs, with its credentials."}, footer = {"",
+        "Examples:", "  highlander doctor -o json",
         "  highlander doctor --config my.yaml --kubeconfig ~/.kube/config",
         "  highlander doctor --node worker-2",
         "  highlander doctor --singletons",
@@ -94,6 +95,10 @@ public final class DoctorCommand implements Callable<Integer> {
             }
             return report.finish() ? 0 : 1;
         }
+        if (!describesController(loaded)) {
+            checkInstallation(loaded, report);
+            return report.finish() ? 0 : 1;
+        }
         report.run("config", () -> Finding.orOk(loaded.warnings().stream()
                 .map(warning -> Finding.warn(warning.toString(), "change or remove that setting")).toList(),
                 loaded.file().map(Path::toString).orElse("no file") + ", tenant " + config.tenant()));
@@ -107,6 +112,27 @@ public final class DoctorCommand implements Callable<Integer> {
             }
         }
         return report.finish() ? 0 : 1;
+    }
+
+    /** Without a file or a setting of the store, the configuration is only defaults, which no controller need use. */
+    private boolean describesController(LoadedConfig loaded) {
+        return loaded.file().isPresent() || storage.given().keySet().stream().anyMatch(flag -> !flag.equals("--kubeconfig"))
+                || System.getenv().keySet().stream().anyMatch(name -> name.matches("HIGHLANDER_(STORAGE|REDIS|DATABASE|RAFT)_.*"));
+    }
+
+    private void checkInstallation(LoadedConfig loaded, Report report) throws InterruptedException {
+        String namespace = loaded.config().namespace();
+        try (Closing closing = new Closing()) {
+            KubernetesClient client = connect(loaded.config(), report, closing).orElse(null);
+            if (client == null) {
+                return;
+            }
+            report.run("cluster", new ClusterCheck(client, namespace));
+            report.run("controllers", new InstallationCheck(client, matched(spec.commandLine().getParseResult(), "--tenant")));
+            report.run("crds", new CrdCheck(client));
+            report.run("gates", new GateCheck(client, namespace));
+            checkFailover(loaded, client, report);
+        }
     }
 
     /** As a kubectl plugin, and without a configuration that could name the namespace, it is the context's. */
@@ -158,14 +184,19 @@ public final class DoctorCommand implements Callable<Integer> {
         return Optional.ofNullable(given.matchedOption(option)).map(found -> found.stringValues().getLast());
     }
 
-    private Optional<KubernetesClient> checkCluster(HighlanderConfig config, Report report, Closing closing)
-            throws InterruptedException {
-        KubernetesClient client;
+    private Optional<KubernetesClient> connect(HighlanderConfig config, Report report, Closing closing) {
         try {
-            client = closing.add("client", Clusters.connect(config.cluster(), storage.context()));
+            return Optional.of(closing.add("client", Clusters.connect(config.cluster(), storage.context())));
         } catch (UserError | KubernetesClientException e) {
             report.add("cluster", Finding.fail(String.valueOf(e.getMessage()),
                     "make `kubectl version` work with this kubeconfig; permissions, CRDs and fencing were not checked"));
+            return Optional.empty();
+        }
+    }
+
+    private Optional<KubernetesClient> checkCluster(HighlanderConfig config, Report report, Closing closing) throws InterruptedException {
+        KubernetesClient client = connect(config, report, closing).orElse(null);
+        if (client == null) {
             return Optional.empty();
         }
         report.run("cluster", new ClusterCheck(client, config.namespace()));

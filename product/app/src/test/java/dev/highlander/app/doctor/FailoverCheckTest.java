@@ -3,6 +3,7 @@ package dev.highlander.app.doctor;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.highlander.app.Configuration;
 import dev.highlander.app.Main;
@@ -418,6 +419,18 @@ class FailoverCheckTest {
         allow("pods", "nodes");
         assertThat(NodeReport.read(cluster.client("user"), "a", Optional.empty(), Instant.EPOCH).loss().effects())
                 .extracting(NodeLoss.Effect::outcome).containsExactly(NodeLoss.Outcome.UNKNOWN);
+    }
+
+    @Test
+    void withoutAConfigurationDoctorChecksTheInstalledControllersAndNoStore() throws IOException {
+        assertThat(doctor()).containsPattern("FAIL +controllers +the cluster has no controller pod");
+        controller("[]");
+        assertThat(doctor()).containsPattern("FAIL +controllers +tenant default: 0 of 1");
+        client.pods().inNamespace("default").withName("controller").editStatus(pod -> new PodBuilder(pod).editStatus()
+                .addNewCondition().withType("Ready").withStatus("True").endCondition().endStatus().build());
+        JsonNode report = new JsonMapper().readTree(doctor("-o", "json"));
+        assertThat(report.findValuesAsText("message")).contains("tenant default: 1 of 1 controllers are ready");
+        assertThat(report.findValuesAsText("check")).doesNotContain("store");
     }
 
     private String doctor(String... options) throws IOException {

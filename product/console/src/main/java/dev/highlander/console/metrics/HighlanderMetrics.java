@@ -42,7 +42,7 @@ public final class HighlanderMetrics {
             "from_cluster",
             "to_cluster");
     private final Counter guardFailovers = counter("guard_failovers",
-            "How often the lease of a guarded workload has changed hands, by cause: released, switchover, expired, vanished, renewal-failed or crashed.",
+            "How often the lease of a guarded workload has changed hands, by cause: released, switchover, drill, expired, vanished, renewal-failed or crashed.",
             "type", "name", "namespace", "cause");
     private final StoreMetrics store;
 

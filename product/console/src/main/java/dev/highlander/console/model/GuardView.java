@@ -37,13 +37,13 @@ public record GuardView(String holder, long epoch, int standbys, Protection prot
      * The last change of holder.
      *
      * @param at absent if there was none
-     * @param planned whether the holder released its lease of its own accord or on request
+     * @param planned whether the holder released its lease of its own accord or on request, or lost it in a drill
      * @param gap for how long the lease had no live holder
      */
     public record Failover(Optional<Instant> at, boolean planned, Duration gap) {
         /** From the fields of a workload's status. */
         public static Failover of(String time, String cause, long gapMillis) {
-            return new Failover(parse(time), cause.equals("released") || cause.equals("switchover"),
+            return new Failover(parse(time), cause.equals("released") || cause.equals("switchover") || cause.equals("drill"),
                     Duration.ofMillis(gapMillis));
         }
 

@@ -43,7 +43,7 @@ function guard({ type, phase, recent, details: d }) {
     holders.length ? h('span', { class: 'name', title: `Holder: ${holders.join(', ')}` }, holders[0]) : badge(idle ? '' : 'care', 'no holder'),
     h('span', { class: 'note' }, holders.length > 1 ? ` and ${holders.length - 1} more · ` : ' ', `guarded · ${standbys}`),
     d.verdict?.nodes.length ? h('span', { class: 'note' }, ` on ${d.verdict.nodes.join(', ')}`) : '',
-    recent ? h('span', { class: failover ? 'note failover' : 'note' }, failover ? ' failed over ' : ' handed over ', sinceText(d.lastFailoverTime, 'ago'),
+    recent ? h('span', { class: failover ? 'note failover' : 'note' }, failover ? ' failed over ' : d.lastFailoverCause === 'drill' ? ' drill ' : ' handed over ', sinceText(d.lastFailoverTime, 'ago'),
       h('span', { class: 'why' }, d.lastFailoverOutage ? ` ready again after ${d.lastFailoverOutage},` : '',
         failover ? ` ${d.lastFailoverCause},` : '', ` gap ${duration(d.lastFailoverGapMillis)}`)) : ''];
 }

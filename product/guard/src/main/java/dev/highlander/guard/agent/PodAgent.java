@@ -256,8 +256,10 @@ public final class PodAgent implements Agent.Listener {
         Runtime.getRuntime().addShutdownHook(new Thread(this::awaitEnd, "shutdown"));
         try {
             while (true) {
-                boolean last = terminating;
-                Duration pause = !last && drill.pausesAgent() ? Drill.POLL : parts.agent.step();
+                // A process's pod ends with its program. A release at that SIGTERM would spare the drill the lease's expiry.
+                boolean drilling = drill.pausesAgent();
+                boolean last = terminating && !drilling;
+                Duration pause = drilling ? Drill.POLL : parts.agent.step();
                 if (parts.role.hasProgressed()) {
                     roleChanged.release();
                 }

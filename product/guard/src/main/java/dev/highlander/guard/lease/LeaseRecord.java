@@ -92,7 +92,9 @@ public record LeaseRecord(String version, Map<Field, String> fields, String uid)
         /** A claim and a number of milliseconds, separated by a comma; see {@link LeaseRecord#writeInterval}. */
         WRITE_INTERVAL,
         /** A claim, and the hashes of the secrets with which its holder can release the lease through a witness. */
-        RELEASE_HASHES;
+        RELEASE_HASHES,
+        /** The last epoch whose holder a drill has stopped. Only reports read it; see {@link LeaseRecord#reportedCause}. */
+        DRILLED_EPOCH;
 
         private final String specName;
 
@@ -222,6 +224,13 @@ public record LeaseRecord(String version, Map<Field, String> fields, String uid)
         String prefix = epoch() + ",";
         String recorded = get(Field.PREVIOUS_EPOCH);
         return recorded.startsWith(prefix) ? number(recorded.substring(prefix.length())) : epoch() - 1;
+    }
+
+    /** The {@link Field#CAUSE} for people: {@code drill} if a drill made the last holder lose the lease, which agents treat as any other loss. */
+    public String reportedCause() {
+        String cause = get(Field.CAUSE);
+        boolean drilled = get(Field.DRILLED_EPOCH).equals(Long.toString(isFree() ? epoch() : previousEpoch()));
+        return drilled && (cause.equals("expired") || cause.equals("renewal-failed")) ? "drill" : cause;
     }
 
     /** Whether the last holder's program is known to have stopped. */

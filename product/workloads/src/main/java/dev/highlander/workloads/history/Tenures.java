@@ -277,9 +277,9 @@ final class Tenures {
         if (pod.isEmpty() || same.filter(entry -> entry.tenure.state() == State.ENDED).isPresent()) {
             return;
         }
-        String cause = record.get(Field.CAUSE);
+        String cause = record.reportedCause();
         Entry entry = same.orElseGet(() -> append(slot, from.or(() -> to).orElse(now),
-                new Tenure(slot, pod, cause.equals("expired") ? record.get(Field.LOST_NODE) : "", epoch, from, to,
+                new Tenure(slot, pod, record.get(Field.CAUSE).equals("expired") ? record.get(Field.LOST_NODE) : "", epoch, from, to,
                         State.ENDED,
                         last.map(known -> known.tenure.state() == State.ENDED && epoch == record.epoch()
                                 && known.tenure.epoch() == record.previousEpoch()
@@ -290,6 +290,7 @@ final class Tenures {
         entry.tenure = entry.tenure.ended(to, State.ENDED, cause.isEmpty() ? "released" : cause, switch (cause) {
             case "expired" -> "the lease expired; the end shown is its last renewal";
             case "renewal-failed" -> "the gate stopped the program because the lease could not be renewed";
+            case "drill" -> "a drill stopped the renewals; the end shown is the last one";
             case "crashed" -> "the container was killed";
             case "switchover" -> "handed over on request";
             default -> "the program stopped, and the lease was released";

@@ -39,7 +39,7 @@ public record DrillResult(DrillScope scope, String holder, String node, Instant 
             return Optional
                     .of("the end of the program in " + holder + " was not seen, so an overlap cannot be excluded");
         }
-        if (gap().orElseThrow().isNegative()) {
+        if (margin().orElseThrow().isNegative()) {
             return Optional.of("two copies ran at once, or the clocks of the two nodes differ");
         }
         if (takeover.get().ready.isEmpty()) {
@@ -59,12 +59,12 @@ public record DrillResult(DrillScope scope, String holder, String node, Instant 
                 .map(at -> ", " + seconds(Duration.between(lastRenewal, at)) + " after its last renewal")
                 .orElse(", not seen"));
         takeover.ifPresent(next -> {
-            lines.add("Takeover:  " + seconds(Duration.between(lastRenewal, next.acquired)) + " after that renewal, by "
-                    + next.pod + " on " + next.node + " with epoch " + next.epoch);
-            lines.add("Gap:       "
-                    + gap().map(gap -> seconds(gap.isNegative() ? Duration.ZERO : gap)).orElse("unknown"));
+            lines.add("Takeover:  by " + next.pod + " on " + next.node + " with epoch " + next.epoch);
+            lines.add("Gap:       " + Durations.readable(Duration.between(lastRenewal, next.acquired)) + " from that renewal to the takeover");
+            lines.add("Margin:    "
+                    + margin().map(margin -> seconds(margin.isNegative() ? Duration.ZERO : margin)).orElse("unknown"));
             lines.add("Overlap:   "
-                    + gap().map(gap -> seconds(gap.isNegative() ? gap.negated() : Duration.ZERO)).orElse("unknown"));
+                    + margin().map(margin -> seconds(margin.isNegative() ? margin.negated() : Duration.ZERO)).orElse("unknown"));
             if (!next.node.equals(node)) {
                 scope.claims().forEach(
                         claim -> lines.add("Volume:    claim " + claim + " moved from " + node + " to " + next.node));
@@ -82,7 +82,7 @@ public record DrillResult(DrillScope scope, String holder, String node, Instant 
     }
 
     /** From the end of the old program to the new lease; negative for an overlap. */
-    private Optional<Duration> gap() {
+    private Optional<Duration> margin() {
         return takeover.flatMap(next -> stopped.map(end -> Duration.between(end, next.acquired)));
     }
 

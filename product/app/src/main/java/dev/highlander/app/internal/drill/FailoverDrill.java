@@ -10,6 +10,8 @@ import dev.highlander.guard.lease.RemoteLeaseObject;
 import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.workloads.guard.ClientApi;
 import dev.highlander.workloads.guard.GuardedPod;
+import dev.highlander.workloads.internal.failover.lease.LeaseView;
+import dev.highlander.workloads.internal.failover.lease.Recovery;
 import dev.highlander.workloads.report.PodFacts;
 import dev.highlander.workloads.report.Timestamps;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -17,6 +19,7 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
@@ -24,7 +27,8 @@ import java.util.Optional;
  * Makes the holder of one Lease stop renewing it, and watches what follows.
  *
  * <ol>
- * <li>An annotation of the Lease asks the holder's agent to pause; see {@link Drill}. It is removed as soon as the agent's log confirms that.
+ * <li>An annotation of the Lease asks the holder's agent to pause; see {@link Drill}. It is removed as soon as the agent's log confirms that, and
+ * the epoch is marked as drilled.
  * <li>The gate stops the program at its deadline, and the agent logs when it is gone.
  * <li>A standby, or the pod that a controller has put in the holder's place, takes the Lease and becomes ready.
  * </ol>
@@ -35,6 +39,7 @@ public final class FailoverDrill {
     /** Well below the twentieth of a lease that lies between a kill and the removal of the pod with its log. */
     private static final Duration POLL = Duration.ofMillis(100);
     private static final int LOG_LINES = 20;
+    private static final Duration RECORD_TIMEOUT = Duration.ofSeconds(3);
 
     private final KubernetesClient client;
     private final KubernetesApi api;
@@ -68,7 +73,7 @@ public final class FailoverDrill {
             throws IOException, InterruptedException {
         String holder = before.get(Field.HOLDER);
         String claim = before.get(Field.CLAIM);
-        pauseAgent(holder, claim);
+        pauseAgent(holder, claim, before.epoch());
         long began = time.nanos();
         Instant lastRenewal = before.time(Field.RENEWED);
         Optional<Instant> stopped = Optional.empty();
@@ -86,12 +91,15 @@ public final class FailoverDrill {
                 if (next.get(Field.POD_UID).equals(before.get(Field.POD_UID))) {
                     break; // the old pod has resumed
                 }
-                // The taker knows of heartbeats since the last write.
-                Instant heard = next.time(Field.ACQUIRED).minusMillis(next.number(Field.GAP_MILLIS));
-                if (before.writeInterval().isPositive() && heard.isAfter(lastRenewal)) {
-                    lastRenewal = heard;
+                // The status shows the taker's gap, which also knows of heartbeats since the last write.
+                boolean hasGap = !next.get(Field.GAP_MILLIS).isEmpty();
+                if (hasGap) {
+                    lastRenewal = next.time(Field.ACQUIRED).minusMillis(next.number(Field.GAP_MILLIS));
                 }
                 Optional<Duration> ready = awaitReady(next, timeout.minus(time.since(began)));
+                if (hasGap && ready.isPresent()) {
+                    ready = Optional.of(recordedReadiness(next).orElse(ready.get()));
+                }
                 return new DrillResult(scope, holder, before.get(Field.NODE), lastRenewal,
                         stopped.isPresent() ? stopped : logged(holder, Drill.STOPPED + claim),
                         Optional.of(new DrillResult.Takeover(next.get(Field.HOLDER), next.get(Field.NODE), next.epoch(),
@@ -104,10 +112,11 @@ public final class FailoverDrill {
                 time.since(began));
     }
 
-    private void pauseAgent(String holder, String claim) throws IOException, InterruptedException {
+    private void pauseAgent(String holder, String claim, long epoch) throws IOException, InterruptedException {
         // Without the right to read the log, fail before anything is stopped.
         String _ = log(holder).succeeded();
-        annotate(claim);
+        annotate(Map.of(Drill.ANNOTATION, claim));
+        Map<String, String> afterwards = new HashMap<>(Map.of(Drill.ANNOTATION, ""));
         try {
             long asked = time.nanos();
             while (logged(holder, Drill.STARTED + claim).isEmpty()) {
@@ -118,8 +127,10 @@ public final class FailoverDrill {
                 }
                 Thread.sleep(POLL);
             }
+            // Only now is this epoch certain to end, so the mark cannot hide a later fault.
+            afterwards.put(Field.DRILLED_EPOCH.annotation(), Long.toString(epoch));
         } finally {
-            annotate("");
+            annotate(afterwards);
         }
     }
 
@@ -133,6 +144,21 @@ public final class FailoverDrill {
             }
             Thread.sleep(POLL);
         } while (time.since(began).compareTo(timeout) < 0);
+        return Optional.empty();
+    }
+
+    /** The time from takeover to readiness as a controller has recorded it, so that report and status agree; empty if none does. */
+    private Optional<Duration> recordedReadiness(LeaseRecord next) throws InterruptedException {
+        Optional<LeaseView.Handover> handover = LeaseView.at(next, next.time(Field.ACQUIRED)).handover();
+        long began = time.nanos();
+        while (handover.isPresent() && time.since(began).compareTo(RECORD_TIMEOUT) < 0) {
+            Pod pod = client.pods().inNamespace(namespace).withName(next.get(Field.HOLDER)).get();
+            Optional<Duration> outage = pod == null ? Optional.empty() : new Recovery(pod, handover.get()).recorded();
+            if (outage.isPresent()) {
+                return Optional.of(outage.get().minus(handover.get().gap()));
+            }
+            Thread.sleep(POLL);
+        }
         return Optional.empty();
     }
 
@@ -154,8 +180,8 @@ public final class FailoverDrill {
                 + "&tailLines=" + LOG_LINES, "");
     }
 
-    private void annotate(String claim) throws IOException {
+    private void annotate(Map<String, String> annotations) throws IOException {
         String _ = api.send("PATCH", "/apis/coordination.k8s.io/v1/namespaces/" + namespace + "/leases/" + leaseName,
-                Json.write(Map.of("metadata", Map.of("annotations", Map.of(Drill.ANNOTATION, claim))))).succeeded();
+                Json.write(Map.of("metadata", Map.of("annotations", annotations)))).succeeded();
     }
 }

@@ -6,6 +6,7 @@ import dev.highlander.app.connection.ControllerPods;
 import dev.highlander.resources.config.ConfigSources;
 import dev.highlander.resources.config.HighlanderConfig;
 import dev.highlander.resources.config.Setting;
+import dev.highlander.workloads.KubernetesFence;
 import dev.highlander.workloads.internal.apply.ApiErrors;
 import dev.highlander.workloads.internal.apply.ApiReader;
 import dev.highlander.workloads.internal.inject.ManifestObject;
@@ -22,7 +23,9 @@ import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -34,6 +37,9 @@ public final class InstalledControllers {
     private final List<Settings> known = new ArrayList<>();
     /** Why there may be others. */
     private final List<String> gaps = new ArrayList<>();
+
+    /** The namespaces of the fences of an embedded cluster, by their names. Its controllers run in no pod, so only these show them. */
+    private final Map<String, String> embeddedFences = new HashMap<>();
 
     private record Settings(String tenant, String namespace, boolean allNamespaces, VolumeClassifier classifier, Optional<Pod> runsIn) {
         boolean serves(Pod pod) {
@@ -54,12 +60,26 @@ public final class InstalledControllers {
                 pods -> pods.stream().filter(pod -> new PodFacts(pod).phase().equals("Running"))
                         .forEach(pod -> read(client, pod)),
                 () -> gaps.add("this account may not list the pods of all namespaces"));
+        if (known.isEmpty() && given.isEmpty() && client.getKubernetesVersion().getGitVersion().contains("+highlander")) {
+            ApiErrors.ifAllowed(() -> client.configMaps().inAnyNamespace().withLabel(Marks.MANAGED_BY, Marks.MANAGER).list().getItems())
+                    .orElse(List.of()).forEach(map -> embeddedFences.put(map.getMetadata().getName(), map.getMetadata().getNamespace()));
+        }
         given.ifPresent(config -> known.add(new Settings(config.tenant(), config.namespace(), config.allNamespaces(),
                 VolumeClassifier.of(config.guard()), Optional.empty())));
     }
 
+    /** The {@code namespace} setting of a tenant's controllers, if they were found and it can be read. */
+    public Optional<String> namespaceOf(String tenant) {
+        return known.stream().filter(settings -> settings.tenant.equals(tenant)).map(Settings::namespace).findFirst()
+                .or(() -> Optional.ofNullable(embeddedFences.get(KubernetesFence.name(tenant))));
+    }
+
     /** The one that serves a guarded pod. */
     public Controller of(Pod pod) {
+        String tenant = new MarkedObject(pod).label(Marks.TENANT);
+        if (embeddedFences.containsKey(KubernetesFence.name(tenant.isEmpty() ? DEFAULT : tenant))) {
+            return new Controller.Present(VolumeClassifier.DEFAULT, List.of());
+        }
         List<Settings> serving = known.stream().filter(settings -> settings.serves(pod)).toList();
         List<Pod> pods = serving.stream().flatMap(settings -> settings.runsIn.stream()).toList();
         return serving.stream().findFirst()

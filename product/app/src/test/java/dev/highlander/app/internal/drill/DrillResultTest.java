@@ -16,7 +16,7 @@ class DrillResultTest {
 
     @Test
     void aTakeoverAfterTheStopPasses() {
-        assertThat(result(Optional.of(12_800L), TAKEOVER).lines()).contains("Gap:       2.2 s", "Overlap:   0.0 s")
+        assertThat(result(Optional.of(12_800L), TAKEOVER).lines()).contains("Margin:    2.2 s", "Overlap:   0.0 s")
                 .endsWith("PASSED");
     }
 

@@ -90,15 +90,15 @@ class InjectedCommandsTest {
     void aDrillReportsTheTakeoverAndLeavesNothingBehind() throws IOException {
         List<String> before = objects();
         Result drill = run("drill web --yes");
-        assertThat(drill.output).contains("Standbys:  web-b", "Takeover:  15.0 s after that renewal, by web-b",
-                "Gap:       1.0 s", "Overlap:   0.0 s", "PASSED");
+        assertThat(drill.output).contains("Standbys:  web-b", "Takeover:  by web-b", "Gap:       15 s",
+                "Margin:    1.0 s", "Overlap:   0.0 s", "PASSED");
         assertThat(drill.code).isZero();
         assertThat(drillRequest()).isEmpty();
         assertThat(objects()).isEqualTo(before);
     }
 
     @Test
-    void aDrillFailsIfNoStandbyTakesOverAndLeavesNothingBehind() throws IOException {
+    void aDrillFailsIfNoStandbyTakesOverAndLeavesOnlyItsMark() throws IOException {
         takeover = Optional.empty();
         List<String> before = objects();
         LeaseRecord held = lease.read().orElseThrow();
@@ -106,7 +106,12 @@ class InjectedCommandsTest {
         assertThat(drill.output).contains("FAILED: no standby took over");
         assertThat(drill.code).isEqualTo(1);
         assertThat(drillRequest()).isEmpty();
-        assertThat(lease.read().orElseThrow().fields()).isEqualTo(held.fields());
+        assertThat(lease.read().orElseThrow().fields()).isEqualTo(held.with(Field.DRILLED_EPOCH, held.get(Field.EPOCH)).fields());
+        LeaseRecord expired = lease.read().orElseThrow().expired(Instant.EPOCH);
+        assertThat(expired.reportedCause()).isEqualTo("drill");
+        LeaseRecord next = expired.with(Field.HOLDER, "web-b").with(Field.EPOCH, Long.toString(held.epoch() + 1));
+        assertThat(next.reportedCause()).isEqualTo("drill");
+        assertThat(next.expired(Instant.EPOCH).reportedCause()).as("a later loss").isEqualTo("expired");
         assertThat(objects()).isEqualTo(before);
     }
 

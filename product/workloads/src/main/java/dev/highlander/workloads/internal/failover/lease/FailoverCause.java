@@ -5,7 +5,7 @@ import java.util.stream.Stream;
 
 /** Why a lease has changed hands. */
 public enum FailoverCause {
-    RELEASED, SWITCHOVER, CRASHED, RENEWAL_FAILED, EXPIRED, VANISHED,
+    RELEASED, SWITCHOVER, CRASHED, RENEWAL_FAILED, EXPIRED, VANISHED, DRILL,
     /** One that a later version has written. */
     UNKNOWN;
 

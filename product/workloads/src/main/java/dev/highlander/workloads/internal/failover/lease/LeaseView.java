@@ -61,7 +61,7 @@ public record LeaseView(State state, LeaseRecord record, Obstacle obstacle) {
             return switch (cause) {
                 case RELEASED -> kind != WorkloadKind.CRON_JOB;
                 case CRASHED -> kind != WorkloadKind.CRON_JOB && !to.equals(from);
-                case SWITCHOVER, RENEWAL_FAILED, EXPIRED, VANISHED, UNKNOWN -> true;
+                case SWITCHOVER, RENEWAL_FAILED, EXPIRED, VANISHED, DRILL, UNKNOWN -> true;
             };
         }
     }
@@ -116,7 +116,7 @@ public record LeaseView(State state, LeaseRecord record, Obstacle obstacle) {
     /** Empty without a holder, and for a lease's first grant. */
     public Optional<Handover> handover() {
         return holder().filter(_ -> !record.get(Field.CAUSE).isEmpty())
-                .map(holder -> new Handover(FailoverCause.of(record.get(Field.CAUSE)), record.get(Field.ACQUIRED),
+                .map(holder -> new Handover(FailoverCause.of(record.reportedCause()), record.get(Field.ACQUIRED),
                         record.get(Field.PREVIOUS_HOLDER), holder.pod,
                         Duration.ofMillis(record.number(Field.GAP_MILLIS))));
     }
