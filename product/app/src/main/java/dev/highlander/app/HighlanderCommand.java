@@ -39,6 +39,9 @@ import picocli.CommandLine.Spec;
     "  highlander up                                starts a local cluster with two singletons",
     "  highlander up --ephemeral                    the same, and keeps no data",
     "  highlander demo raft                         breaks one system, and shows how it recovers",
+    "  highlander doctor --node worker-2            predicts what the loss of a node would do",
+    "  highlander inject -f app.yaml --only db      adds the guard to a manifest",
+    "  highlander drill db                          rehearses a failover, and times it",
     "  highlander controller --config my.yaml       runs the controller for an existing cluster",
     "  highlander --config my.yaml                  the same: options without a command are the controller's",
     "  highlander workloads                         lists the workloads and their state",
@@ -61,7 +64,7 @@ final class HighlanderCommand implements Runnable {
             PauseCommand.Pause.class, PauseCommand.Unpause.class,
             SwitchoverCommand.class, DrillCommand.class, LockCommand.class, InjectCommand.class, UninjectCommand.class,
             LogsCommand.class, StepDownCommand.class,
-            EpochCommand.class, RaftCommand.class, ValidateCommand.class, DoctorCommand.class, ShardsCommand.class);
+            EpochCommand.class, RaftCommand.class, ValidateCommand.class, DoctorCommand.class, ShardsCommand.class, VersionCommand.class);
     /** These look at all others. */
     private static final List<Class<?>> CURIOUS = List.of(CompletionCommand.class, HelpCommand.class);
     /** The help lists it first where it is installed. */
@@ -87,6 +90,7 @@ final class HighlanderCommand implements Runnable {
         installed.forEach(root::addSubcommand);
         CURIOUS.forEach(root::addSubcommand);
         UsageMessageSpec usage = root.getCommandSpec().usageMessage();
+        usage.commandListHeading("").sectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, new GroupedHelp());
         for (String name : AbsentCommands.names()) {
             if (!root.getSubcommands().containsKey(name)) {
                 root.addSubcommand(AbsentCommands.standIn(name));

@@ -119,7 +119,8 @@ class PagesTest {
         browser.find("button[data-post='/api/pause']").click();
         browser.find("#confirm-yes").click();
         shows("#paused", "Tenant team-a is paused since");
-        shows("tr[data-key$=heartbeat]", "Paused", "Unpause");
+        browser.find("tr[data-key$=heartbeat] summary").click();
+        shows("tr[data-key$=heartbeat]", "Paused", "Allow failover");
         shows("#summary", "default/gone no longer exists");
         audit();
         browser.find("#summary .cause button").click();
@@ -128,7 +129,7 @@ class PagesTest {
 
         open("/workloads/process/default/heartbeat");
         shows("#pause", "nothing is moved");
-        assertThat(browser.texts("#status .aside button")).containsExactly("Suspend", "Unpause");
+        assertThat(browser.texts("#status .aside button")).containsExactly("Stop", "Allow failover");
     }
 
     @Test
@@ -230,6 +231,13 @@ class PagesTest {
         shows("#log-source", "id-generator-c, a standby");
         browser.find("#log-container").sendKeys("highlander-guard");
         shows("#log", "last words of highlander-guard");
+    }
+
+    @Test
+    void theLogCanBeFiltered() {
+        open(GUARDED);
+        browser.find("#log-filter").sendKeys("in no line\n");
+        shows("#log-note", "No line matches");
     }
 
     @Test

@@ -118,6 +118,9 @@ class EverydayCommandsTest {
                 "default/report");
         assertThat(json(run("workloads", "beat", "-o", "json")).path("phase").asText()).isEqualTo("Running");
         assertThat(run("workloads", "beat", "-o", "yaml").out).contains("phase: \"Running\"");
+        assertThat(run("workloads", "wlp/beat", "-o", "name").out.lines()).containsExactly("default/beat");
+        assertThat(run("describe", "wlp/beat").out).containsPattern("Name: +beat");
+        assertThat(run("describe", "deployment/beat").code).isEqualTo(2);
         assertThat(run("workloads", "-o", "wide").out).contains("WRITTEN IN", "config.yaml:");
         assertThat(run("pods").out).containsPattern("default +beat-pod +Running +\\S+ +\\d+s");
     }

@@ -7,7 +7,9 @@ import dev.highlander.app.internal.drill.DrillScope;
 import dev.highlander.app.internal.drill.FailoverDrill;
 import dev.highlander.app.internal.drill.PodReplacement;
 import dev.highlander.app.internal.drill.storage.StorageDrill;
+import dev.highlander.app.internal.names.KindPrefix;
 import dev.highlander.app.lifecycle.Printable;
+import dev.highlander.console.model.WorkloadStatusView;
 import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.guard.lease.LeaseRecord.Field;
 import dev.highlander.ownership.time.SystemTime;
@@ -125,7 +127,7 @@ public final class DrillCommand implements Callable<Integer> {
             return;
         }
         rejectOptions("--storage-class", "--node", "--size", "--image");
-        if (!name.matches("([a-z0-9][-a-z0-9]*/)?[a-z0-9][-a-z0-9.]*")) {
+        if (!name.matches("([a-z0-9][-a-z0-9.]*/)?[a-z0-9][-a-z0-9.]*")) {
             throw new UserError("'" + name + "' is no workload's name; expected one such as queue, or default/queue");
         }
     }
@@ -162,10 +164,11 @@ public final class DrillCommand implements Callable<Integer> {
 
     private int drill(KubernetesClient client, SystemTime time, PrintWriter out)
             throws IOException, InterruptedException {
-        String where = name.contains("/")
+        Optional<WorkloadStatusView.Kind> kind = KindPrefix.of(name, client);
+        String where = name.contains("/") && kind.isEmpty()
                 ? name.substring(0, name.indexOf('/'))
                 : namespace(client);
-        Map.Entry<String, List<Pod>> guarded = find(client, where);
+        Map.Entry<String, List<Pod>> guarded = find(client, where, kind);
         FailoverDrill drill = new FailoverDrill(client, where, guarded.getKey(), time);
         LeaseRecord lease = drill.held().orElseThrow(() -> new IOException("no pod holds the lease at the moment"));
         if (!lease.get(Field.PAUSED).isEmpty()) {
@@ -231,8 +234,14 @@ public final class DrillCommand implements Callable<Integer> {
     }
 
     /** The Lease and its pods. */
-    private Map.Entry<String, List<Pod>> find(KubernetesClient client, String where) {
-        Pattern leases = Pattern.compile("guard\\.(?!cronjob\\.)[a-z]+\\."
+    private Map.Entry<String, List<Pod>> find(KubernetesClient client, String where, Optional<WorkloadStatusView.Kind> kind) {
+        // The Lease of an injected workload is named after Kubernetes' kind.
+        String kinds = kind.map(one -> switch (one) {
+            case PROCESS, CRON_JOB -> one.type();
+            case SERVICE -> "(service|deployment)";
+            case PERSISTENT -> "(persistent|statefulset)";
+        }).orElse("[a-z]+");
+        Pattern leases = Pattern.compile("guard\\.(?!cronjob\\.)" + kinds + "\\."
                 + Pattern.quote(name.substring(name.indexOf('/') + 1)) + "(\\.[0-9]+)?");
         Map<String, List<Pod>> found = client.pods().inNamespace(where).list().getItems().stream()
                 .filter(pod -> !new PodFacts(pod).ended() && GuardedPod.lease(pod)

@@ -80,6 +80,10 @@ abstract class ManifestCommand implements Callable<Integer> {
     }
 
     private static String read(String file) {
+        if (!file.equals("-") && Files.isDirectory(Path.of(file))) {
+            throw new UserError("-f: `" + file + "` is a directory; pass a manifest, or pipe the output of"
+                    + " `helm template` or `kubectl kustomize` into `-f -`");
+        }
         try (InputStream in = file.equals("-") ? System.in : Files.newInputStream(Path.of(file))) {
             byte[] bytes = in.readNBytes(MOST_BYTES + 1);
             if (bytes.length > MOST_BYTES) {

@@ -15,12 +15,14 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Prints a workload's detail in the style of {@code kubectl describe}. */
 final class Description {
     /** The field of a detail that holds the estimate. */
     static final String EXPECTED_OUTAGE = "expectedOutage";
+    private static final Pattern COLOURS = Pattern.compile("\\e\\[[0-9;]*m");
 
     private static final int LOG_LINES = 10;
     private static final int POD_EVENTS = 15;
@@ -70,6 +72,7 @@ final class Description {
         if (detail.has(EXPECTED_OUTAGE)) {
             expectedOutage(detail.path(EXPECTED_OUTAGE));
         }
+        timeline(detail.path("timeline"));
         out.println("Spec:");
         OutputOptions.yaml(detail.path("spec")).lines().filter(line -> !line.equals("---"))
                 .forEach(line -> out.println("  " + Printable.line(line)));
@@ -85,7 +88,6 @@ final class Description {
         if (detail.hasNonNull("cron")) {
             cron(detail.path("cron"));
         }
-        timeline(detail.path("timeline"));
         section("Events", EventsCommand.HEAD, events.getOrDefault(true, List.of()), EventsCommand::row);
     }
 
@@ -159,7 +161,7 @@ final class Description {
                 + time(exit, "at", "an unknown time"));
         JsonNode log = exit.path("log");
         for (int i = Math.max(0, log.size() - LOG_LINES); i < log.size(); i++) {
-            out.println("  | " + Printable.line(log.path(i).asText()));
+            out.println("  | " + Printable.line(COLOURS.matcher(log.path(i).asText()).replaceAll("")));
         }
     }
 

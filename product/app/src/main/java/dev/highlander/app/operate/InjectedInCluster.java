@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.app.UserError;
 import dev.highlander.app.console.WorkloadDetails;
+import dev.highlander.app.internal.names.KindPrefix;
 import dev.highlander.app.internal.outage.InstalledControllers;
 import dev.highlander.console.Json;
 import dev.highlander.console.model.EventView;
@@ -45,12 +46,14 @@ record InjectedInCluster(KubernetesClient client, InstantSource clock) {
 
     /** The workload of that name. Without a namespace it is looked for in all, or in the context's if that is forbidden. */
     Optional<InjectedWorkload> find(String name, WorkloadChoice choice) {
-        Optional<String> namespace = choice.namespaceOf(name);
+        Optional<WorkloadStatusView.Kind> prefix = KindPrefix.of(name, client);
+        Optional<String> namespace = prefix.isPresent() ? choice.namespace.selected() : choice.namespaceOf(name);
         String bare = name.substring(name.indexOf('/') + 1);
         List<HasMetadata> found = Stream.of(Deployment.class, StatefulSet.class, CronJob.class)
                 .<HasMetadata>flatMap(type -> named(type, namespace, bare).stream())
                 .filter(object -> new MarkedObject(object).workload().isEmpty() && !InjectedWorkload.isStandby(object))
                 .filter(object -> InjectedWorkload.keyOf(object)
+                        .filter(key -> prefix.isEmpty() || prefix.get().type().equals(key.kind().type()))
                         .filter(key -> choice.kind == null || choice.kind.name().equals(key.kind().type())).isPresent())
                 .toList();
         if (found.size() > 1) {

@@ -2,6 +2,7 @@ package dev.highlander.app.operate;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.highlander.app.UserError;
+import dev.highlander.console.model.WorkloadStatusView;
 import dev.highlander.resources.document.NearestName;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -36,6 +37,9 @@ final class WorkloadChoice {
         Map<String, String> query = new LinkedHashMap<>();
         (name.contains("/") ? namespace.explicit() : namespace.selected())
                 .ifPresent(selected -> query.put("namespace", selected));
+        if (WorkloadStatusView.Kind.ofPrefix(name).isPresent()) {
+            namespace.selected().ifPresent(selected -> query.put("defaultNamespace", selected));
+        }
         if (kind != null) {
             query.put("kind", kind.name());
         }

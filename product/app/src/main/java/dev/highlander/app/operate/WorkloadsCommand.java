@@ -3,6 +3,7 @@ package dev.highlander.app.operate;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import dev.highlander.console.model.WorkloadStatusView;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -81,7 +82,9 @@ public final class WorkloadsCommand extends ConsoleCommand {
     }
 
     private static boolean isCalled(JsonNode workload, String name) {
-        return name.equals(workload.path("name").asText()) || name.equals(fullName(workload));
+        return name.equals(workload.path("name").asText()) || name.equals(fullName(workload))
+                || (name.endsWith("/" + workload.path("name").asText()) && WorkloadStatusView.Kind.ofPrefix(name)
+                        .filter(kind -> kind.type().equals(workload.path("type").asText())).isPresent());
     }
 
     private static String fullName(JsonNode workload) {

@@ -89,6 +89,17 @@ public record WorkloadStatusView(Kind kind, String namespace, String name, boole
             this.group = group;
         }
 
+        /** The kind in a name as kubectl writes it, such as {@code deployment/shop} or {@code wlp/primary}; empty if it begins with none. */
+        public static Optional<Kind> ofPrefix(String name) {
+            return switch (name.substring(0, Math.max(0, name.indexOf('/'))).replaceFirst("\\..*", "")) {
+                case "wlp", "workloadprocess", "workloadprocesses" -> Optional.of(PROCESS);
+                case "wlc", "workloadcronjob", "workloadcronjobs", "cj", "cronjob", "cronjobs" -> Optional.of(CRON_JOB);
+                case "wls", "workloadservice", "workloadservices", "deploy", "deployment", "deployments" -> Optional.of(SERVICE);
+                case "wlper", "workloadpersistent", "workloadpersistents", "sts", "statefulset", "statefulsets" -> Optional.of(PERSISTENT);
+                default -> Optional.empty();
+            };
+        }
+
         /** The word in {@code type} and in metrics. */
         public String type() {
             return type;

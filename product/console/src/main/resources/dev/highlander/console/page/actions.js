@@ -20,9 +20,9 @@ const describe = (w) => `${kindOf(w)} ${w.namespace}/${w.name}`;
 
 /** The actions that apply to a workload in its present state. */
 export function workloadActions(w) {
-  const act = (action, label, effect) => button({ label, title: `${label} ${describe(w)}`, effect, path: workloadPath(w, action) });
+  const act = (action, label, effect) => button({ label, title: `${label}${label.includes(' ') ? ' of' : ''} ${describe(w)}`, effect, path: workloadPath(w, action) });
   const pause = w.details?.paused ? unpause(w)
-    : act('pause', 'Pause', 'It keeps running, but is not failed over, replaced or rolled out until it is unpaused.');
+    : act('pause', 'Hold failover', 'It is paused: it keeps running, but is not failed over, replaced or rolled out.');
   // Its object is Helm's or kubectl's to change.
   if (w.details?.injected) return h('span', { class: 'acts' }, w.details.standbys > 0 ? switchover(w) : '', pause);
   const cron = w.type === 'cronjob';
@@ -32,22 +32,27 @@ export function workloadActions(w) {
     cron ? act('run', 'Run', 'A run starts now, outside the schedule.') : '',
     w.cron?.backlog?.waiting ? act('cancel', 'Drop backlog', 'The past times that wait do not run. A run that has started may finish.') : '',
     cron || suspended || w.details?.paused ? '' : act('restart', 'Restart', 'Its pods are replaced. It is down until the new ones have started.'),
-    suspended ? act('resume', 'Resume', cron ? 'Runs start on schedule again.' : 'It starts again.')
-      : act('suspend', 'Suspend', cron ? 'No scheduled or backfilled run starts until it is resumed.' : 'It stops until it is resumed.'),
+    suspended ? act('resume', cron ? 'Start schedule' : 'Start', cron ? 'Runs start on schedule again.' : 'It starts again.')
+      : act('suspend', cron ? 'Stop schedule' : 'Stop', cron ? 'No scheduled or backfilled run starts until you start the schedule again.' : 'It is suspended: its program stops until you start it again.'),
     pause);
+}
+
+/** The same behind one button, for a row of a list. */
+export function workloadMenu(w) {
+  return h('details', { class: 'menu' }, h('summary', { class: 'act', 'aria-label': `Actions for ${describe(w)}` }, 'Actions'), workloadActions(w));
 }
 
 const UNPAUSE = 'Failovers and changes that have waited go ahead.';
 
 /** Ends the pause of a workload, which need not exist any more. */
 export function unpause(w) {
-  return button({ label: 'Unpause', title: `Unpause ${describe(w)}`, effect: `${UNPAUSE} A pause of the tenant still applies.`, path: workloadPath(w, 'unpause') });
+  return button({ label: 'Allow failover', title: `Allow failover of ${describe(w)}`, effect: `${UNPAUSE} A pause of the tenant still applies.`, path: workloadPath(w, 'unpause') });
 }
 
 /** Pauses the tenant, or ends its pause. */
 export function tenantPauseAction(tenant, paused) {
-  return paused ? button({ label: 'Unpause tenant', title: `Unpause tenant ${tenant}`, effect: `${UNPAUSE} Workloads that were paused by name stay paused.`, path: '/api/unpause' })
-    : button({ label: 'Pause tenant', title: `Pause tenant ${tenant}`, path: '/api/pause',
+  return paused ? button({ label: 'Allow all failovers', title: `Allow all failovers of tenant ${tenant}`, effect: `${UNPAUSE} Workloads that were paused by name stay paused.`, path: '/api/unpause' })
+    : button({ label: 'Hold all failovers', title: `Hold all failovers of tenant ${tenant}`, path: '/api/pause',
       effect: 'All programs keep running, but none is failed over, replaced or rolled out until the tenant is unpaused.' });
 }
 

@@ -1,6 +1,6 @@
 // The overview. Its filters, sort order and page are kept in the address, and applied by the controller.
 
-import { workloadActions } from './actions.js';
+import { workloadMenu } from './actions.js';
 import { healthCard } from './health.js';
 import { $, api, now, open, refresh, session, setText, toast } from './link.js';
 import { children } from './morph.js';
@@ -20,7 +20,7 @@ const WORKLOAD_COLUMNS = [
   { title: 'Node loss', style: 'full', cell: (w) => verdict(w.details.verdict) },
   { title: 'Restarts', sort: '-restarts', style: 'num', cell: (w) => String(w.restarts) },
   { title: 'Changed', sort: '-changed', style: 'num', cell: (w) => sinceText(w.lastTransition, 'ago') }];
-const ACTIONS = { title: 'Actions', style: 'end', cell: workloadActions };
+const ACTIONS = { title: 'Actions', style: 'end', cell: workloadMenu };
 const POD_COLUMNS = [
   { title: 'Name', sort: 'name', cell: fullName },
   { title: 'Status', sort: 'status', style: 'badge', cell: (p) => podState(p.status) },

@@ -59,13 +59,15 @@ async function load(switched = false) {
     // Someone who has scrolled up or selected text is reading: the lines must not move.
     const selecting = !getSelection().isCollapsed && log.contains(getSelection().anchorNode);
     const paused = !switched && (selecting || log.scrollHeight - log.scrollTop - log.clientHeight > 24);
+    const wanted = $('log-filter').value.toLowerCase();
+    const shown = plainLog(text).split('\n').filter((line) => line.toLowerCase().includes(wanted)).join('\n');
     if (!paused) {
-      setText('log', plainLog(text));
+      setText('log', shown);
       log.scrollTop = log.scrollHeight;
       source = sourceOf(headers);
     }
     setText('log-source', [source, paused ? 'paused while you read' : `last ${TAIL} lines`].filter(Boolean).join(' · '));
-    setText('log-note', text ? '' : 'The log is empty.');
+    setText('log-note', shown ? '' : text ? 'No line matches the filter.' : 'The log is empty.');
   } catch (error) {
     if (!(error instanceof RequestError)) reportError(error);
     if (mine !== round) return;
@@ -81,6 +83,7 @@ function switchLog() {
   load(true);
 }
 
+$('log-filter').addEventListener('change', switchLog);
 for (const id of ['log-pod', 'log-container']) $(id).addEventListener('change', switchLog);
 for (const id of ['log-live', 'log-previous']) {
   $(id).addEventListener('click', () => {

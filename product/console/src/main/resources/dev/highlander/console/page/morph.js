@@ -9,6 +9,7 @@ export function morph(old, next) {
     if (old.data !== next.data) old.data = next.data;
     return;
   }
+  if (old.nodeName === 'DETAILS') next.open = old.open; // the user's choice
   for (const { name } of [...old.attributes]) if (!next.hasAttribute(name)) old.removeAttribute(name);
   for (const { name, value } of next.attributes) if (old.getAttribute(name) !== value) old.setAttribute(name, value);
   // What grows older by itself has a text that the data do not.

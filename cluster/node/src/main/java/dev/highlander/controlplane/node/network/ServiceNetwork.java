@@ -174,7 +174,7 @@ public final class ServiceNetwork implements PodNetwork, AutoCloseable {
             return serve(open, service);
         } catch (NotAllowedException e) {
             tell(false, "NotAllowed", "services are unreachable at their cluster IPs and names: " + e.getMessage()
-                    + "; node ports do");
+                    + "; node ports still work");
             fronts.start(null);
             return true;
         } catch (KubernetesClientException | IOException e) {

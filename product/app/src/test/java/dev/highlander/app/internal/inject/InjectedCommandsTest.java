@@ -124,6 +124,13 @@ class InjectedCommandsTest {
     }
 
     @Test
+    void aNameMayBeginWithKubectlsKind() throws IOException {
+        assertThat(run("describe deployment.apps/web").output).containsPattern("Name: +web");
+        assertThat(run("drill sts/web --yes").output).contains("has no guarded pod");
+        assertThat(run("drill deploy/web --yes").output).contains("PASSED");
+    }
+
+    @Test
     void nothingIsStoppedWithoutAStandbyOrForAnUnknownName() throws IOException {
         client.resource(pod(STANDBY)).withGracePeriod(0).delete();
         LeaseRecord held = lease.read().orElseThrow();

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 
 /**
  * Chooses the objects to guard.
@@ -32,7 +33,7 @@ public final class Selection {
         requireNames(manifest, only);
         List<ManifestObject> asked = workloads.stream().filter(object -> only.isEmpty()
                 ? new Annotations(object).enabled().orElse(false)
-                : only.contains(object.name())).toList();
+                : only.stream().anyMatch(name -> isCalled(object, name))).toList();
         boolean explicit = !only.isEmpty() || !asked.isEmpty();
         List<ManifestObject> enabled = explicit
                 ? asked
@@ -64,13 +65,24 @@ public final class Selection {
         return chosen;
     }
 
+    /** Whether a name of {@code --only} means an object: {@code shop}, or as kubectl writes it, {@code deployment/shop}. */
+    static boolean isCalled(ManifestObject object, String name) {
+        String kinds = switch (object.kind()) {
+            case "Deployment" -> "deploy|deployments?";
+            case "StatefulSet" -> "sts|statefulsets?";
+            case "CronJob" -> "cj|cronjobs?";
+            default -> Pattern.quote(object.kind());
+        };
+        return name.matches("((?i:" + kinds + ")(\\.[a-z]+)?/)?" + Pattern.quote(object.name()));
+    }
+
     /** Rejects a name that no workload has. A pipeline would not show a warning, and would deploy the misspelt object unchanged. */
     static void requireNames(Manifest manifest, Set<String> only) {
-        List<String> names = manifest.objects().stream()
-                .filter(object -> object.isWorkload() && !Standbys.isStandbyObject(object)).map(ManifestObject::name)
-                .toList();
+        List<ManifestObject> workloads = manifest.objects().stream()
+                .filter(object -> object.isWorkload() && !Standbys.isStandbyObject(object)).toList();
+        List<String> names = workloads.stream().map(ManifestObject::name).toList();
         String known = names.isEmpty() ? "check the file" : "expected one of " + String.join(", ", names);
-        List<String> problems = only.stream().filter(name -> !names.contains(name)).sorted()
+        List<String> problems = only.stream().filter(name -> workloads.stream().noneMatch(object -> isCalled(object, name))).sorted()
                 .map(name -> "--only: " + manifest.source() + " has no Deployment, StatefulSet or CronJob `" + name
                         + "`; " + NearestName.hint(name, names).orElse(known))
                 .toList();

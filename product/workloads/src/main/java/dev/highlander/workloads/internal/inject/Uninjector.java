@@ -20,10 +20,10 @@ public final class Uninjector {
                 .toList();
         List<ManifestObject> chosen = guarded.isEmpty()
                 ? Selection.of(manifest, only, 1, warnings)
-                : guarded.stream().filter(object -> only.isEmpty() || only.contains(object.name())).toList();
+                : guarded.stream().filter(object -> only.isEmpty() || only.stream().anyMatch(name -> Selection.isCalled(object, name))).toList();
         if (!guarded.isEmpty()) {
             Selection.requireNames(manifest, only);
-            only.stream().filter(name -> chosen.stream().noneMatch(object -> object.name().equals(name))).sorted()
+            only.stream().filter(name -> chosen.stream().noneMatch(object -> Selection.isCalled(object, name))).sorted()
                     .forEach(name -> warnings.accept("--only: " + manifest.source() + " has no guarded " + name));
             chosen.forEach(object -> restore(object, manifest, all, warnings));
         }

@@ -1,0 +1,37 @@
+package dev.highlander.app;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import picocli.CommandLine.Help;
+import picocli.CommandLine.IHelpSectionRenderer;
+
+/** Lists the commands by what they are for. A group without an installed command is left out. */
+final class GroupedHelp implements IHelpSectionRenderer {
+    private static final List<Group> GROUPS = List.of(
+            new Group("Try it", List.of("up", "demo")),
+            new Group("Guard workloads", List.of("doctor", "inject", "uninject", "drill", "lock")),
+            new Group("Inspect", List.of("status", "workloads", "describe", "logs", "events", "pods")),
+            new Group("Operate workloads", List.of("switchover", "restart", "run", "suspend", "resume", "pause", "unpause")),
+            new Group("Run controllers", List.of("controller", "validate", "leader", "history", "step-down", "epoch", "raft", "shards")),
+            new Group("Run the embedded cluster",
+                    List.of("apiserver", "scheduler", "controller-manager", "node", "kubeconfig", "store", "envtest")));
+
+    private record Group(String title, List<String> commands) {}
+
+    @Override
+    public String render(Help help) {
+        Map<String, Help> rest = new LinkedHashMap<>(help.subcommands());
+        StringBuilder text = new StringBuilder();
+        for (Group group : GROUPS) {
+            Map<String, Help> commands = new LinkedHashMap<>();
+            group.commands.stream().filter(rest::containsKey).forEach(name -> commands.put(name, rest.remove(name)));
+            text.append(section(help, group.title, commands));
+        }
+        return text + section(help, "Other commands", rest);
+    }
+
+    private static String section(Help help, String title, Map<String, Help> commands) {
+        return commands.isEmpty() ? "" : "%n%s:%n%s".formatted(title, help.commandList(commands));
+    }
+}
