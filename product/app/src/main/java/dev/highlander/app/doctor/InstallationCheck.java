@@ -34,17 +34,16 @@ record InstallationCheck(KubernetesClient client, Optional<String> tenant) imple
         InstalledControllers installed = new InstalledControllers(client, Optional.empty());
         List<Finding> findings = new ArrayList<>();
         byTenant.forEach((name, its) -> {
-            Optional<String> namespace = installed.namespaceOf(name);
             if (!its.isEmpty()) {
                 findings.addAll(inPods(name, its));
-            } else if (namespace.isPresent()) {
-                findings.add(Finding.skip("tenant " + name + " has led this embedded cluster from outside a pod",
+            } else if (installed.embedded()) {
+                findings.add(Finding.skip("this is an embedded cluster, whose controller runs in no pod and is assumed to be up",
                         "`highlander status` shows its controller and its store"));
             } else {
                 findings.add(Finding.fail("the cluster has no controller pod" + tenant.map(" of tenant "::concat).orElse(""),
                         "install the chart, or check a controller outside the cluster with --config or --storage-type"));
             }
-            namespace.ifPresent(found -> findings.addAll(new FencingCheck(client, found, name).run()));
+            installed.namespaceOf(name).ifPresent(found -> findings.addAll(new FencingCheck(client, found, name).run()));
         });
         return findings;
     }

@@ -433,6 +433,15 @@ class FailoverCheckTest {
         assertThat(report.findValuesAsText("check")).doesNotContain("store");
     }
 
+    @Test
+    void theControllerOfAnEmbeddedClusterNeedsNoPod() throws IOException, InterruptedException {
+        database("StatefulSet", DISK);
+        Definitions.install(client, CustomResources.GROUP);
+        client.nodes().withName("a").editStatus(node -> new NodeBuilder(node).editStatus().withNewNodeInfo()
+                .withKubeletVersion("v1.32.0+highlander-1").endNodeInfo().endStatus().build());
+        assertThat(doctor()).contains("an embedded cluster", "failures: 0").doesNotContain("no controller");
+    }
+
     private String doctor(String... options) throws IOException {
         return run(Stream.concat(Stream.of("doctor", "--kubeconfig", cluster.kubeconfig().toString()), Stream.of(options))
                 .toArray(String[]::new));

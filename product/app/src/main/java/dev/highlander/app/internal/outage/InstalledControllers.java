@@ -6,7 +6,7 @@ import dev.highlander.app.connection.ControllerPods;
 import dev.highlander.resources.config.ConfigSources;
 import dev.highlander.resources.config.HighlanderConfig;
 import dev.highlander.resources.config.Setting;
-import dev.highlander.workloads.KubernetesFence;
+import dev.highlander.resources.custom.CustomResources;
 import dev.highlander.workloads.internal.apply.ApiErrors;
 import dev.highlander.workloads.internal.apply.ApiReader;
 import dev.highlander.workloads.internal.inject.ManifestObject;
@@ -23,9 +23,7 @@ import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -38,8 +36,7 @@ public final class InstalledControllers {
     /** Why there may be others. */
     private final List<String> gaps = new ArrayList<>();
 
-    /** The namespaces of the fences of an embedded cluster, by their names. Its controllers run in no pod, so only these show them. */
-    private final Map<String, String> embeddedFences = new HashMap<>();
+    private final boolean embedded;
 
     private record Settings(String tenant, String namespace, boolean allNamespaces, VolumeClassifier classifier, Optional<Pod> runsIn) {
         boolean serves(Pod pod) {
@@ -60,24 +57,25 @@ public final class InstalledControllers {
                 pods -> pods.stream().filter(pod -> new PodFacts(pod).phase().equals("Running"))
                         .forEach(pod -> read(client, pod)),
                 () -> gaps.add("this account may not list the pods of all namespaces"));
-        if (known.isEmpty() && given.isEmpty() && client.getKubernetesVersion().getGitVersion().contains("+highlander")) {
-            ApiErrors.ifAllowed(() -> client.configMaps().inAnyNamespace().withLabel(Marks.MANAGED_BY, Marks.MANAGER).list().getItems())
-                    .orElse(List.of()).forEach(map -> embeddedFences.put(map.getMetadata().getName(), map.getMetadata().getNamespace()));
-        }
+        embedded = known.isEmpty() && gaps.isEmpty() && given.isEmpty()
+                && ApiErrors.ifAllowed(() -> isEmbedded(client)).orElse(false);
         given.ifPresent(config -> known.add(new Settings(config.tenant(), config.namespace(), config.allNamespaces(),
                 VolumeClassifier.of(config.guard()), Optional.empty())));
     }
 
     /** The {@code namespace} setting of a tenant's controllers, if they were found and it can be read. */
     public Optional<String> namespaceOf(String tenant) {
-        return known.stream().filter(settings -> settings.tenant.equals(tenant)).map(Settings::namespace).findFirst()
-                .or(() -> Optional.ofNullable(embeddedFences.get(KubernetesFence.name(tenant))));
+        return known.stream().filter(settings -> settings.tenant.equals(tenant)).map(Settings::namespace).findFirst();
+    }
+
+    /** Whether this is the cluster of {@code highlander up}, whose controller runs in no pod and is assumed to serve everything. */
+    public boolean embedded() {
+        return embedded;
     }
 
     /** The one that serves a guarded pod. */
     public Controller of(Pod pod) {
-        String tenant = new MarkedObject(pod).label(Marks.TENANT);
-        if (embeddedFences.containsKey(KubernetesFence.name(tenant.isEmpty() ? DEFAULT : tenant))) {
+        if (embedded) {
             return new Controller.Present(VolumeClassifier.DEFAULT, List.of());
         }
         List<Settings> serving = known.stream().filter(settings -> settings.serves(pod)).toList();
@@ -94,6 +92,14 @@ public final class InstalledControllers {
     public Controller of(ManifestObject object) {
         return of(new PodBuilder().withNewMetadata().withNamespace(object.namespace()).withLabels(object.podLabels())
                 .endMetadata().build());
+    }
+
+    /** A controller brings its CRDs, so an embedded cluster without them has never had one. */
+    private static boolean isEmbedded(KubernetesClient client) {
+        ApiReader reader = new ApiReader(client);
+        return reader.json("/api/v1/nodes?limit=1")
+                .filter(list -> list.at("/items/0/status/nodeInfo/kubeletVersion").asText().contains("+highlander")).isPresent()
+                && reader.json("/apis/" + CustomResources.GROUP + "/v1").isPresent();
     }
 
     private void read(KubernetesClient client, Pod pod) {
