@@ -52,7 +52,7 @@ public final class DoctorCommand implements Callable<Integer> {
     @Option(names = "--singletons", description = "List the cluster's unguarded one-replica workloads instead: what a node loss does to each, and whether it can be guarded. Takes --kubeconfig, --context and --namespace.")
     boolean singletons;
 
-    @Option(names = "--failover", description = "Only estimate the outages of guarded workloads, which needs no access to the controller's store.")
+    @Option(names = "--failover", description = "Only check the guarded workloads and estimate their outages, which needs no access to the controller's store.")
     boolean failoverOnly;
 
     @Option(names = "--node", paramLabel = "NAME", description = "Predict the loss of this node instead: which singletons would move and how soon, stay down, or stop elsewhere. Needs only read rights, and no controller.")

@@ -30,6 +30,7 @@ import dev.highlander.workloads.internal.inject.Manifest;
 import dev.highlander.workloads.internal.outage.NodeLoss;
 import dev.highlander.workloads.internal.outage.OutageFacts.Controller;
 import dev.highlander.workloads.internal.outage.Verdicts;
+import dev.highlander.workloads.internal.pod.InjectedMarks;
 import dev.highlander.workloads.internal.storage.CsiVolume;
 import dev.highlander.workloads.internal.storage.LateWrites;
 import dev.highlander.workloads.internal.storage.VolumeClassifier;
@@ -111,6 +112,23 @@ class FailoverCheckTest {
     }
 
     @Test
+    void anOperatorsObjectCanBeGuardedByTheLabelAndThenNeedsAController() throws IOException {
+        apply("""
+                ---
+                {apiVersion: apps/v1, kind: StatefulSet, metadata: {name: db,
+                  ownerReferences: [{apiVersion: example.com/v1, kind: Database, name: db, uid: owner, controller: true}]},
+                  spec: {selector: {matchLabels: {app: db}}, template: {metadata: {labels: {app: db}}, spec: {containers: [{name: db, image: db}]}}}}
+                """);
+        String kubeconfig = cluster.kubeconfig().toString();
+        assertThat(run("doctor", "--singletons", "--kubeconfig", kubeconfig)).contains("yes, by the label",
+                "Database db");
+        client.apps().statefulSets().inNamespace("default").withName("db")
+                .accept(set -> set.getSpec().getTemplate().getMetadata().getLabels().put(InjectedMarks.GUARD, "true"));
+        assertThat(run("doctor", "--failover", "--kubeconfig", kubeconfig))
+                .contains("StatefulSet default/db has no controller");
+    }
+
+    @Test
     void aBlockedAgentAndALostGuardAreNamed() {
         database("StatefulSet", DISK);
         controller("[]");
@@ -145,8 +163,10 @@ class FailoverCheckTest {
                 {apiVersion: networking.k8s.io/v1, kind: NetworkPolicy, metadata: {name: closed}, spec: {podSelector: {}, policyTypes: [Egress]}}
                 """);
         assertThat(run("doctor", "--singletons", "--kubeconfig", cluster.kubeconfig().toString()))
-                .contains("not yet: a NetworkPolicy", "Before you guard StatefulSet default/media", "NetworkPolicy closed",
-                        "PID 1", "claim data is unfenced").doesNotContain("Not checked");
+                .contains("not yet: a NetworkPolicy", "Before you guard StatefulSet default/media",
+                        "NetworkPolicy closed",
+                        "PID 1", "claim data is unfenced")
+                .doesNotContain("Not checked");
     }
 
     @Test

@@ -96,7 +96,7 @@ export const causeAndRemedy = ({ cause, remedy }) => withCode([cause, remedy].fi
 /** Whether a guarded workload would survive the loss of its node; nothing if it has no verdict. */
 export function verdict(v) {
   if (!v) return '';
-  if (v.state === 'fails-over') return v.summary;
+  if (v.state === 'fails-over') return v.summary.replace(/(\d) /g, '$1\u00a0');
   return [badge(v.state === 'at-risk' ? 'care' : '', v.summary), h('span', { class: 'note risk' }, causeAndRemedy(v))];
 }
 

@@ -120,7 +120,8 @@ public final class InstalledControllers {
                 new VolumeClassifier(setting(pod, Setting.GUARD_MOVE_VOLUMES).map(Boolean::parseBoolean)
                         .orElse(file.at("/guard/moveVolumes").asBoolean(true)),
                         setting(pod, Setting.GUARD_FENCING_DRIVERS).map(list -> List.copyOf(PodContainers.split(list)))
-                                .orElseGet(() -> drivers(file.at("/guard/fencingDrivers")))), Optional.of(pod))));
+                                .orElseGet(() -> drivers(file.at("/guard/fencingDrivers")))),
+                Optional.of(pod))));
     }
 
     /** The config file, where the Helm chart and the manifests mount it. */
