@@ -172,8 +172,9 @@ public final class ControllerContext implements AutoCloseable {
 
     /** A standby does not read the claims, so any counts. */
     private boolean mayMoveVolumes(WorkloadKey key) {
-        return settings.guard().moveVolumes() && podsOf(key).stream().flatMap(pod -> pod.getSpec().getVolumes().stream())
-                .anyMatch(volume -> volume.getPersistentVolumeClaim() != null);
+        return settings.guard().moveVolumes()
+                && podsOf(key).stream().flatMap(pod -> pod.getSpec().getVolumes().stream())
+                        .anyMatch(volume -> volume.getPersistentVolumeClaim() != null);
     }
 
     /** A workload that has no pod at present is told by its Lease's name. */
