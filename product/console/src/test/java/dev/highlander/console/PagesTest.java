@@ -247,6 +247,7 @@ class PagesTest {
         for (String part : List.of(NAMES, "#workloads .error", "#pods", "#events")) {
             shows(part, MARKUP);
         }
+        browser.find("#workloads summary[aria-label*='<img']").click();
         browser.find("#workloads button[data-title*='<img']").click();
         shows("#confirm-title", MARKUP);
         assertThat(browser.count("#injected")).isZero();
@@ -308,7 +309,7 @@ class PagesTest {
         open("/");
         assertThat(browser.texts(NAMES)).hasSize(50).startsWith("billing/legacy-importer", "default/admin-api",
                 "fleet/worker-5000", "default/now-and-then", "billing/id-generator", "batch/nightly-backfill");
-        assertThat(browser.texts("#workloads button[data-post*=suspend]")).as("visible without hovering").hasSize(50);
+        assertThat(browser.texts("#workloads summary")).as("visible without hovering").hasSize(50);
         assertThat(browser.count("*")).isLessThan(2000);
 
         browser.find("#workloads .pager button:last-child").click();
