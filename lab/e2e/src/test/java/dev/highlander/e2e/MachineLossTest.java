@@ -130,7 +130,8 @@ class MachineLossTest {
     /** Waits until every program serves from its own node, and has all the witnesses that it can have. */
     private void settle() {
         controllers.awaitSpread();
-        await("no node is marked").until(() -> cluster.pods(namespace.name(), "highlander.plexobject.io/lost-node").isEmpty());
+        await("no node is marked")
+                .until(() -> cluster.pods(namespace.name(), "highlander.plexobject.io/lost-node").isEmpty());
         for (Program program : programs) {
             await(program.name + " is on " + program.home).until(() -> {
                 awayFromHome(program).forEach(pod -> cluster.client().resource(pod).delete());
@@ -156,10 +157,13 @@ class MachineLossTest {
         programs.forEach(program -> clients.put(program, new ServiceClient(service(program))));
         try {
             awaitResponses(clients.values());
-            String scheduled = cut(node, withApiServer, lost, clients, () -> observed.putAll(observe(node, startsBefore)));
+            String scheduled = cut(node, withApiServer, lost, clients,
+                    () -> observed.putAll(observe(node, startsBefore)));
             awaitResponses(clients.values());
-            System.out.printf("%d nodes, lost with %d holders: %s | scheduled %s | holder %s, twin %s | bystander %s, twin %s%n",
-                    nodes, lost.size(), roles, scheduled, gap(lost, clients), gap(programs(false, node::equals), clients),
+            System.out.printf(
+                    "%d nodes, lost with %d holders: %s | scheduled %s | holder %s, twin %s | bystander %s, twin %s%n",
+                    nodes, lost.size(), roles, scheduled, gap(lost, clients),
+                    gap(programs(false, node::equals), clients),
                     gap(bystanders, clients), gap(programs(false, home -> !home.equals(node)), clients));
         } finally {
             clients.values().forEach(ServiceClient::close);
@@ -175,7 +179,8 @@ class MachineLossTest {
     private Map<String, String> predict(String node) {
         System.out.println(controllers.highlander("doctor --node " + node));
         return cluster.client().getKubernetesSerialization()
-                .unmarshal(controllers.highlander("doctor -o json --node " + node), JsonNode.class).path("workloads").valueStream()
+                .unmarshal(controllers.highlander("doctor -o json --node " + node), JsonNode.class).path("workloads")
+                .valueStream()
                 .filter(each -> each.path("namespace").asText().equals(namespace.name()))
                 .collect(Collectors.toMap(each -> each.path("name").asText(), each -> each.path("outcome").asText()));
     }
@@ -196,7 +201,8 @@ class MachineLossTest {
     }
 
     /** Returns after how long the last replacement had a node. */
-    private String cut(String node, boolean withApiServer, List<Program> lost, Map<Program, ServiceClient> clients, Runnable afterFailover) {
+    private String cut(String node, boolean withApiServer, List<Program> lost, Map<Program, ServiceClient> clients,
+            Runnable afterFailover) {
         cluster.script("cut", List.of(node));
         Instant began = clock.instant();
         Runnable waitOut = () -> await("the end of the cut").until(() -> clock.instant().isAfter(began.plus(CUT)));
@@ -220,7 +226,9 @@ class MachineLossTest {
     /** All packets between nodes pass the network namespace of the control plane, in which the tests run. */
     private static void dropping(String hook, String packets, Runnable action) {
         String table = "inet loss-" + hook;
-        Command.run("table %s { chain drops { type filter hook %s priority 0; %s drop; }; }%n".formatted(table, hook, packets),
+        Command.run(
+                "table %s { chain drops { type filter hook %s priority 0; %s drop; }; }%n".formatted(table, hook,
+                        packets),
                 List.of("nft", "-f", "-")).succeeded();
         try {
             action.run();
@@ -234,7 +242,8 @@ class MachineLossTest {
     }
 
     private String placeholders() {
-        return cluster.kubectl("get pods -l highlander.plexobject.io/lost-node=placeholder -n " + namespace.name(), "-o",
+        return cluster.kubectl("get pods -l highlander.plexobject.io/lost-node=placeholder -n " + namespace.name(),
+                "-o",
                 "jsonpath={.items[*].metadata.name} {.items[*].status.conditions[*].reason}");
     }
 
@@ -244,7 +253,8 @@ class MachineLossTest {
 
     private List<Pod> awayFromHome(Program program) {
         return namespace.pods(program.name).stream()
-                .filter(pod -> pod.getSpec().getNodeName() != null && !program.home.equals(pod.getSpec().getNodeName())).toList();
+                .filter(pod -> pod.getSpec().getNodeName() != null && !program.home.equals(pod.getSpec().getNodeName()))
+                .toList();
     }
 
     private EpochService service(Program program) {

@@ -12,8 +12,10 @@ final class GroupedHelp implements IHelpSectionRenderer {
             new Group("Try it", List.of("up", "demo")),
             new Group("Guard workloads", List.of("doctor", "inject", "uninject", "drill", "lock")),
             new Group("Inspect", List.of("status", "workloads", "describe", "logs", "events", "pods")),
-            new Group("Operate workloads", List.of("switchover", "restart", "run", "suspend", "resume", "pause", "unpause")),
-            new Group("Run controllers", List.of("controller", "validate", "leader", "history", "step-down", "epoch", "raft", "shards")),
+            new Group("Operate workloads",
+                    List.of("switchover", "restart", "run", "suspend", "resume", "pause", "unpause")),
+            new Group("Run controllers",
+                    List.of("controller", "validate", "leader", "history", "step-down", "epoch", "raft", "shards")),
             new Group("Run the embedded cluster",
                     List.of("apiserver", "scheduler", "controller-manager", "node", "kubeconfig", "store", "envtest")));
 

@@ -64,7 +64,8 @@ final class HighlanderCommand implements Runnable {
             PauseCommand.Pause.class, PauseCommand.Unpause.class,
             SwitchoverCommand.class, DrillCommand.class, LockCommand.class, InjectCommand.class, UninjectCommand.class,
             LogsCommand.class, StepDownCommand.class,
-            EpochCommand.class, RaftCommand.class, ValidateCommand.class, DoctorCommand.class, ShardsCommand.class, VersionCommand.class);
+            EpochCommand.class, RaftCommand.class, ValidateCommand.class, DoctorCommand.class, ShardsCommand.class,
+            VersionCommand.class);
     /** These look at all others. */
     private static final List<Class<?>> CURIOUS = List.of(CompletionCommand.class, HelpCommand.class);
     /** The help lists it first where it is installed. */

@@ -32,7 +32,8 @@ class ProductOnlyTest {
     @Test
     void theHelpOffersOnlyWhatIsInstalled() {
         assertThat(run("--help")).isZero();
-        assertThat(out.toString()).containsSubsequence("Guard workloads:", "inject", "Other commands:", "version").doesNotContain("Try it:");
+        assertThat(out.toString()).containsSubsequence("Guard workloads:", "inject", "Other commands:", "version")
+                .doesNotContain("Try it:");
         assertThat(out.toString()).contains("highlander controller --config", "doctor")
                 .doesNotContain("highlander up", "bench", "apiserver");
     }

@@ -331,7 +331,8 @@ final class WorkloadRoutes {
         List<T> named = candidates.apply(name.substring(name.indexOf('/') + 1));
         Predicate<WorkloadControl.Name> meant = called(name, named.stream().map(fullName).toList(),
                 namespace.or(() -> text(query, "defaultNamespace")))
-                .and(w -> (namespace.isEmpty() || namespace.get().equals(w.namespace())) && (kind.isEmpty() || kind.get() == w.kind()));
+                .and(w -> (namespace.isEmpty() || namespace.get().equals(w.namespace()))
+                        && (kind.isEmpty() || kind.get() == w.kind()));
         List<T> found = named.stream().filter(candidate -> meant.test(fullName.apply(candidate))).toList();
         if (found.isEmpty()) {
             throw new Unanswerable(404, unknown(name));
@@ -345,12 +346,15 @@ final class WorkloadRoutes {
     }
 
     /** In {@code deploy/shop}, {@code deploy} is a namespace if that has such a workload, and otherwise kubectl's kind. */
-    private static Predicate<WorkloadControl.Name> called(String name, List<WorkloadControl.Name> candidates, Optional<String> namespace) {
-        Predicate<WorkloadControl.Name> literally = w -> w.name().equals(name) || (w.namespace() + "/" + w.name()).equals(name);
+    private static Predicate<WorkloadControl.Name> called(String name, List<WorkloadControl.Name> candidates,
+            Optional<String> namespace) {
+        Predicate<WorkloadControl.Name> literally = w -> w.name().equals(name)
+                || (w.namespace() + "/" + w.name()).equals(name);
         Optional<WorkloadStatusView.Kind> kind = WorkloadStatusView.Kind.ofPrefix(name);
         if (kind.isEmpty() || candidates.stream().anyMatch(literally)) {
             return literally;
         }
-        return w -> w.kind() == kind.get() && name.endsWith("/" + w.name()) && (namespace.isEmpty() || namespace.get().equals(w.namespace()));
+        return w -> w.kind() == kind.get() && name.endsWith("/" + w.name())
+                && (namespace.isEmpty() || namespace.get().equals(w.namespace()));
     }
 }

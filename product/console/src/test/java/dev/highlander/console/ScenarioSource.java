@@ -101,9 +101,12 @@ final class ScenarioSource extends SampleSource {
     @Override
     public Map<String, Object> nodeLoss(String node) {
         String lost = node.isEmpty() ? "node-1" : node;
-        return Map.of("nodes", List.of("node-1", "node-2"), "loss", Map.of("node", lost, "summary", "If " + lost + " is lost",
-                "workloads", List.of(Map.of("namespace", "default", "name", "db", "pod", "db-0", "node", lost, "guarded", true,
-                        "outcome", "stays-down", "after", "", "cause", "the workload is paused", "remedy", "run `highlander unpause`"))));
+        return Map.of("nodes", List.of("node-1", "node-2"), "loss", Map.of("node", lost, "summary",
+                "If " + lost + " is lost",
+                "workloads",
+                List.of(Map.of("namespace", "default", "name", "db", "pod", "db-0", "node", lost, "guarded", true,
+                        "outcome", "stays-down", "after", "", "cause", "the workload is paused", "remedy",
+                        "run `highlander unpause`"))));
     }
 
     @Override

@@ -283,7 +283,8 @@ public final class WorkloadController implements AutoCloseable {
     public Map<String, Object> nodeLoss(String node) {
         NodeLossReader reader = new NodeLossReader(context.client, context.verdicts.reader());
         List<String> nodes = reader.nodes();
-        Optional<NodeLoss> loss = reader.read(node.isEmpty() && !nodes.isEmpty() ? nodes.getFirst() : node, context.guardTargets(),
+        Optional<NodeLoss> loss = reader.read(node.isEmpty() && !nodes.isEmpty() ? nodes.getFirst() : node,
+                context.guardTargets(),
                 _ -> context.asController());
         return loss.isEmpty() ? Map.of("nodes", nodes) : Map.of("nodes", nodes, "loss", loss.get().document());
     }

@@ -125,7 +125,9 @@ public final class WorkloadOrders {
             patch(key, JsonNodeFactory.instance.objectNode().putNull("suspend"));
         }
         return key + (suspended ? " is resumed" : " was not suspended")
-                + (overrides.pause(key).isPresent() ? "; it is still paused, and does not fail over until `highlander unpause`" : "");
+                + (overrides.pause(key).isPresent()
+                        ? "; it is still paused, and does not fail over until `highlander unpause`"
+                        : "");
     }
 
     /** Keeps a declared or injected workload from being moved or replaced; its program runs on. The reason may be empty. */

@@ -116,7 +116,8 @@ public final class RunningController implements AutoCloseable {
                                 ? controller.workloads().foreignResources()
                                 : List.of(),
                         time, clock)));
-        closing.add("verdicts", Periodic.start("verdicts", Duration.ofSeconds(5), time, controller.workloads()::refreshVerdicts));
+        closing.add("verdicts",
+                Periodic.start("verdicts", Duration.ofSeconds(5), time, controller.workloads()::refreshVerdicts));
         closing.add("election-permissions",
                 Periodic.start("election-permissions", Duration.ofSeconds(1), time, logDenials(controller)));
         return new RunningController(closing, afterHandOver, place.client(), controller, view, console,
@@ -194,7 +195,8 @@ public final class RunningController implements AutoCloseable {
     /** Makes it a witness for guarded workloads. Not for a controller in the API server's process, which would be lost with it. */
     void serveAsWitness(String id, TimeSource time) {
         WitnessPort port = afterHandOver.add("witness",
-                new WitnessPort(id, () -> WitnessPort.locate(id, client), controller.workloads()::serveAsWitness, time));
+                new WitnessPort(id, () -> WitnessPort.locate(id, client), controller.workloads()::serveAsWitness,
+                        time));
         controller.afterHandOver(() -> port.retire().join());
         port.open();
     }

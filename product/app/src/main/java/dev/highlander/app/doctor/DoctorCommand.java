@@ -36,7 +36,8 @@ import picocli.CommandLine.Spec;
     "Checks a controller's store, permissions, CRDs, fencing and certificates, and gives a remedy for each finding.",
     "Estimates the outage of each guarded workload after the loss of its node.",
     "Without a config file or a store option, it checks the installation that the kubeconfig leads to.",
-    "With them it takes the options of `controller`: run it where the controller runs, with its credentials."}, footer = {"",
+    "With them it takes the options of `controller`: run it where the controller runs, with its credentials."}, footer = {
+        "",
         "Examples:", "  highlander doctor -o json",
         "  highlander doctor --config my.yaml --kubeconfig ~/.kube/config",
         "  highlander doctor --node worker-2",
@@ -77,7 +78,8 @@ public final class DoctorCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        if (Stream.of("--node", "--singletons", "--failover").filter(spec.commandLine().getParseResult()::hasMatchedOption).count() > 1) {
+        if (Stream.of("--node", "--singletons", "--failover")
+                .filter(spec.commandLine().getParseResult()::hasMatchedOption).count() > 1) {
             throw new UserError("--node, --singletons and --failover are separate reports; choose one");
         }
         if (node != null) {
@@ -116,8 +118,10 @@ public final class DoctorCommand implements Callable<Integer> {
 
     /** Without a file or a setting of the store, the configuration is only defaults, which no controller need use. */
     private boolean describesController(LoadedConfig loaded) {
-        return loaded.file().isPresent() || storage.given().keySet().stream().anyMatch(flag -> !flag.equals("--kubeconfig"))
-                || System.getenv().keySet().stream().anyMatch(name -> name.matches("HIGHLANDER_(STORAGE|REDIS|DATABASE|RAFT)_.*"));
+        return loaded.file().isPresent()
+                || storage.given().keySet().stream().anyMatch(flag -> !flag.equals("--kubeconfig"))
+                || System.getenv().keySet().stream()
+                        .anyMatch(name -> name.matches("HIGHLANDER_(STORAGE|REDIS|DATABASE|RAFT)_.*"));
     }
 
     private void checkInstallation(LoadedConfig loaded, Report report) throws InterruptedException {
@@ -128,7 +132,8 @@ public final class DoctorCommand implements Callable<Integer> {
                 return;
             }
             report.run("cluster", new ClusterCheck(client, namespace));
-            report.run("controllers", new InstallationCheck(client, matched(spec.commandLine().getParseResult(), "--tenant")));
+            report.run("controllers",
+                    new InstallationCheck(client, matched(spec.commandLine().getParseResult(), "--tenant")));
             report.run("crds", new CrdCheck(client));
             report.run("gates", new GateCheck(client, namespace));
             checkFailover(loaded, client, report);
@@ -152,7 +157,8 @@ public final class DoctorCommand implements Callable<Integer> {
         LoadedConfig loaded = load();
         PrintWriter out = spec.commandLine().getOut();
         try (KubernetesClient client = Clusters.connect(loaded.config().cluster(), storage.context())) {
-            NodeReport report = NodeReport.read(client, name, loaded.file().map(_ -> loaded.config()), InstantSource.system().instant());
+            NodeReport report = NodeReport.read(client, name, loaded.file().map(_ -> loaded.config()),
+                    InstantSource.system().instant());
             if (form == Form.json) {
                 Report.printJson(report.loss().document(), out);
             } else {
@@ -194,7 +200,8 @@ public final class DoctorCommand implements Callable<Integer> {
         }
     }
 
-    private Optional<KubernetesClient> checkCluster(HighlanderConfig config, Report report, Closing closing) throws InterruptedException {
+    private Optional<KubernetesClient> checkCluster(HighlanderConfig config, Report report, Closing closing)
+            throws InterruptedException {
         KubernetesClient client = connect(config, report, closing).orElse(null);
         if (client == null) {
             return Optional.empty();

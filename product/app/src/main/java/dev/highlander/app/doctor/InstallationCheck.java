@@ -23,10 +23,12 @@ record InstallationCheck(KubernetesClient client, Optional<String> tenant) imple
     public List<Finding> run() {
         Optional<List<Pod>> pods = ApiErrors.ifAllowed(() -> ControllerPods.list(client, Optional.empty()));
         if (pods.isEmpty()) {
-            return List.of(Finding.skip("this account may not list the pods of all namespaces", "run `highlander doctor` in a controller's pod"));
+            return List.of(Finding.skip("this account may not list the pods of all namespaces",
+                    "run `highlander doctor` in a controller's pod"));
         }
         Map<String, List<Pod>> byTenant = pods.get().stream()
-                .filter(pod -> !new PodFacts(pod).ended() && tenant.map(ControllerPods.tenant(pod)::equals).orElse(true))
+                .filter(pod -> !new PodFacts(pod).ended()
+                        && tenant.map(ControllerPods.tenant(pod)::equals).orElse(true))
                 .collect(Collectors.groupingBy(ControllerPods::tenant, TreeMap::new, Collectors.toList()));
         if (byTenant.isEmpty()) {
             byTenant.put(tenant.orElse("default"), List.of());
@@ -37,26 +39,31 @@ record InstallationCheck(KubernetesClient client, Optional<String> tenant) imple
             if (!its.isEmpty()) {
                 findings.addAll(inPods(name, its));
             } else if (installed.embedded()) {
-                findings.add(Finding.skip("this is an embedded cluster, whose controller runs in no pod and is assumed to be up",
+                findings.add(Finding.skip(
+                        "this is an embedded cluster, whose controller runs in no pod and is assumed to be up",
                         "`highlander status` shows its controller and its store"));
             } else {
-                findings.add(Finding.fail("the cluster has no controller pod" + tenant.map(" of tenant "::concat).orElse(""),
+                findings.add(Finding.fail(
+                        "the cluster has no controller pod" + tenant.map(" of tenant "::concat).orElse(""),
                         "install the chart, or check a controller outside the cluster with --config or --storage-type"));
             }
-            installed.namespaceOf(name).ifPresent(found -> findings.addAll(new FencingCheck(client, found, name).run()));
+            installed.namespaceOf(name)
+                    .ifPresent(found -> findings.addAll(new FencingCheck(client, found, name).run()));
         });
         return findings;
     }
 
     private static List<Finding> inPods(String tenant, List<Pod> pods) {
         List<Pod> unready = pods.stream().filter(pod -> !new PodFacts(pod).ready()).toList();
-        String count = "tenant " + tenant + ": " + (pods.size() - unready.size()) + " of " + pods.size() + " controllers are ready";
+        String count = "tenant " + tenant + ": " + (pods.size() - unready.size()) + " of " + pods.size()
+                + " controllers are ready";
         Finding readiness = unready.isEmpty()
                 ? Finding.ok(count)
                 : new Finding(unready.size() == pods.size() ? Finding.Level.FAIL : Finding.Level.WARN, count,
                         "kubectl describe pod " + address(unready.getFirst()));
-        return List.of(readiness, Finding.skip("their permissions, certificates and store settings need their own credentials",
-                "kubectl exec " + address(pods.getFirst()) + " -- highlander doctor"));
+        return List.of(readiness,
+                Finding.skip("their permissions, certificates and store settings need their own credentials",
+                        "kubectl exec " + address(pods.getFirst()) + " -- highlander doctor"));
     }
 
     private static String address(Pod pod) {

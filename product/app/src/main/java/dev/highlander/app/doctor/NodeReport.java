@@ -24,10 +24,14 @@ record NodeReport(NodeLoss loss) {
     static NodeReport read(KubernetesClient client, String node, Optional<HighlanderConfig> given, Instant now) {
         try {
             NodeLossReader reader = new NodeLossReader(client, new OutageReader(client, now));
-            List<Pod> guarded = LivePods.matching(client.pods().inAnyNamespace(), pod -> GuardedPod.isGuarded(pod.getSpec()));
-            return new NodeReport(reader.read(node, FailoverCheck.targets(client, guarded), new InstalledControllers(client, given)::of)
-                    .orElseThrow(() -> new UserError("--node " + node + ": no such node; " + NearestName.of(node, reader.nodes())
-                            .map(meant -> "did you mean " + meant + "?").orElse("`kubectl get nodes` lists them"))));
+            List<Pod> guarded = LivePods.matching(client.pods().inAnyNamespace(),
+                    pod -> GuardedPod.isGuarded(pod.getSpec()));
+            return new NodeReport(reader
+                    .read(node, FailoverCheck.targets(client, guarded), new InstalledControllers(client, given)::of)
+                    .orElseThrow(() -> new UserError("--node " + node + ": no such node; "
+                            + NearestName.of(node, reader.nodes())
+                                    .map(meant -> "did you mean " + meant + "?")
+                                    .orElse("`kubectl get nodes` lists them"))));
         } catch (KubernetesClientException e) {
             throw new UserError("cannot read the cluster: " + ApiErrors.message(e)
                     + "; --node needs to read nodes, and the pods, Deployments and StatefulSets of all namespaces");
@@ -42,7 +46,8 @@ record NodeReport(NodeLoss loss) {
         out.println();
         Table table = new Table(List.of("NAMESPACE", "NAME", "POD", "NODE", "GUARDED", "OUTCOME", "AFTER"));
         for (NodeLoss.Effect effect : loss.effects()) {
-            table.row(List.of(effect.namespace(), effect.name(), effect.pod().getMetadata().getName(), effect.pod().getSpec().getNodeName(),
+            table.row(List.of(effect.namespace(), effect.name(), effect.pod().getMetadata().getName(),
+                    effect.pod().getSpec().getNodeName(),
                     effect.guarded() ? "yes" : "no", effect.outcome().text(), effect.after()));
         }
         table.print(out);

@@ -25,7 +25,8 @@ final class Report {
     }
 
     static void printJson(Map<String, Object> document, PrintWriter out) {
-        out.println(JsonMapper.builder().enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS).build().valueToTree(document).toPrettyString());
+        out.println(JsonMapper.builder().enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS).build()
+                .valueToTree(document).toPrettyString());
         out.flush();
     }
 
@@ -60,13 +61,14 @@ final class Report {
     /** Prints the totals, and returns whether nothing failed. */
     boolean finish() {
         if (json) {
-            printJson(Map.of("findings", findings, "failures", count(Finding.Level.FAIL), "warnings", count(Finding.Level.WARN),
+            printJson(Map.of("findings", findings, "failures", count(Finding.Level.FAIL), "warnings",
+                    count(Finding.Level.WARN),
                     "notChecked", count(Finding.Level.SKIP)), out);
         } else {
             out.printf("%nfailures: %d, warnings: %d, not checked: %d%n", count(Finding.Level.FAIL),
-                count(Finding.Level.WARN),
-                count(Finding.Level.SKIP));
-        out.flush();
+                    count(Finding.Level.WARN),
+                    count(Finding.Level.SKIP));
+            out.flush();
         }
         return count(Finding.Level.FAIL) == 0;
     }

@@ -81,15 +81,18 @@ record Singletons(List<ManifestObject> objects, RelatedObjects cluster, Installe
     }
 
     Map<String, Object> document() {
-        return Map.of("singletons", unguarded().stream().map(object -> Map.of("namespace", object.namespace(), "kind", object.kind(),
-                "name", object.name(), "onNodeLoss", onNodeLoss(object), "canBeGuarded", verdict(object), "warnings", warnings(object))).toList(),
+        return Map.of("singletons",
+                unguarded().stream().map(object -> Map.of("namespace", object.namespace(), "kind", object.kind(),
+                        "name", object.name(), "onNodeLoss", onNodeLoss(object), "canBeGuarded", verdict(object),
+                        "warnings", warnings(object))).toList(),
                 "notChecked", cluster.errors());
     }
 
     private List<ManifestObject> unguarded() {
         return objects.stream()
                 .filter(object -> List.of("Deployment", "StatefulSet").contains(object.kind()) && object.replicas() == 1
-                        && !object.isGuarded() && !object.hasGuardLabel() && !object.texts("/metadata/labels").containsKey(StandbyObject.LABEL))
+                        && !object.isGuarded() && !object.hasGuardLabel()
+                        && !object.texts("/metadata/labels").containsKey(StandbyObject.LABEL))
                 .sorted(Comparator.comparing(ManifestObject::namespace).thenComparing(ManifestObject::name)).toList();
     }
 

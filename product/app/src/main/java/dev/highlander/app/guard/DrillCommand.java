@@ -234,7 +234,8 @@ public final class DrillCommand implements Callable<Integer> {
     }
 
     /** The Lease and its pods. */
-    private Map.Entry<String, List<Pod>> find(KubernetesClient client, String where, Optional<WorkloadStatusView.Kind> kind) {
+    private Map.Entry<String, List<Pod>> find(KubernetesClient client, String where,
+            Optional<WorkloadStatusView.Kind> kind) {
         // The Lease of an injected workload is named after Kubernetes' kind.
         String kinds = kind.map(one -> switch (one) {
             case PROCESS, CRON_JOB -> one.type();

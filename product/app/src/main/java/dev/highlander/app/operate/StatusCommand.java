@@ -86,7 +86,8 @@ public final class StatusCommand extends ConsoleCommand {
         line("workloads", workloads(status));
         JsonNode verdicts = status.path("verdicts");
         if (verdicts.isObject()) {
-            line("node loss", verdicts.path("failOver").asInt() + " would fail over, " + verdicts.path("atRisk").asInt() + " at risk");
+            line("node loss", verdicts.path("failOver").asInt() + " would fail over, " + verdicts.path("atRisk").asInt()
+                    + " at risk");
         }
         for (JsonNode workload : verdicts.path("atRiskWorkloads")) {
             line("at risk", workload.path("namespace").asText() + "/" + workload.path("name").asText() + ": "
@@ -147,6 +148,7 @@ public final class StatusCommand extends ConsoleCommand {
                 : (int) status.path("pausedWorkloads").valueStream().filter(each -> each.path("exists").asBoolean())
                         .count();
         int failed = status.path("failedWorkloadCount").asInt();
-        return all + ", " + active + " active" + (failed == 0 ? "" : ", " + failed + " failed") + (paused == 0 ? "" : ", " + paused + " paused");
+        return all + ", " + active + " active" + (failed == 0 ? "" : ", " + failed + " failed")
+                + (paused == 0 ? "" : ", " + paused + " paused");
     }
 }

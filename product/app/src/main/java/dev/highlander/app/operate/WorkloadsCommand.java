@@ -27,7 +27,8 @@ import picocli.CommandLine.Parameters;
 public final class WorkloadsCommand extends ConsoleCommand {
     private static final List<String> HEAD = List.of("NAMESPACE", "NAME", "KIND", "PHASE", "HEALTHY", "RESTARTS",
             "CHANGED", "NODE LOSS");
-    private static final List<String> WIDE = List.of("HOLDER", "NODE", "STANDBYS", "PROTECTION", "WRITTEN IN", "LAST ERROR");
+    private static final List<String> WIDE = List.of("HOLDER", "NODE", "STANDBYS", "PROTECTION", "WRITTEN IN",
+            "LAST ERROR");
 
     @Parameters(arity = "0..*", paramLabel = "NAME", description = "Only these.")
     List<String> names = new ArrayList<>();
@@ -125,8 +126,10 @@ public final class WorkloadsCommand extends ConsoleCommand {
                 Ages.since(workload.path("lastTransition").asText(), clock.instant()),
                 details.at("/verdict/summary").asText(details.path("guarded").asBoolean() ? "-" : "unguarded")));
         if (output.form == OutputOptions.Form.wide) {
-            String nodes = details.at("/verdict/nodes").valueStream().map(JsonNode::asText).collect(Collectors.joining(","));
-            Stream.of(details.path("holder").asText(), nodes, details.path("standbys").asText(), details.path("protection").asText())
+            String nodes = details.at("/verdict/nodes").valueStream().map(JsonNode::asText)
+                    .collect(Collectors.joining(","));
+            Stream.of(details.path("holder").asText(), nodes, details.path("standbys").asText(),
+                    details.path("protection").asText())
                     .forEach(text -> cells.add(text.isEmpty() ? "-" : text));
             cells.add(workload.path("origin").asText());
             cells.add(workload.path("lastError").asText().replace('\n', ' '));

@@ -375,10 +375,12 @@ class FailoverCheckTest {
     void verdictsAreReadAgainOnlyAfterAChangeOrAMinute() {
         List<GuardTarget> targets = FailoverCheck.targets(client, List.of(database("StatefulSet", DISK)));
         GuardTarget db = targets.getFirst();
-        Controller controller = new Controller.Present(new VolumeClassifier(true, List.of("disk.example.com")), List.of());
+        Controller controller = new Controller.Present(new VolumeClassifier(true, List.of("disk.example.com")),
+                List.of());
         ManualTime time = new ManualTime();
         Map<Field, String> lease = new HashMap<>();
-        Verdicts verdicts = new Verdicts(client, _ -> Optional.of(new LeaseRecord("", lease)), time, InstantSource.system());
+        Verdicts verdicts = new Verdicts(client, _ -> Optional.of(new LeaseRecord("", lease)), time,
+                InstantSource.system());
         verdicts.refresh(targets, controller, false);
         client.nodes().withName("b").editStatus(node -> new NodeBuilder(node).editStatus()
                 .addToAllocatable("pods", new Quantity("0")).endStatus().build());
@@ -426,10 +428,13 @@ class FailoverCheckTest {
                 """);
         client.nodes().withName("b").editStatus(node -> new NodeBuilder(node).editStatus()
                 .addNewAddress("192.0.2.2", "InternalIP").endStatus().build());
-        assertThat(new RemoteLeaseObject(new ClientApi(client, Duration.ofMinutes(1)), "default", "guard.statefulset.db")
+        assertThat(new RemoteLeaseObject(new ClientApi(client, Duration.ofMinutes(1)), "default",
+                "guard.statefulset.db")
                 .write(new LeaseRecord("", Map.of(Field.HOLDER, "db-0", Field.POD_UID, pod.getMetadata().getUid(),
-                        Field.DURATION_MILLIS, "15000")))).isPresent();
-        assertThat(doctor("--node", "b")).contains("with it the only API server").containsPattern("db-0 +a +yes +stops +15 s");
+                        Field.DURATION_MILLIS, "15000"))))
+                .isPresent();
+        assertThat(doctor("--node", "b")).contains("with it the only API server")
+                .containsPattern("db-0 +a +yes +stops +15 s");
     }
 
     @Test
@@ -463,8 +468,9 @@ class FailoverCheckTest {
     }
 
     private String doctor(String... options) throws IOException {
-        return run(Stream.concat(Stream.of("doctor", "--kubeconfig", cluster.kubeconfig().toString()), Stream.of(options))
-                .toArray(String[]::new));
+        return run(
+                Stream.concat(Stream.of("doctor", "--kubeconfig", cluster.kubeconfig().toString()), Stream.of(options))
+                        .toArray(String[]::new));
     }
 
     private void unguarded(String kind, String name, int replicas) {
@@ -476,8 +482,11 @@ class FailoverCheckTest {
                 {apiVersion: v1, kind: Pod, metadata: {name: %2$s-0, ownerReferences: [{apiVersion: apps/v1, uid: owner, %4$s}]},
                   spec: {nodeName: a, containers: [{name: main, image: main}],
                     tolerations: [{key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute, tolerationSeconds: 300}]}}
-                """.formatted(kind, name, replicas,
-                kind.equals("Deployment") ? "kind: ReplicaSet, name: " + name + "-5d8f" : "kind: StatefulSet, name: " + name));
+                """
+                .formatted(kind, name, replicas,
+                        kind.equals("Deployment")
+                                ? "kind: ReplicaSet, name: " + name + "-5d8f"
+                                : "kind: StatefulSet, name: " + name));
     }
 
     private static Finding finding(KubernetesClient as) {

@@ -53,7 +53,8 @@ final class GuardMetrics {
                 .help("1 if a guarded workload would not survive the loss of its node, 0 if it would fail over; absent if that is unknown.")
                 .labelNames("type", "name", "namespace").callback(gauge -> workloads.get().forEach(workload -> {
                     if (workload.atRisk() || workload.failsOver()) {
-                        gauge.call(workload.atRisk() ? 1 : 0, workload.kind().type(), workload.name(), workload.namespace());
+                        gauge.call(workload.atRisk() ? 1 : 0, workload.kind().type(), workload.name(),
+                                workload.namespace());
                     }
                 })).register(registry);
         gauge("guard_vacant", "Whether a guarded workload should run, and no pod holds its lease.", _ -> true,

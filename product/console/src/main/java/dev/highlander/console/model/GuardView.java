@@ -43,7 +43,8 @@ public record GuardView(String holder, long epoch, int standbys, Protection prot
     public record Failover(Optional<Instant> at, boolean planned, Duration gap) {
         /** From the fields of a workload's status. */
         public static Failover of(String time, String cause, long gapMillis) {
-            return new Failover(parse(time), cause.equals("released") || cause.equals("switchover") || cause.equals("drill"),
+            return new Failover(parse(time),
+                    cause.equals("released") || cause.equals("switchover") || cause.equals("drill"),
                     Duration.ofMillis(gapMillis));
         }
 

@@ -53,7 +53,8 @@ public record WorkloadStatusView(Kind kind, String namespace, String name, boole
         }
         Map<String, Object> more = new LinkedHashMap<>(details);
         more.put("verdict", verdict);
-        return new WorkloadStatusView(kind, namespace, name, active, healthy, phase, restarts, lastTransition, lastError, origin, more, guard);
+        return new WorkloadStatusView(kind, namespace, name, active, healthy, phase, restarts, lastTransition,
+                lastError, origin, more, guard);
     }
 
     /** Whether its verdict is that it would not survive the loss of its node. */
@@ -94,8 +95,10 @@ public record WorkloadStatusView(Kind kind, String namespace, String name, boole
             return switch (name.substring(0, Math.max(0, name.indexOf('/'))).replaceFirst("\\..*", "")) {
                 case "wlp", "workloadprocess", "workloadprocesses" -> Optional.of(PROCESS);
                 case "wlc", "workloadcronjob", "workloadcronjobs", "cj", "cronjob", "cronjobs" -> Optional.of(CRON_JOB);
-                case "wls", "workloadservice", "workloadservices", "deploy", "deployment", "deployments" -> Optional.of(SERVICE);
-                case "wlper", "workloadpersistent", "workloadpersistents", "sts", "statefulset", "statefulsets" -> Optional.of(PERSISTENT);
+                case "wls", "workloadservice", "workloadservices", "deploy", "deployment", "deployments" ->
+                    Optional.of(SERVICE);
+                case "wlper", "workloadpersistent", "workloadpersistents", "sts", "statefulset", "statefulsets" ->
+                    Optional.of(PERSISTENT);
                 default -> Optional.empty();
             };
         }

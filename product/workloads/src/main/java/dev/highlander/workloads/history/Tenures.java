@@ -279,7 +279,8 @@ final class Tenures {
         }
         String cause = record.reportedCause();
         Entry entry = same.orElseGet(() -> append(slot, from.or(() -> to).orElse(now),
-                new Tenure(slot, pod, record.get(Field.CAUSE).equals("expired") ? record.get(Field.LOST_NODE) : "", epoch, from, to,
+                new Tenure(slot, pod, record.get(Field.CAUSE).equals("expired") ? record.get(Field.LOST_NODE) : "",
+                        epoch, from, to,
                         State.ENDED,
                         last.map(known -> known.tenure.state() == State.ENDED && epoch == record.epoch()
                                 && known.tenure.epoch() == record.previousEpoch()

@@ -128,9 +128,11 @@ public final class ControllerContext implements AutoCloseable {
         reports = new WorkloadReports(snapshots, statuses, watchedLeases);
         injected = new InjectedWorkloads(client, settings, desired, overrides, holders, changed);
         injectedReports = new InjectedReports(injected, guards, watchedLeases, holders, clock);
-        outages = new OutageEstimates(key -> new OutageReader(client, clock.instant()).estimate(guardTarget(key), asController()), time);
+        outages = new OutageEstimates(
+                key -> new OutageReader(client, clock.instant()).estimate(guardTarget(key), asController()), time);
         verdicts = new Verdicts(client, lease -> leases.latest(lease).map(LeaseWatch.Seen::record), time, clock);
-        heartbeats = new NodeHeartbeats(ClusterReads.of(new ApiReader(client)), Optional.of(client), watchedLeases, time);
+        heartbeats = new NodeHeartbeats(ClusterReads.of(new ApiReader(client)), Optional.of(client), watchedLeases,
+                time);
         leases.subscribe((lease, _, _) -> holders.workloadOf(lease).filter(this::mayMoveVolumes)
                 .ifPresent(_ -> heartbeats.watch()));
         var _ = CompletableFuture.allOf(cache.whenObjectsKnown(), injected.whenSynced())

@@ -60,11 +60,13 @@ public record DrillResult(DrillScope scope, String holder, String node, Instant 
                 .orElse(", not seen"));
         takeover.ifPresent(next -> {
             lines.add("Takeover:  by " + next.pod + " on " + next.node + " with epoch " + next.epoch);
-            lines.add("Gap:       " + Durations.readable(Duration.between(lastRenewal, next.acquired)) + " from that renewal to the takeover");
+            lines.add("Gap:       " + Durations.readable(Duration.between(lastRenewal, next.acquired))
+                    + " from that renewal to the takeover");
             lines.add("Margin:    "
                     + margin().map(margin -> seconds(margin.isNegative() ? Duration.ZERO : margin)).orElse("unknown"));
             lines.add("Overlap:   "
-                    + margin().map(margin -> seconds(margin.isNegative() ? margin.negated() : Duration.ZERO)).orElse("unknown"));
+                    + margin().map(margin -> seconds(margin.isNegative() ? margin.negated() : Duration.ZERO))
+                            .orElse("unknown"));
             if (!next.node.equals(node)) {
                 scope.claims().forEach(
                         claim -> lines.add("Volume:    claim " + claim + " moved from " + node + " to " + next.node));

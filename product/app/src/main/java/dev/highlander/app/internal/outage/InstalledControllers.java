@@ -38,7 +38,8 @@ public final class InstalledControllers {
 
     private final boolean embedded;
 
-    private record Settings(String tenant, String namespace, boolean allNamespaces, VolumeClassifier classifier, Optional<Pod> runsIn) {
+    private record Settings(String tenant, String namespace, boolean allNamespaces, VolumeClassifier classifier,
+            Optional<Pod> runsIn) {
         boolean serves(Pod pod) {
             String label = new MarkedObject(pod).label(Marks.TENANT);
             return label.isEmpty()
@@ -98,7 +99,8 @@ public final class InstalledControllers {
     private static boolean isEmbedded(KubernetesClient client) {
         ApiReader reader = new ApiReader(client);
         return reader.json("/api/v1/nodes?limit=1")
-                .filter(list -> list.at("/items/0/status/nodeInfo/kubeletVersion").asText().contains("+highlander")).isPresent()
+                .filter(list -> list.at("/items/0/status/nodeInfo/kubeletVersion").asText().contains("+highlander"))
+                .isPresent()
                 && reader.json("/apis/" + CustomResources.GROUP + "/v1").isPresent();
     }
 

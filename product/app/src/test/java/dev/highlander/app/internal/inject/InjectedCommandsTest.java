@@ -106,7 +106,8 @@ class InjectedCommandsTest {
         assertThat(drill.output).contains("FAILED: no standby took over");
         assertThat(drill.code).isEqualTo(1);
         assertThat(drillRequest()).isEmpty();
-        assertThat(lease.read().orElseThrow().fields()).isEqualTo(held.with(Field.DRILLED_EPOCH, held.get(Field.EPOCH)).fields());
+        assertThat(lease.read().orElseThrow().fields())
+                .isEqualTo(held.with(Field.DRILLED_EPOCH, held.get(Field.EPOCH)).fields());
         LeaseRecord expired = lease.read().orElseThrow().expired(Instant.EPOCH);
         assertThat(expired.reportedCause()).isEqualTo("drill");
         LeaseRecord next = expired.with(Field.HOLDER, "web-b").with(Field.EPOCH, Long.toString(held.epoch() + 1));

@@ -46,7 +46,8 @@ public record WitnessedLease(LeaseRecord record) {
 
     /** Whether the holder can run on its witnesses if these nodes are lost. It needs enough of them to rule out a clearance. */
     public boolean isVouchedForWithout(Set<String> nodes) {
-        return !witnesses().isEmpty() && witnesses().stream().filter(witness -> nodes.contains(witness.node())).count() < toClear().needed();
+        return !witnesses().isEmpty()
+                && witnesses().stream().filter(witness -> nodes.contains(witness.node())).count() < toClear().needed();
     }
 
     /** The clearances that a taker needs. A holder needs all witnesses of a plain list, which in version 0.3.0 can have three. */

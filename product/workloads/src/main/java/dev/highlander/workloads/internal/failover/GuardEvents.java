@@ -119,7 +119,8 @@ public final class GuardEvents {
             case RENEWAL_FAILED -> events.warning(subject, Reason.RenewalFailed,
                     "the guard stopped the program because its lease could not be renewed in time; " + message);
             case EXPIRED, VANISHED, CRASHED -> events.warning(subject, Reason.Failover, message);
-            case RELEASED, SWITCHOVER, DRILL, UNKNOWN -> events.normal(subject, leaderEpoch, Reason.HandedOver, message);
+            case RELEASED, SWITCHOVER, DRILL, UNKNOWN ->
+                events.normal(subject, leaderEpoch, Reason.HandedOver, message);
         }
     }
 }

@@ -83,7 +83,8 @@ public final class Selection {
                 .filter(object -> object.isWorkload() && !Standbys.isStandbyObject(object)).toList();
         List<String> names = workloads.stream().map(ManifestObject::name).toList();
         String known = names.isEmpty() ? "check the file" : "expected one of " + String.join(", ", names);
-        List<String> problems = only.stream().filter(name -> workloads.stream().noneMatch(object -> isCalled(object, name))).sorted()
+        List<String> problems = only.stream()
+                .filter(name -> workloads.stream().noneMatch(object -> isCalled(object, name))).sorted()
                 .map(name -> "--only: " + manifest.source() + " has no Deployment, StatefulSet or CronJob `" + name
                         + "`; " + NearestName.hint(name, names).orElse(known))
                 .toList();

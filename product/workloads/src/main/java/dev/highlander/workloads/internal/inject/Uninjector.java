@@ -20,7 +20,9 @@ public final class Uninjector {
                 .toList();
         List<ManifestObject> chosen = guarded.isEmpty()
                 ? Selection.of(manifest, only, 1, warnings)
-                : guarded.stream().filter(object -> only.isEmpty() || only.stream().anyMatch(name -> Selection.isCalled(object, name))).toList();
+                : guarded.stream().filter(
+                        object -> only.isEmpty() || only.stream().anyMatch(name -> Selection.isCalled(object, name)))
+                        .toList();
         if (!guarded.isEmpty()) {
             Selection.requireNames(manifest, only);
             only.stream().filter(name -> chosen.stream().noneMatch(object -> Selection.isCalled(object, name))).sorted()

@@ -35,7 +35,8 @@ final class ImageDelays {
         switch (facts.candidates()) {
             case Candidates.Known(List<Node> nodes) ->
                 images(containers.stream()).forEach(image -> missing(image, nodes, prePull).ifPresent(parts::add));
-            case Candidates.Full _ -> {} // the next node does not exist yet
+            case Candidates.Full _ -> {
+            } // the next node does not exist yet
             case Candidates.Unknown(String why) -> {
                 if (!containers.isEmpty()) {
                     parts.add(new OutagePart(Kind.IMAGE, Delay.UNKNOWN, false,

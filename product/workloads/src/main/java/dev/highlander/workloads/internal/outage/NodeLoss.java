@@ -55,7 +55,8 @@ public record NodeLoss(String node, boolean hostsApiServer, List<Effect> effects
 
         private Map<String, Object> document() {
             return new TreeMap<>(Map.of("namespace", namespace(), "name", name, "pod", pod.getMetadata().getName(),
-                    "node", pod.getSpec().getNodeName(), "guarded", guarded(), "outcome", outcome.text().replace(' ', '-'),
+                    "node", pod.getSpec().getNodeName(), "guarded", guarded(), "outcome",
+                    outcome.text().replace(' ', '-'),
                     "after", after, "cause", cause, "remedy", remedy));
         }
     }

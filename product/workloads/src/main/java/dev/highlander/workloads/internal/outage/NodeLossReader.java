@@ -60,12 +60,14 @@ public record NodeLossReader(KubernetesClient client, OutageReader outages) {
                 continue;
             }
             if (GuardedPod.isGuarded(pod.getSpec())) {
-                effects.add(Effect.unknown(pod.getMetadata().getName(), pod, "the pod belongs to no workload that is known here"));
+                effects.add(Effect.unknown(pod.getMetadata().getName(), pod,
+                        "the pod belongs to no workload that is known here"));
             } else {
                 unguarded.effect(pod).ifPresent(effects::add);
             }
         }
-        effects.sort(Comparator.comparing(Effect::outcome).thenComparing(Effect::namespace).thenComparing(Effect::name));
+        effects.sort(
+                Comparator.comparing(Effect::outcome).thenComparing(Effect::namespace).thenComparing(Effect::name));
         return Optional.of(new NodeLoss(node, hostsApiServer, effects));
     }
 

@@ -56,7 +56,9 @@ public final class OutageReader {
     record Placement(Pod holder, List<Pod> pods, Optional<LeaseView> lease) {}
 
     public OutageReader(KubernetesClient client, Instant now) {
-        this(client, now, (namespace, name) -> ApiErrors.ifAllowed(() -> new ApiReader(client).lease(namespace, name)).flatMap(found -> found),
+        this(client, now,
+                (namespace, name) -> ApiErrors.ifAllowed(() -> new ApiReader(client).lease(namespace, name))
+                        .flatMap(found -> found),
                 (pod, classifier) -> new StorageReader(client, classifier).read(pod));
     }
 
@@ -88,7 +90,8 @@ public final class OutageReader {
         target.podsByLease().forEach((name, pods) -> {
             List<Pod> placed = pods.stream().filter(pod -> pod.getSpec().getNodeName() != null).toList();
             if (!placed.isEmpty() && target.key().kind() != WorkloadKind.CRON_JOB) {
-                Optional<LeaseView> lease = leases.apply(target.key().namespace(), name).map(record -> LeaseView.at(record, now));
+                Optional<LeaseView> lease = leases.apply(target.key().namespace(), name)
+                        .map(record -> LeaseView.at(record, now));
                 Pod holder = placed.stream().filter(pod -> lease.isPresent() && lease.get().isHeldBy(pod)).findFirst()
                         .orElse(placed.getFirst());
                 placements.add(new Placement(holder, placed, lease));

@@ -44,7 +44,8 @@ final class UnguardedSingletons {
         Optional<WorkloadKey> declared = new MarkedObject(pod).workload();
         if (declared.isPresent() && declared.get().kind() == WorkloadKind.PROCESS) {
             return Optional.of(new Effect(declared.get().name(), pod, Outcome.UNKNOWN, "",
-                    "it stays down unless its nodeLossPolicy is `replace`, with which it may run twice", "set `guard` in its workload"));
+                    "it stays down unless its nodeLossPolicy is `replace`, with which it may run twice",
+                    "set `guard` in its workload"));
         }
         if (pod.getMetadata().getOwnerReferences().isEmpty()) {
             return Optional.of(staysDown(pod.getMetadata().getName(), pod, "nothing recreates a pod that has no owner",
@@ -57,24 +58,29 @@ final class UnguardedSingletons {
         }
         // A Deployment names its ReplicaSets by appending the template's hash.
         String name = stateful ? owner.getName() : owner.getName().replaceFirst("-[^-]+$", "");
-        String list = "/apis/apps/v1/namespaces/" + pod.getMetadata().getNamespace() + (stateful ? "/statefulsets" : "/deployments");
+        String list = "/apis/apps/v1/namespaces/" + pod.getMetadata().getNamespace()
+                + (stateful ? "/statefulsets" : "/deployments");
         Boolean pinned = singletons.computeIfAbsent(list, this::readSingletons).get(name);
         if (pinned == null) {
             return Optional.empty();
         }
         return Optional.of(pinned
-                ? staysDown(name, pod, "nodeName ties the pod to its node", "use a nodeSelector that several nodes match")
+                ? staysDown(name, pod, "nodeName ties the pod to its node",
+                        "use a nodeSelector that several nodes match")
                 : replacement(name, pod, stateful));
     }
 
     private Effect replacement(String name, Pod pod, boolean stateful) {
         if (outages.hostsApiServer(pod.getSpec().getNodeName())) {
-            return staysDown(name, pod, "no pod is replaced without the API server", "keep the pod off that node, or run three API servers");
+            return staysDown(name, pod, "no pod is replaced without the API server",
+                    "keep the pod off that node, or run three API servers");
         }
         PodStorage storage = new StorageReader(client, VolumeClassifier.DEFAULT).read(pod);
-        Candidates candidates = outages.candidatesWithRoom(pod, NodeFit.othersAccepting(pod, outages.listedNodes()), storage);
+        Candidates candidates = outages.candidatesWithRoom(pod, NodeFit.othersAccepting(pod, outages.listedNodes()),
+                storage);
         if (candidates instanceof Candidates.Known(List<Node> nodes) && nodes.isEmpty()) {
-            return staysDown(name, pod, "no other ready node accepts the pod and reaches its volumes", "add such a node, or move the data");
+            return staysDown(name, pod, "no other ready node accepts the pod and reaches its volumes",
+                    "add such a node, or move the data");
         }
         if (candidates instanceof Candidates.Full(String why)) {
             return staysDown(name, pod, why, "free or add capacity");
@@ -94,10 +100,12 @@ final class UnguardedSingletons {
                 return Effect.unknown(name, pod, volume.subject() + ": " + volume.unknown().get());
             }
             if (volume.needsDetach()) {
-                return staysDown(name, pod, volume.subject() + " stays attached as long as the lost pod exists", GUARD_IT);
+                return staysDown(name, pod, volume.subject() + " stays attached as long as the lost pod exists",
+                        GUARD_IT);
             }
         }
-        return Effect.of(name, pod, eviction, "Kubernetes replaces the pod, which runs twice if the node is only cut off", GUARD_IT);
+        return Effect.of(name, pod, eviction,
+                "Kubernetes replaces the pod, which runs twice if the node is only cut off", GUARD_IT);
     }
 
     private Map<String, Boolean> readSingletons(String path) {

@@ -60,8 +60,9 @@ public record Verdict(State state, Delay outage, String cause, String remedy) {
 
     /** As the console sends it, with the nodes of the workload's holders. */
     Map<String, Object> document(List<String> nodes) {
-        return new TreeMap<>(Map.of("state", state.name().toLowerCase(Locale.ROOT).replace('_', '-'), "summary", summary(),
-                "cause", cause, "remedy", remedy, "nodes", nodes));
+        return new TreeMap<>(
+                Map.of("state", state.name().toLowerCase(Locale.ROOT).replace('_', '-'), "summary", summary(),
+                        "cause", cause, "remedy", remedy, "nodes", nodes));
     }
 
     /** A standby needs no controller, no further node and no move of a volume. */

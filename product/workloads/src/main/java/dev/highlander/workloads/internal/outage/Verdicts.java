@@ -48,7 +48,8 @@ public final class Verdicts {
     private record Survey(Set<List<Object>> placement, Map<WorkloadKey, Map<String, Object>> verdicts, long at) {}
 
     /** {@code leases} gives a Lease by {@code namespace/name}, from memory. */
-    public Verdicts(KubernetesClient client, Function<String, Optional<LeaseRecord>> leases, TimeSource time, InstantSource clock) {
+    public Verdicts(KubernetesClient client, Function<String, Optional<LeaseRecord>> leases, TimeSource time,
+            InstantSource clock) {
         this.client = client;
         this.leases = leases;
         this.time = time;
@@ -67,7 +68,8 @@ public final class Verdicts {
      * @param failingOver whether a failover may be in progress, during which changes cause no requests
      */
     public void refresh(List<GuardTarget> guarded, Controller controller, boolean failingOver) {
-        List<GuardTarget> targets = guarded.stream().filter(target -> target.key().kind() != WorkloadKind.CRON_JOB).toList();
+        List<GuardTarget> targets = guarded.stream().filter(target -> target.key().kind() != WorkloadKind.CRON_JOB)
+                .toList();
         Set<List<Object>> placement = placement(targets);
         if (time.since(last.at).compareTo(VALIDITY) < 0 && (failingOver || placement.equals(last.placement))) {
             return;
@@ -90,7 +92,8 @@ public final class Verdicts {
         // An operator who has accepted late writes should soon see the effect.
         storageByPodUid.values().removeIf(reading -> time.since(reading.at)
                 .compareTo(reading.storage.isUnfenced() ? VALIDITY : STORAGE_VALIDITY) >= 0);
-        return new OutageReader(client, clock.instant(), (namespace, name) -> leases.apply(namespace + "/" + name), this::storage);
+        return new OutageReader(client, clock.instant(), (namespace, name) -> leases.apply(namespace + "/" + name),
+                this::storage);
     }
 
     /** The attachments of a pod that is still starting may change, so they are not kept. */
@@ -111,17 +114,21 @@ public final class Verdicts {
         for (GuardTarget target : targets) {
             target.podsByLease().forEach((name, pods) -> {
                 Optional<List<Object>> lease = leases.apply(target.qualified(name))
-                        .map(record -> List.of(record.get(LeaseRecord.Field.POD_UID), record.get(LeaseRecord.Field.PAUSED),
+                        .map(record -> List.of(record.get(LeaseRecord.Field.POD_UID),
+                                record.get(LeaseRecord.Field.PAUSED),
                                 new WitnessedLease(record).witnesses()));
-                pods.forEach(pod -> placement.add(List.of(pod.getMetadata().getUid(), String.valueOf(pod.getSpec().getNodeName()),
-                        Switchover.isAtGate(pod), target.pause().isPresent(), lease)));
+                pods.forEach(pod -> placement
+                        .add(List.of(pod.getMetadata().getUid(), String.valueOf(pod.getSpec().getNodeName()),
+                                Switchover.isAtGate(pod), target.pause().isPresent(), lease)));
             });
         }
         return placement;
     }
 
     private static Map<String, Object> worst(List<OutageFacts> holders) {
-        List<String> nodes = holders.stream().map(facts -> facts.holder().getSpec().getNodeName()).distinct().sorted().toList();
-        return holders.stream().map(Verdict::of).max(Verdict.BY_SEVERITY).map(verdict -> verdict.document(nodes)).orElse(Map.of());
+        List<String> nodes = holders.stream().map(facts -> facts.holder().getSpec().getNodeName()).distinct().sorted()
+                .toList();
+        return holders.stream().map(Verdict::of).max(Verdict.BY_SEVERITY).map(verdict -> verdict.document(nodes))
+                .orElse(Map.of());
     }
 }
