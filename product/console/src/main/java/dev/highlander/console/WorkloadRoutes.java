@@ -135,6 +135,10 @@ final class WorkloadRoutes {
         return show(OUTAGE, path, query, workload -> Answer.success(control.expectedOutage(workload.fullName())));
     }
 
+    Answer nodeLoss(Fields query) {
+        return Answer.success(control.nodeLoss(Objects.requireNonNullElse(query.getValue("node"), "")));
+    }
+
     private Answer show(Pattern pattern, String path, Fields query, Function<WorkloadStatusView, Answer> answer) {
         try {
             return answer.apply(status(pattern, path, query));
@@ -324,12 +328,12 @@ final class WorkloadRoutes {
                         .collect(Collectors.joining(", ")),
                 text -> Arrays.stream(WorkloadStatusView.Kind.values()).filter(it -> it.type().equals(text))
                         .findFirst());
-        Predicate<WorkloadControl.Name> meant = w -> (w.name().equals(name)
-                || (w.namespace() + "/" + w.name()).equals(name))
-                && (namespace.isEmpty() || namespace.get().equals(w.namespace()))
-                && (kind.isEmpty() || kind.get() == w.kind());
-        List<T> found = candidates.apply(name.substring(name.indexOf('/') + 1)).stream()
-                .filter(candidate -> meant.test(fullName.apply(candidate))).toList();
+        List<T> named = candidates.apply(name.substring(name.indexOf('/') + 1));
+        Predicate<WorkloadControl.Name> meant = called(name, named.stream().map(fullName).toList(),
+                namespace.or(() -> text(query, "defaultNamespace")))
+                .and(w -> (namespace.isEmpty() || namespace.get().equals(w.namespace()))
+                        && (kind.isEmpty() || kind.get() == w.kind()));
+        List<T> found = named.stream().filter(candidate -> meant.test(fullName.apply(candidate))).toList();
         if (found.isEmpty()) {
             throw new Unanswerable(404, unknown(name));
         }
@@ -339,5 +343,18 @@ final class WorkloadRoutes {
                     + "; say which, by namespace or kind");
         }
         return found.getFirst();
+    }
+
+    /** In {@code deploy/shop}, {@code deploy} is a namespace if that has such a workload, and otherwise kubectl's kind. */
+    private static Predicate<WorkloadControl.Name> called(String name, List<WorkloadControl.Name> candidates,
+            Optional<String> namespace) {
+        Predicate<WorkloadControl.Name> literally = w -> w.name().equals(name)
+                || (w.namespace() + "/" + w.name()).equals(name);
+        Optional<WorkloadStatusView.Kind> kind = WorkloadStatusView.Kind.ofPrefix(name);
+        if (kind.isEmpty() || candidates.stream().anyMatch(literally)) {
+            return literally;
+        }
+        return w -> w.kind() == kind.get() && name.endsWith("/" + w.name())
+                && (namespace.isEmpty() || namespace.get().equals(w.namespace()));
     }
 }

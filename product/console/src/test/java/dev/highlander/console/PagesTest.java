@@ -102,6 +102,16 @@ class PagesTest {
     }
 
     @Test
+    void theViewByNodeKeepsItsNodeInTheAddress() {
+        open("/nodes");
+        shows("#effects", "db-0 on node-1", "stays down", "paused; run highlander unpause");
+        browser.find("#node").sendKeys("node-2");
+        shows("#loss-title", "If node-2 is lost");
+        assertThat(browser.address()).endsWith("/nodes?node=node-2");
+        audit();
+    }
+
+    @Test
     void pausesAreShownAndEndedWithTheirButtons() {
         source.workloadPauses.put(new WorkloadControl.Name(WorkloadStatusView.Kind.PROCESS, "default", "gone"),
                 new PauseView(Optional.empty(), ""));
@@ -109,7 +119,8 @@ class PagesTest {
         browser.find("button[data-post='/api/pause']").click();
         browser.find("#confirm-yes").click();
         shows("#paused", "Tenant team-a is paused since");
-        shows("tr[data-key$=heartbeat]", "Paused", "Unpause");
+        browser.find("tr[data-key$=heartbeat] summary").click();
+        shows("tr[data-key$=heartbeat]", "Paused", "Allow failover");
         shows("#summary", "default/gone no longer exists");
         audit();
         browser.find("#summary .cause button").click();
@@ -118,7 +129,7 @@ class PagesTest {
 
         open("/workloads/process/default/heartbeat");
         shows("#pause", "nothing is moved");
-        assertThat(browser.texts("#status .aside button")).containsExactly("Suspend", "Unpause");
+        assertThat(browser.texts("#status .aside button")).containsExactly("Stop", "Allow failover");
     }
 
     @Test
@@ -223,12 +234,20 @@ class PagesTest {
     }
 
     @Test
+    void theLogCanBeFiltered() {
+        open(GUARDED);
+        browser.find("#log-filter").sendKeys("in no line\n");
+        shows("#log-note", "No line matches");
+    }
+
+    @Test
     void markupStaysText() {
         source.addMarkup();
         open("/");
         for (String part : List.of(NAMES, "#workloads .error", "#pods", "#events")) {
             shows(part, MARKUP);
         }
+        browser.find("#workloads summary[aria-label*='<img']").click();
         browser.find("#workloads button[data-title*='<img']").click();
         shows("#confirm-title", MARKUP);
         assertThat(browser.count("#injected")).isZero();
@@ -290,7 +309,7 @@ class PagesTest {
         open("/");
         assertThat(browser.texts(NAMES)).hasSize(50).startsWith("billing/legacy-importer", "default/admin-api",
                 "fleet/worker-5000", "default/now-and-then", "billing/id-generator", "batch/nightly-backfill");
-        assertThat(browser.texts("#workloads button[data-post*=suspend]")).as("visible without hovering").hasSize(50);
+        assertThat(browser.texts("#workloads summary")).as("visible without hovering").hasSize(50);
         assertThat(browser.count("*")).isLessThan(2000);
 
         browser.find("#workloads .pager button:last-child").click();

@@ -14,6 +14,8 @@ import dev.highlander.workloads.internal.apply.RecordStore;
 import dev.highlander.workloads.internal.cron.CronStrategy;
 import dev.highlander.workloads.internal.desired.Rendering;
 import dev.highlander.workloads.internal.failover.lease.ControllerWitness;
+import dev.highlander.workloads.internal.outage.NodeLoss;
+import dev.highlander.workloads.internal.outage.NodeLossReader;
 import dev.highlander.workloads.internal.snapshot.Snapshot;
 import dev.highlander.workloads.internal.status.UnknownStatus;
 import dev.highlander.workloads.render.Marks;
@@ -259,6 +261,32 @@ public final class WorkloadController implements AutoCloseable {
     /** What the loss of a guarded workload's node would take, as a JSON tree; empty without a guarded pod. Waits for the API server. */
     public Map<String, Object> expectedOutage(WorkloadKey key) {
         return context.outages.of(key);
+    }
+
+    /** Whether a guarded workload would survive the loss of its node, as a JSON tree from memory; empty if it has no verdict. */
+    public Map<String, Object> verdict(WorkloadKey key) {
+        return context.verdicts.of(key);
+    }
+
+    /** Brings each {@link #verdict} up to date. Call it every few seconds, from a thread that may wait for the API server. */
+    public void refreshVerdicts() {
+        if (synced()) {
+            context.verdicts.refresh(context.guardTargets(), context.asController(), hasSilentHolder());
+        }
+    }
+
+    /**
+     * The cluster's {@code nodes} and, if the node exists, what its {@code loss} would do, as a JSON tree. Waits for the API server.
+     *
+     * @param node empty for the first
+     */
+    public Map<String, Object> nodeLoss(String node) {
+        NodeLossReader reader = new NodeLossReader(context.client, context.verdicts.reader());
+        List<String> nodes = reader.nodes();
+        Optional<NodeLoss> loss = reader.read(node.isEmpty() && !nodes.isEmpty() ? nodes.getFirst() : node,
+                context.guardTargets(),
+                _ -> context.asController());
+        return loss.isEmpty() ? Map.of("nodes", nodes) : Map.of("nodes", nodes, "loss", loss.get().document());
     }
 
     private WorkloadInspection inspectOwn(WorkloadKey key) {

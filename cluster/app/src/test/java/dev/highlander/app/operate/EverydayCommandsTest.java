@@ -112,12 +112,15 @@ class EverydayCommandsTest {
         Said table = run("workloads");
         assertThat(table.code).isZero();
         assertThat(table.out.lines().findFirst().orElse(""))
-                .matches("NAMESPACE +NAME +KIND +PHASE +HEALTHY +RESTARTS +CHANGED");
+                .matches("NAMESPACE +NAME +KIND +PHASE +HEALTHY +RESTARTS +CHANGED +NODE LOSS");
         assertThat(table.out).containsPattern("default +beat +process +Running +yes +0 +\\d+s");
         assertThat(run("workloads", "-o", "name").out.lines()).containsExactly("default/beat", "default/mute",
                 "default/report");
         assertThat(json(run("workloads", "beat", "-o", "json")).path("phase").asText()).isEqualTo("Running");
         assertThat(run("workloads", "beat", "-o", "yaml").out).contains("phase: \"Running\"");
+        assertThat(run("workloads", "wlp/beat", "-o", "name").out.lines()).containsExactly("default/beat");
+        assertThat(run("describe", "wlp/beat").out).containsPattern("Name: +beat");
+        assertThat(run("describe", "deployment/beat").code).isEqualTo(2);
         assertThat(run("workloads", "-o", "wide").out).contains("WRITTEN IN", "config.yaml:");
         assertThat(run("pods").out).containsPattern("default +beat-pod +Running +\\S+ +\\d+s");
     }

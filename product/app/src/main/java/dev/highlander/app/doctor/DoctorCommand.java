@@ -15,12 +15,14 @@ import dev.highlander.resources.config.LoadedConfig;
 import dev.highlander.resources.config.StorageType;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
+import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -33,9 +35,12 @@ import picocli.CommandLine.Spec;
 @Command(name = "doctor", mixinStandardHelpOptions = true, description = {
     "Checks a controller's store, permissions, CRDs, fencing and certificates, and gives a remedy for each finding.",
     "Estimates the outage of each guarded workload after the loss of its node.",
-    "Takes the options of `controller`. Run it where the controller runs, with its credentials."}, footer = {"",
-        "Examples:",
+    "Without a config file or a store option, it checks the installation that the kubeconfig leads to.",
+    "With them it takes the options of `controller`: run it where the controller runs, with its credentials."}, footer = {
+        "",
+        "Examples:", "  highlander doctor -o json",
         "  highlander doctor --config my.yaml --kubeconfig ~/.kube/config",
+        "  highlander doctor --node worker-2",
         "  highlander doctor --singletons",
         "  highlander doctor --failover --kubeconfig ~/.kube/config",
         "  kubectl exec -n k8-highlander deploy/k8-highlander -- highlander doctor", "",
@@ -51,6 +56,17 @@ public final class DoctorCommand implements Callable<Integer> {
     @Option(names = "--failover", description = "Only check the guarded workloads and estimate their outages, which needs no access to the controller's store.")
     boolean failoverOnly;
 
+    @Option(names = "--node", paramLabel = "NAME", description = "Predict the loss of this node instead: which singletons would move and how soon, stay down, or stop elsewhere. Needs only read rights, and no controller.")
+    @Nullable
+    String node;
+
+    @Option(names = {"-o", "--output"}, paramLabel = "FORM", description = "text or json. Default: text.")
+    Form form = Form.text;
+
+    enum Form {
+        text, json
+    }
+
     @Mixin
     ConfigOptions options = new ConfigOptions();
 
@@ -62,16 +78,27 @@ public final class DoctorCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
+        if (Stream.of("--node", "--singletons", "--failover")
+                .filter(spec.commandLine().getParseResult()::hasMatchedOption).count() > 1) {
+            throw new UserError("--node, --singletons and --failover are separate reports; choose one");
+        }
+        if (node != null) {
+            return predictLoss(node);
+        }
         if (singletons) {
             return listSingletons();
         }
         LoadedConfig loaded = load();
         HighlanderConfig config = loaded.config();
-        Report report = new Report(spec.commandLine().getOut());
+        Report report = new Report(spec.commandLine().getOut(), form == Form.json);
         if (failoverOnly) {
             try (KubernetesClient client = Clusters.connect(config.cluster(), storage.context())) {
                 checkFailover(loaded, client, report);
             }
+            return report.finish() ? 0 : 1;
+        }
+        if (!describesController(loaded)) {
+            checkInstallation(loaded, report);
             return report.finish() ? 0 : 1;
         }
         report.run("config", () -> Finding.orOk(loaded.warnings().stream()
@@ -89,6 +116,30 @@ public final class DoctorCommand implements Callable<Integer> {
         return report.finish() ? 0 : 1;
     }
 
+    /** Without a file or a setting of the store, the configuration is only defaults, which no controller need use. */
+    private boolean describesController(LoadedConfig loaded) {
+        return loaded.file().isPresent()
+                || storage.given().keySet().stream().anyMatch(flag -> !flag.equals("--kubeconfig"))
+                || System.getenv().keySet().stream()
+                        .anyMatch(name -> name.matches("HIGHLANDER_(STORAGE|REDIS|DATABASE|RAFT)_.*"));
+    }
+
+    private void checkInstallation(LoadedConfig loaded, Report report) throws InterruptedException {
+        String namespace = loaded.config().namespace();
+        try (Closing closing = new Closing()) {
+            KubernetesClient client = connect(loaded.config(), report, closing).orElse(null);
+            if (client == null) {
+                return;
+            }
+            report.run("cluster", new ClusterCheck(client, namespace));
+            report.run("controllers",
+                    new InstallationCheck(client, matched(spec.commandLine().getParseResult(), "--tenant")));
+            report.run("crds", new CrdCheck(client));
+            report.run("gates", new GateCheck(client, namespace));
+            checkFailover(loaded, client, report);
+        }
+    }
+
     /** As a kubectl plugin, and without a configuration that could name the namespace, it is the context's. */
     private LoadedConfig load() {
         LoadedConfig loaded = options.load(file, storage.given());
@@ -102,6 +153,22 @@ public final class DoctorCommand implements Callable<Integer> {
         }
     }
 
+    private int predictLoss(String name) {
+        LoadedConfig loaded = load();
+        PrintWriter out = spec.commandLine().getOut();
+        try (KubernetesClient client = Clusters.connect(loaded.config().cluster(), storage.context())) {
+            NodeReport report = NodeReport.read(client, name, loaded.file().map(_ -> loaded.config()),
+                    InstantSource.system().instant());
+            if (form == Form.json) {
+                Report.printJson(report.loss().document(), out);
+            } else {
+                report.print(out);
+            }
+        }
+        out.flush();
+        return 0;
+    }
+
     private int listSingletons() {
         ParseResult given = spec.commandLine().getParseResult();
         try (KubernetesClient client = Clusters.open(matched(given, "--kubeconfig").map(Path::of), storage.context())) {
@@ -109,8 +176,12 @@ public final class DoctorCommand implements Callable<Integer> {
                     || matched(given, "--all-namespaces").filter(Boolean::parseBoolean).isPresent();
             Optional<String> namespace = matched(given, "--namespace")
                     .or(() -> everywhere ? Optional.empty() : Optional.of(KubectlPlugin.namespace(client)));
-            Singletons.read(client, namespace, spec.commandLine().getErr())
-                    .print(spec.commandLine().getOut());
+            Singletons found = Singletons.read(client, namespace, spec.commandLine().getErr());
+            if (form == Form.json) {
+                Report.printJson(found.document(), spec.commandLine().getOut());
+            } else {
+                found.print(spec.commandLine().getOut());
+            }
         }
         return 0;
     }
@@ -119,14 +190,20 @@ public final class DoctorCommand implements Callable<Integer> {
         return Optional.ofNullable(given.matchedOption(option)).map(found -> found.stringValues().getLast());
     }
 
-    private Optional<KubernetesClient> checkCluster(HighlanderConfig config, Report report, Closing closing)
-            throws InterruptedException {
-        KubernetesClient client;
+    private Optional<KubernetesClient> connect(HighlanderConfig config, Report report, Closing closing) {
         try {
-            client = closing.add("client", Clusters.connect(config.cluster(), storage.context()));
+            return Optional.of(closing.add("client", Clusters.connect(config.cluster(), storage.context())));
         } catch (UserError | KubernetesClientException e) {
             report.add("cluster", Finding.fail(String.valueOf(e.getMessage()),
                     "make `kubectl version` work with this kubeconfig; permissions, CRDs and fencing were not checked"));
+            return Optional.empty();
+        }
+    }
+
+    private Optional<KubernetesClient> checkCluster(HighlanderConfig config, Report report, Closing closing)
+            throws InterruptedException {
+        KubernetesClient client = connect(config, report, closing).orElse(null);
+        if (client == null) {
             return Optional.empty();
         }
         report.run("cluster", new ClusterCheck(client, config.namespace()));

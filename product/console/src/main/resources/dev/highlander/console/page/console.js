@@ -1,11 +1,11 @@
 // The overview. Its filters, sort order and page are kept in the address, and applied by the controller.
 
-import { workloadActions } from './actions.js';
+import { workloadMenu } from './actions.js';
 import { healthCard } from './health.js';
 import { $, api, now, open, refresh, session, setText, toast } from './link.js';
 import { children } from './morph.js';
 import { pager, table } from './table.js';
-import { badge, duration, eventList, fullName, h, kindOf, podState, sinceText, workloadAddress, workloadState } from './view.js';
+import { badge, duration, eventList, fullName, h, kindOf, podState, sinceText, verdict, workloadAddress, workloadState } from './view.js';
 
 const query = new URLSearchParams(location.search);
 /** The parameters that have a menu, whose id is the parameter's name. */
@@ -17,9 +17,10 @@ const WORKLOAD_COLUMNS = [
   { title: 'State', sort: 'state', style: 'badge', cell: (w) => [workloadState(w), w.details.paused ? [' ', badge('care', 'Paused')] : ''] },
   { title: 'Kind', sort: 'kind', cell: (w) => [kindOf(w), w.details.injected ? h('span', { class: 'note' }, ' injected') : ''] },
   { title: 'Guard', style: 'full', cell: guard },
+  { title: 'Node loss', style: 'full', cell: (w) => verdict(w.details.verdict) },
   { title: 'Restarts', sort: '-restarts', style: 'num', cell: (w) => String(w.restarts) },
   { title: 'Changed', sort: '-changed', style: 'num', cell: (w) => sinceText(w.lastTransition, 'ago') }];
-const ACTIONS = { title: 'Actions', style: 'end', cell: workloadActions };
+const ACTIONS = { title: 'Actions', style: 'end', cell: workloadMenu };
 const POD_COLUMNS = [
   { title: 'Name', sort: 'name', cell: fullName },
   { title: 'Status', sort: 'status', style: 'badge', cell: (p) => podState(p.status) },
@@ -41,7 +42,8 @@ function guard({ type, phase, recent, details: d }) {
   return [
     holders.length ? h('span', { class: 'name', title: `Holder: ${holders.join(', ')}` }, holders[0]) : badge(idle ? '' : 'care', 'no holder'),
     h('span', { class: 'note' }, holders.length > 1 ? ` and ${holders.length - 1} more · ` : ' ', `guarded · ${standbys}`),
-    recent ? h('span', { class: failover ? 'note failover' : 'note' }, failover ? ' failed over ' : ' handed over ', sinceText(d.lastFailoverTime, 'ago'),
+    d.verdict?.nodes.length ? h('span', { class: 'note' }, ` on ${d.verdict.nodes.join(', ')}`) : '',
+    recent ? h('span', { class: failover ? 'note failover' : 'note' }, failover ? ' failed over ' : d.lastFailoverCause === 'drill' ? ' drill ' : ' handed over ', sinceText(d.lastFailoverTime, 'ago'),
       h('span', { class: 'why' }, d.lastFailoverOutage ? ` ready again after ${d.lastFailoverOutage},` : '',
         failover ? ` ${d.lastFailoverCause},` : '', ` gap ${duration(d.lastFailoverGapMillis)}`)) : ''];
 }

@@ -86,6 +86,13 @@ class PreflightTest {
     }
 
     @Test
+    void aKindTellsObjectsOfOneNameApart() {
+        manifests.only = Set.of("deployment/shop");
+        assertThat(manifests.inject(workload("Deployment", "shop", "", "") + workload("StatefulSet", "shop", "", "")))
+                .contains("guard.deployment.shop").doesNotContain("guard.statefulset.shop");
+    }
+
+    @Test
     void oneMisspeltNameAmongOthersIsAnError() {
         String chart = workload("Deployment", "shop", "", "") + workload("Deployment", "queue", "", "");
         String guarded = manifests.inject(chart);
