@@ -72,7 +72,8 @@ final class Database implements AutoCloseable {
     }
 
     /** Starts the driver, and begins to install a controller of that version if {@code ownController} is set. */
-    private Database(Cluster cluster, Optional<Version> guard, String accessMode, String faultyNode, boolean ownController) {
+    private Database(Cluster cluster, Optional<Version> guard, String accessMode, String faultyNode,
+            boolean ownController) {
         this.cluster = cluster;
         this.guard = guard;
         this.accessMode = accessMode;

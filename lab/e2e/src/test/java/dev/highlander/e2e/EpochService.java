@@ -71,7 +71,8 @@ final class EpochService {
                       containers:
                         - {name: main, image: 'busybox:1.36', command: %4$s, volumeMounts: [%5$s],
                            readinessProbe: {httpGet: {port: 8000}, periodSeconds: 2, timeoutSeconds: 5}}
-                """.formatted(name, node, witness.volume(), command(witness), witness.mount());
+                """
+                .formatted(name, node, witness.volume(), command(witness), witness.mount());
     }
 
     /** The same as a guarded WorkloadService with a standby. */

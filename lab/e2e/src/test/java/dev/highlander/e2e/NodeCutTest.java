@@ -53,7 +53,8 @@ class NodeCutTest {
                 Database database = Database.guardedOn(cluster, cutNode)) {
             DiskWriter unfenced = DiskWriter.onNewDisk(database.namespace(), database.disks(), "unfenced",
                     Mode.NO_ATTACH);
-            cluster.apply(namespace.name(), namespace.inject(EpochService.statefulSet("bystander", bystander, otherNode)));
+            cluster.apply(namespace.name(),
+                    namespace.inject(EpochService.statefulSet("bystander", bystander, otherNode)));
             await("the bystander has its node").until(() -> namespace.pods("bystander").stream()
                     .anyMatch(pod -> otherNode.equals(pod.getSpec().getNodeName())));
             // The standbys stay pending meanwhile, so all other holders are on the node that is cut off.

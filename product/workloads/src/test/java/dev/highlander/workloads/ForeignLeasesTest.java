@@ -44,7 +44,8 @@ class ForeignLeasesTest {
         Promises promises = new Promises(new Witness("self", "here", "id-1", "127.0.0.1", 1, "node", ""), time);
 
         try (LeaseWatch watch = new LeaseWatch(client, time, own, CompletableFuture.completedFuture(null));
-                ControllerWitness witness = new ControllerWitness(new ApiReader(client)::leaseObject, watch, own, promises, time)) {
+                ControllerWitness witness = new ControllerWitness(new ApiReader(client)::leaseObject, watch, own,
+                        promises, time)) {
             witness.start();
             watch.start();
             await().atMost(Duration.ofMinutes(1)).until(watch::synced);

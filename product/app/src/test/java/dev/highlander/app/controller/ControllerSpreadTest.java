@@ -60,16 +60,21 @@ class ControllerSpreadTest {
     }
 
     private void start(String name, String node) {
-        Pod pod = client.resource(new PodBuilder().withNewMetadata().withNamespace("default").withName(name).endMetadata()
-                .withNewSpec().withNodeName(node).withNewAffinity().withNewPodAntiAffinity().endPodAntiAffinity()
-                .endAffinity().addNewToleration().withOperator("Exists").endToleration()
-                .addNewContainer().withName("controller").withImage("image").endContainer().endSpec().build()).create();
+        Pod pod = client
+                .resource(new PodBuilder().withNewMetadata().withNamespace("default").withName(name).endMetadata()
+                        .withNewSpec().withNodeName(node).withNewAffinity().withNewPodAntiAffinity()
+                        .endPodAntiAffinity()
+                        .endAffinity().addNewToleration().withOperator("Exists").endToleration()
+                        .addNewContainer().withName("controller").withImage("image").endContainer().endSpec().build())
+                .create();
         client.resource(new PodBuilder(pod).withNewStatus().withPhase("Running").addNewCondition().withType("Ready")
                 .withStatus("True").endCondition().endStatus().build()).updateStatus();
     }
 
     private void node(String name) {
-        client.resource(new NodeBuilder().withNewMetadata().withName(name).endMetadata().withNewStatus().addNewCondition()
-                .withType("Ready").withStatus("True").endCondition().endStatus().build()).create();
+        client.resource(
+                new NodeBuilder().withNewMetadata().withName(name).endMetadata().withNewStatus().addNewCondition()
+                        .withType("Ready").withStatus("True").endCondition().endStatus().build())
+                .create();
     }
 }

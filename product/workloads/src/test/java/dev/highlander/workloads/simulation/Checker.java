@@ -125,7 +125,8 @@ final class Checker {
     }
 
     void stopped(GuardedPodModel pod, GateModel.End end) {
-        require(cluster.scenario != Scenario.BYSTANDER, Rule.STOPS_FOR_A_REASON, "the loss of another node stops the program");
+        require(cluster.scenario != Scenario.BYSTANDER, Rule.STOPS_FOR_A_REASON,
+                "the loss of another node stops the program");
         stop = reason(pod, end);
         outage = 0;
         cluster.log(

@@ -186,7 +186,8 @@ final class Cluster implements TimeSource {
             @Override
             public Optional<LeaseRecord> read() throws IOException {
                 node.connect();
-                return Optional.ofNullable(leases.get(name)).map(found -> mistake.decorate(found, node, oldAgent, Cluster.this));
+                return Optional.ofNullable(leases.get(name))
+                        .map(found -> mistake.decorate(found, node, oldAgent, Cluster.this));
             }
 
             @Override

@@ -73,7 +73,8 @@ final class GuardedPodModel extends PodModel {
             if (sidecar.start()) {
                 Files.writeString(Files.createDirectories(folder).resolve("started"), "");
                 agent = Optional.of(new SimulatedAgent(new SimulatedAgent.Host(object.environment(), this::send,
-                        lease -> cluster.leaseFrom(node(), lease, replica.old), cluster.networkFrom(node()), gate, folder,
+                        lease -> cluster.leaseFrom(node(), lease, replica.old), cluster.networkFrom(node()), gate,
+                        folder,
                         file -> memory.computeIfAbsent(file, _ -> new Memory()), node().bootId, cluster::unique,
                         cluster,
                         cluster.clock, line -> cluster.log(name + ": " + line)),

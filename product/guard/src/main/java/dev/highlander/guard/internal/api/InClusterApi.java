@@ -130,7 +130,8 @@ public final class InClusterApi implements KubernetesApi {
         pool.close();
     }
 
-    private Response send(String method, String path, String body, Duration limit, Meanwhile meanwhile) throws IOException {
+    private Response send(String method, String path, String body, Duration limit, Meanwhile meanwhile)
+            throws IOException {
         long start = time.nanos();
         AgentTokens.Poster inTime = (other, tokenPath, tokenRequest) -> exchange(other, "POST", tokenPath, tokenRequest,
                 limit.minus(time.since(start)), meanwhile);
@@ -147,7 +148,8 @@ public final class InClusterApi implements KubernetesApi {
         return exchange(token, "POST", path, body, timeout, Meanwhile.NOTHING);
     }
 
-    private Response exchange(String token, String method, String path, String body, Duration limit, Meanwhile meanwhile)
+    private Response exchange(String token, String method, String path, String body, Duration limit,
+            Meanwhile meanwhile)
             throws IOException {
         Duration untilRepeat = timeout.multipliedBy(PERCENT_UNTIL_REPEAT).dividedBy(100);
         CompletableFuture<Response> first = new CompletableFuture<>();

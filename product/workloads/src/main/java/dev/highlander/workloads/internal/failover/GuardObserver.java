@@ -92,7 +92,8 @@ public final class GuardObserver {
         }
         return NodeFit.whyNoOtherNode(holder, storage.of(holder), cache.nodes().orElse(List.of()), cache::podsOn)
                 .map(reason -> new ObservedLease.NoNewPod(reason, true))
-                .or(() -> cache.direct().admissionFailure(holder).map(error -> new ObservedLease.NoNewPod("no pod can be created: " + error, false)));
+                .or(() -> cache.direct().admissionFailure(holder)
+                        .map(error -> new ObservedLease.NoNewPod("no pod can be created: " + error, false)));
     }
 
     /** NetworkPolicies are suspected once a pod has waited at its gate for a whole lease that nobody holds. */

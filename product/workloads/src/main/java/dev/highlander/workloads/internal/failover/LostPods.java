@@ -182,8 +182,9 @@ final class LostPods {
     }
 
     private static GuardPlan runsOn(Pod holder, String because) {
-        return GuardPlan.blocked(Reason.NoSuccessor, "pod " + holder.getMetadata().getName() + " runs on, although node "
-                + holder.getSpec().getNodeName() + " is silent, because " + because);
+        return GuardPlan.blocked(Reason.NoSuccessor,
+                "pod " + holder.getMetadata().getName() + " runs on, although node "
+                        + holder.getSpec().getNodeName() + " is silent, because " + because);
     }
 
     /** Why no new pod could take the holder's place even on an empty node, as the end of a sentence. */

@@ -68,7 +68,8 @@ final class Placeholders {
 
     /** The holder's affinity, confined to the nodes that reach its volumes. */
     private static Affinity affinity(PodSpec guarded, PodStorage storage) {
-        Affinity affinity = new AffinityBuilder(guarded.getAffinity()).editOrNewNodeAffinity().endNodeAffinity().build();
+        Affinity affinity = new AffinityBuilder(guarded.getAffinity()).editOrNewNodeAffinity().endNodeAffinity()
+                .build();
         for (PersistentVolume volume : storage.persistentVolumes()) {
             if (volume.getSpec().getNodeAffinity() != null) {
                 NodeSelector before = affinity.getNodeAffinity().getRequiredDuringSchedulingIgnoredDuringExecution();

@@ -400,18 +400,20 @@ class GuardPlannerTest {
                         NodeFit.whyNoOtherNode(pods.getFirst(), volumes().of(pods.getFirst()),
                                 nodes.values().stream().flatMap(node -> node.node().stream()).toList(), _ -> neighbours)
                                 .map(reason -> new ObservedLease.NoNewPod(reason, true))
-.or(() -> admissionFailure.map(reason -> new ObservedLease.NoNewPod(reason, false))),
+                                .or(() -> admissionFailure.map(reason -> new ObservedLease.NoNewPod(reason, false))),
                         Duration.ofSeconds(1))),
                 new Nodes(nodes, Optional.of(Nodes.Census.of(nodes.values(), recovering)).filter(_ -> listed)),
                 volumes(),
                 List.of(), Optional.empty(), NOW));
         actions = plan.actions();
-        return Stream.concat(actions.stream().filter(action -> !(action instanceof GuardAction.RequestNode)).map(action -> switch (action) {
-            case GuardAction.WriteLease free when free.evidence().isPresent() && free.record().isFree() -> "free";
-            case GuardAction.WriteLease write -> write.purpose().name();
-            case GuardAction.RemovePod remove -> "remove " + remove.pod().getMetadata().getName();
-            default -> action.toString();
-        }), plan.blocked().map(Fault::reason).stream()).collect(Collectors.joining(", "));
+        return Stream.concat(actions.stream().filter(action -> !(action instanceof GuardAction.RequestNode))
+                .map(action -> switch (action) {
+                    case GuardAction.WriteLease free when free.evidence().isPresent() && free.record().isFree() ->
+                        "free";
+                    case GuardAction.WriteLease write -> write.purpose().name();
+                    case GuardAction.RemovePod remove -> "remove " + remove.pod().getMetadata().getName();
+                    default -> action.toString();
+                }), plan.blocked().map(Fault::reason).stream()).collect(Collectors.joining(", "));
     }
 
     private Volumes volumes() {

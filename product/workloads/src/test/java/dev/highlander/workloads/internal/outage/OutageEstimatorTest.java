@@ -16,7 +16,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** What is lost together with a holder on node a. */
 class OutageEstimatorTest {
-    private static final Pod HOLDER = GuardedPods.of("db", "a", "containers: [{name: main, image: app, command: [serve]}]");
+    private static final Pod HOLDER = GuardedPods.of("db", "a",
+            "containers: [{name: main, image: app, command: [serve]}]");
 
     @ParameterizedTest
     @CsvSource({"a b c, false, true, lease has to expire, false", "a a, false, true, every ready controller, true",
@@ -24,11 +25,13 @@ class OutageEstimatorTest {
     void controllersWitnessesAndTheApiServerCountWhereTheyAre(String nodes, boolean hostsApiServer, boolean clearable,
             String cause, boolean large) {
         List<Pod> controllers = Stream.of(nodes.split(" ", -1))
-                .map(node -> new PodBuilder(GuardedPods.running(HOLDER)).editSpec().withNodeName(node).endSpec().build())
+                .map(node -> new PodBuilder(GuardedPods.running(HOLDER)).editSpec().withNodeName(node).endSpec()
+                        .build())
                 .toList();
         List<OutagePart> parts = OutageEstimator.estimate(new OutageFacts(HOLDER, Optional.empty(), true, false, false,
                 new OutageFacts.Controller.Present(VolumeClassifier.DEFAULT, controllers),
-                new OutageFacts.Storage(PodStorage.NONE, Set.of(), List.of()), new OutageFacts.Candidates.Unknown("none was read"),
+                new OutageFacts.Storage(PodStorage.NONE, Set.of(), List.of()),
+                new OutageFacts.Candidates.Unknown("none was read"),
                 hostsApiServer, clearable)).parts();
         assertThat(parts).anyMatch(part -> part.cause().contains(cause) && part.large() == large);
         assertThat(parts).filteredOn(OutagePart::large).hasSize(large ? 1 : 0);
