@@ -132,7 +132,7 @@
     <test.jvm.arguments/>
     <!-- Java 21 lacks this option; set it to nothing to run tests there with -Djvm. -->
     <test.jvm.unsafe>--sun-misc-unsafe-memory-access=allow</test.jvm.unsafe>
-    <!-- The tier that Surefire runs, as a JUnit tag expression, and the folder of its reports (docs/testing.md). -->
+    <!-- The tier that Surefire runs, as a JUnit tag expression, and the folder of its reports (docs/internals/testing.md). -->
     <groups>!integration &amp; !long</groups>
     <test.tier>unit</test.tier>
     <!-- Whether simulations run more seeds. -->

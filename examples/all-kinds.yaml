@@ -13,7 +13,7 @@ workloads:
       script:
         commands: ["while true; do date '+%T beat'; sleep 5; done"]
       maxRestarts: -1              # after a failure it is brought back, however often
-      nodeLossPolicy: wait         # if its node is silent, nobody can know whether it still runs: see docs/workloads.md
+      nodeLossPolicy: wait         # if its node is silent, nobody can know whether it still runs: see docs/controller/workloads.md
       terminationGracePeriod: 2s
 
   cronJobs:                        # a CronJob that never runs twice at once

@@ -1,4 +1,4 @@
-# A process that holds a lease itself, with a standby that waits to take over (docs/guard.md):
+# A process that holds a lease itself, with a standby that waits to take over (docs/guard/guard.md):
 #
 #   kubectl apply -f examples/guard.yaml
 #   highlander switchover primary

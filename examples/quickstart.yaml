@@ -1,7 +1,7 @@
 # What `./highlander up` runs when it is given no other file: one controller, one node on this machine, two processes of which there is
 # never more than one each. The node runs commands of this machine, so an image is only a name here; on other clusters it is pulled.
 
-storageType: memory        # ownership is kept in this process: fine for one controller, see docs/configuration.md for more
+storageType: memory        # ownership is kept in this process: fine for one controller, see docs/controller/configuration.md for more
 cluster:
   name: quickstart
 

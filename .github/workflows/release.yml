@@ -1,5 +1,5 @@
 # Not yet run on GitHub; only checked with actionlint.
-# docs/releasing.md lists its variables and secrets. Without RELEASE_REGISTRY, a tag is only tested.
+# docs/internals/releasing.md lists its variables and secrets. Without RELEASE_REGISTRY, a tag is only tested.
 name: Release
 on:
   push:

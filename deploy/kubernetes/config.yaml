@@ -1,3 +1,3 @@
-# What the controllers read. docs/configuration.md has all keys, docs/workloads.md what may run.
+# What the controllers read. docs/controller/configuration.md has all keys, docs/controller/workloads.md what may run.
 storageType: lease
 workloads: {}

@@ -1,4 +1,4 @@
-# Rights for operators of which all replicas act (docs/operators.md), beside those that they have already. Bind each to a service account, in the namespace of the
+# Rights for operators of which all replicas act (docs/shards/operators.md), beside those that they have already. Bind each to a service account, in the namespace of the
 # ShardConfig with a RoleBinding, or everywhere with a ClusterRoleBinding.
 
 # A replica of a Java operator: finds or makes its ShardConfig, and keeps its own ShardInstance.

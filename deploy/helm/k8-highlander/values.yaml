@@ -1,6 +1,6 @@
-# Where the controller's configuration has a name for something (docs/configuration.md), it has the same name here.
+# Where the controller's configuration has a name for something (docs/controller/configuration.md), it has the same name here.
 
-# -- How many controllers; one leads, and all are witnesses (docs/machines.md). Empty: 3. With storageType raft the number must be odd.
+# -- How many controllers; one leads, and all are witnesses (docs/guard/machines.md). Empty: 3. With storageType raft the number must be odd.
 replicaCount:
 
 image:
@@ -40,10 +40,10 @@ cluster:
   name: default
 
 guard:
-  # -- Whether every workload that can be guarded is, unless it has `guard: {enabled: false}` (docs/guard.md). Recommended. A change
+  # -- Whether every workload that can be guarded is, unless it has `guard: {enabled: false}` (docs/guard/guard.md). Recommended. A change
   #    replaces the pods of those workloads.
   default: false
-  # -- Whether an exclusive disk leaves a lost node as soon as the lease has expired, instead of after six minutes (docs/volumes.md). false also
+  # -- Whether an exclusive disk leaves a lost node as soon as the lease has expired, instead of after six minutes (docs/guard/volumes.md). false also
   #    withholds the rights for that.
   moveVolumes: true
   # -- Further CSI drivers that cut a node off from a volume when they detach it. The common cloud disks need not be listed.
@@ -66,7 +66,7 @@ guard:
   # -- A priority level of the API server for renewals of Leases. It belongs to the whole cluster too.
   flowSchema: true
   label:
-    # -- Whether the pod label highlander.plexobject.io/guard: "true" guards a workload (docs/label.md). Pods without it never reach the
+    # -- Whether the pod label highlander.plexobject.io/guard: "true" guards a workload (docs/guard/label.md). Pods without it never reach the
     #    webhooks. Needs Kubernetes 1.30; left out on older ones.
     enabled: true
     # -- The controllers' port that the API server must reach.
@@ -135,7 +135,7 @@ log:
   level: info
   format: json
 
-# -- What is to run once: processes, cronJobs, services, persistentSets (docs/workloads.md). A change is followed without a restart.
+# -- What is to run once: processes, cronJobs, services, persistentSets (docs/controller/workloads.md). A change is followed without a restart.
 workloads: {}
 # -- A ConfigMap with a whole config.yaml, in the release's namespace, instead of the one that is made of these values. What stands there
 #    counts; of these values still do tenant and namespace (for the controllers' permissions: they must be the same) and secrets.
@@ -177,7 +177,7 @@ crds:
   #    folder, but never changes them; without this an upgrade asks for `kubectl apply --server-side -f` of that folder.
   keepCurrent: true
 fencing:
-  # -- The admission policies by which the API server refuses what an old owner still sends (docs/fencing.md). They belong to the whole
+  # -- The admission policies by which the API server refuses what an old owner still sends (docs/libraries/fencing.md). They belong to the whole
   #    cluster: the first release has them, and later ones leave them to it. Needs Kubernetes 1.30; left out on older ones.
   enabled: true
 

@@ -1,4 +1,4 @@
-{{- /* The webhooks of the label highlander.plexobject.io/guard, for each group of controllers: docs/label.md. */}}
+{{- /* The webhooks of the label highlander.plexobject.io/guard, for each group of controllers: docs/guard/label.md. */}}
 {{- if include "k8-highlander.label" . }}
 {{- $account := include "k8-highlander.serviceAccount" . }}
 {{- $labels := include "k8-highlander.labels" . }}

@@ -471,7 +471,7 @@ subjects:
 apiVersion: v1
 data:
   config.yaml: |
-    # What the controllers read. docs/configuration.md has all keys, docs/workloads.md what may run.
+    # What the controllers read. docs/controller/configuration.md has all keys, docs/controller/workloads.md what may run.
     storageType: lease
     workloads: {}
 kind: ConfigMap

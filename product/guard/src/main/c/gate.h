@@ -1,4 +1,4 @@
-// highlander-gate: runs a program only until the deadline that the guard's agent has granted. docs/gate.md describes the design.
+// highlander-gate: runs a program only until the deadline that the guard's agent has granted. docs/internals/gate.md describes the design.
 #pragma once
 
 #include <signal.h>

@@ -2,7 +2,7 @@ package dev.highlander.testsupport;
 
 import java.util.Collection;
 
-/** When a test runs, chosen by its JUnit tags; {@code docs/testing.md} says which tier a test belongs to. */
+/** When a test runs, chosen by its JUnit tags; {@code docs/internals/testing.md} says which tier a test belongs to. */
 public enum Tier {
     /** No tag: {@code mvn verify}. */
     UNIT,

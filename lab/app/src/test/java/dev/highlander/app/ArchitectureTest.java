@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** The directions in which parts may know each other; {@code docs/architecture.md} draws them. */
+/** The directions in which parts may know each other; {@code docs/internals/architecture.md} draws them. */
 class ArchitectureTest {
     private static final String ROOT = "dev.highlander.";
 

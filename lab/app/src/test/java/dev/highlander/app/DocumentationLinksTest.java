@@ -41,9 +41,11 @@ class DocumentationLinksTest {
     @Test
     void theIndexListsEveryPage() throws IOException {
         String index = Files.readString(ROOT.resolve("docs/README.md"));
-        try (Stream<Path> files = Files.list(ROOT.resolve("docs"))) {
-            assertThat(files.map(file -> String.valueOf(file.getFileName()))
-                    .filter(name -> name.endsWith(".md") && !name.equals("README.md")))
+        Path docs = ROOT.resolve("docs");
+        try (Stream<Path> files = Files.walk(docs)) {
+            assertThat(files.map(file -> docs.relativize(file).toString())
+                    .filter(name -> name.endsWith(".md") && !name.equals("README.md")
+                            && !name.startsWith("decisions/")))
                     .allMatch(name -> index.contains("(" + name + ")"), "linked from docs/README.md");
         }
     }

@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Every test runs in some tier of {@code docs/testing.md}. Tags only choose between tiers; these are the ways to be in none. */
+/** Every test runs in some tier of {@code docs/internals/testing.md}. Tags only choose between tiers; these are the ways to be in none. */
 class TestTiersTest {
     private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
     private static final String SOURCES = "/src/test/java/";

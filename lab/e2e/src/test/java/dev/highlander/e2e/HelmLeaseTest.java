@@ -42,7 +42,7 @@ class HelmLeaseTest {
                 .doesNotContain("OVERLAP");
     }
 
-    /** The command gets no address and no token, only the rights that docs/controller.md lists. */
+    /** The command gets no address and no token, only the rights that docs/controller/controller.md lists. */
     private static String describeFromAnotherPod(Cluster cluster, Release release, String workload) {
         String namespace = release.controllers().namespace();
         cluster.apply(namespace, """

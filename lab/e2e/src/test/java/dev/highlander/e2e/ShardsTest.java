@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** deploy/shards and deploy/operators, applied as docs/shards.md and docs/operators.md say. */
+/** deploy/shards and deploy/operators, applied as docs/shards/shards.md and docs/shards/operators.md say. */
 @ExtendWith(EndToEnd.class)
 @Order(EndToEnd.AFTER_SHARED)
 class ShardsTest {

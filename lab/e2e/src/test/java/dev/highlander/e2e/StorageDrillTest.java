@@ -75,7 +75,7 @@ class StorageDrillTest {
     }
 
     private void grantDocumentedRights() throws IOException {
-        String page = Files.readString(Path.of("docs/storage-drill.md"));
+        String page = Files.readString(Path.of("docs/guard/storage-drill.md"));
         int role = page.indexOf("apiVersion: rbac");
         cluster.apply("default", page.substring(role, page.indexOf("```", role)));
         cluster.kubectl("create clusterrolebinding highlander-drill --clusterrole=highlander-drill --serviceaccount="

@@ -86,7 +86,7 @@ class ElectorCoreTest {
     void theDiagramInTheManualIsTheStateMachine() throws IOException {
         Set<String> drawn = new TreeSet<>();
         Matcher edges = Pattern.compile("(?m)^ +([A-Z]+) --> ([A-Z]+):")
-                .matcher(Files.readString(Path.of("../../docs/ownership.md")));
+                .matcher(Files.readString(Path.of("../../docs/internals/lease-protocol.md")));
         while (edges.find()) {
             drawn.add(edges.group(1) + " " + edges.group(2));
         }

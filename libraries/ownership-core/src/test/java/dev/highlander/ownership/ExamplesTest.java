@@ -73,7 +73,7 @@ class ExamplesTest {
                     .filter(text -> text.contains("\n@Supported"))
                     .forEach(text -> marked.add(text.replaceFirst("(?s).*\npackage (.*?);.*", "$1")));
         }
-        Stream<String> listed = read(root().resolve("docs/libraries.md")).lines()
+        Stream<String> listed = read(root().resolve("docs/libraries/libraries.md")).lines()
                 .filter(line -> line.startsWith("| `highlander-"))
                 .flatMap(row -> Pattern.compile("`(.*?)`").matcher(row.split("\\|", -1)[5]).results())
                 .map(name -> name.group(1));
@@ -146,8 +146,8 @@ class ExamplesTest {
 
     private static Path root() {
         Path folder = Path.of("").toAbsolutePath();
-        while (!Files.exists(folder.resolve("docs/ownership.md"))) {
-            folder = Objects.requireNonNull(folder.getParent(), "docs/ownership.md above the working folder");
+        while (!Files.exists(folder.resolve("docs/libraries/ownership.md"))) {
+            folder = Objects.requireNonNull(folder.getParent(), "docs/libraries/ownership.md above the working folder");
         }
         return folder;
     }

@@ -2,7 +2,7 @@
  * The singleton controller: reconciles the workloads of one tenant while it holds an {@link dev.highlander.workloads.Authority}.
  *
  * <p>In: the config file's workloads, and custom resources. Out: Kubernetes objects, statuses, events and {@link dev.highlander.workloads.WorkloadReport}s.
- * This package is the API; the pipeline is in {@code internal}, and {@code docs/reconciliation.md} explains it.
+ * This package is the API; the pipeline is in {@code internal}, and {@code docs/internals/reconciliation.md} explains it.
  */
 @NullMarked
 package dev.highlander.workloads;

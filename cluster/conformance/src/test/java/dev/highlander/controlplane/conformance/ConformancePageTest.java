@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /** The conformance page says how many of these tests there are. */
 class ConformancePageTest {
-    private static final Path PAGE = Path.of("../../docs/conformance.md");
+    private static final Path PAGE = Path.of("../../docs/cluster/conformance.md");
     private static final Path SOURCES = Path.of("src/test/java/dev/highlander/controlplane/conformance");
     /** A test method's name, and a row of {@link ApiOperationsConformanceTest}. */
     private static final List<Pattern> NAMES = List.of(

@@ -1,5 +1,5 @@
 /**
- * Leases in PostgreSQL: {@link dev.highlander.ownership.postgres.PostgresLeaseStore}. {@code docs/ownership-postgres.md} has its guarantees.
+ * Leases in PostgreSQL: {@link dev.highlander.ownership.postgres.PostgresLeaseStore}. {@code docs/libraries/ownership-postgres.md} has its guarantees.
  */
 @NullMarked
 @Supported

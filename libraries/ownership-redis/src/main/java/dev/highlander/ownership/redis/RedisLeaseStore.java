@@ -35,7 +35,7 @@ import java.util.function.Consumer;
  * <p><strong>Replication is asynchronous.</strong> A failover may lose an acknowledged grant. The new primary therefore
  * grants nothing for one TTL, but may then issue an epoch twice. A fence rejects the lower epoch, and the second
  * holder of the same one, and the elector reports an {@code EpochRegression}. {@link RedisLeaseStoreConfig.Builder#replicas}
- * makes this rare, but not impossible. {@code docs/ownership-redis.md} lists the server settings.
+ * makes this rare, but not impossible. {@code docs/libraries/ownership-redis.md} lists the server settings.
  *
  * <p>While Redis is unreachable, requests fail at once. One that was already sent fails after the command timeout.
  */

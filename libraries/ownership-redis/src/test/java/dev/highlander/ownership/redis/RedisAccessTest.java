@@ -256,7 +256,7 @@ class RedisAccessTest {
 
     private static String documentedRules() throws IOException {
         String command = "ACL SETUSER highlander ";
-        return Files.readAllLines(Path.of("..", "..", "docs", "ownership-redis.md")).stream()
+        return Files.readAllLines(Path.of("..", "..", "docs", "libraries", "ownership-redis.md")).stream()
                 .filter(line -> line.startsWith(command)).findFirst().orElseThrow().substring(command.length())
                 .replace("PASSWORD", "hidden-word");
     }

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A worker's place in its config: reads what its shard may do, tells its {@link Tenure}, and reports. It is the worker's side of the protocol of
- * {@code docs/shards.md}, and knows neither threads nor the network: who drives it calls {@link #turn} when it says so, or sooner.
+ * {@code docs/shards/shards.md}, and knows neither threads nor the network: who drives it calls {@link #turn} when it says so, or sooner.
  *
  * <p>Versions of the shard may be shown from any thread; everything else is for one thread.
  */

@@ -29,9 +29,9 @@ record StoreCheck(LeaseStore store, HighlanderConfig config) implements Check {
         return switch (config.storageType()) {
             case REDIS -> RedisRemedies.of(OwnershipStores.redisSettings(config), error);
             case DATABASE -> config.databaseUrl().orElseThrow().mysql()
-                    ? "check host, database, credentials and grants of databaseURL; see docs/ownership-mysql.md"
+                    ? "check host, database, credentials and grants of databaseURL; see docs/libraries/ownership-mysql.md"
                     : error.contains("permission denied")
-                            ? "grant the role CREATE on its schema, or SELECT, INSERT, UPDATE and DELETE on leader_locks and leader_epochs; see docs/ownership-postgres.md"
+                            ? "grant the role CREATE on its schema, or SELECT, INSERT, UPDATE and DELETE on leader_locks and leader_epochs; see docs/libraries/ownership-postgres.md"
                             : "check host, database, credentials and sslmode in databaseURL, and that it names the primary";
             case RAFT ->
                 "start a majority of the members, and check raft.members and raft.tlsDir; `highlander raft status` shows each";

@@ -28,7 +28,7 @@ import picocli.CommandLine.Spec;
 @Command(name = "labels", mixinStandardHelpOptions = true, description = {
     "Assigns a ShardConfig's objects, by labels, to the replicas of an operator in any language.",
     "Of several instances, one leads and the others are standbys."}, footer = {"",
-        "Each replica renews a Lease, watches its label, and releases objects on request; see docs/operators.md.",
+        "Each replica renews a Lease, watches its label, and releases objects on request; see docs/shards/operators.md.",
         "", "Examples:", "  highlander shards labels --config sites --kubeconfig labels.kubeconfig",
         "  highlander shards labels --config sites --kubeconfig labels.kubeconfig --webhook 127.0.0.1:9443",
         "                                                  also labels objects as they are created"})

@@ -45,7 +45,7 @@ final class Checker {
 
     record Violation(Rule rule, String detail) {}
 
-    /** Why a program may stop although its twin does not. The limits in {@code docs/guard.md} state each. */
+    /** Why a program may stop although its twin does not. The limits in {@code docs/guard/guard.md} state each. */
     enum Stop {
         FIRST_START,
         /** It has crashed, or its node has lost power. The twin may be elsewhere, or come back sooner. */

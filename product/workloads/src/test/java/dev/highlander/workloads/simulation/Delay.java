@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 
 /**
  * Why a program that has had a {@link Checker.Stop reason to stop} may still be down while its twin is up. The first that applies counts. The limits in
- * {@code docs/guard.md} state each.
+ * {@code docs/guard/guard.md} state each.
  */
 enum Delay {
     /** The program has been started again, and needs its time. */

@@ -1,4 +1,4 @@
-# The admission objects of the label highlander.plexobject.io/guard (docs/label.md). The chart and `highlander up` replace the name
+# The admission objects of the label highlander.plexobject.io/guard (docs/guard/label.md). The chart and `highlander up` replace the name
 # label.highlander.plexobject.io with their own, and add each webhook's clientConfig. Needs Kubernetes 1.30.
 apiVersion: admissionregistration.k8s.io/v1
 kind: MutatingWebhookConfiguration

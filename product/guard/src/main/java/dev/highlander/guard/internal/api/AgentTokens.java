@@ -165,7 +165,7 @@ public final class AgentTokens {
         return new IOException("the agent has no Secret with a token of the ServiceAccount " + account
                 + ", and its pod cannot request one (" + reason + "). Apply the ServiceAccount, Role and RoleBinding of"
                 + " that name, and let the pod's account create its serviceaccounts/token; see \"Credentials\" in"
-                + " docs/guard-operations.md");
+                + " docs/guard/guard-operations.md");
     }
 
     /** Empty for a file that is missing or blank. */

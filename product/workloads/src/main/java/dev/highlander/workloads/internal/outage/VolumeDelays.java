@@ -109,7 +109,7 @@ final class VolumeDelays {
         if (doubt.isPresent()) {
             return part(Delay.UNKNOWN, true, "the class of " + volume.subject() + " is not known yet: " + doubt.get()
                     + ". A lost pod is replaced if that is an exclusive disk, but not on NFS or other unfenced storage",
-                    "`highlander doctor --failover` tells once the pod runs, given read rights (docs/volumes.md)");
+                    "`highlander doctor --failover` tells once the pod runs, given read rights (docs/guard/volumes.md)");
         }
         Delay delay = volume.needsDetach() ? Delay.INDEFINITE : OutageEstimator.eviction(facts);
         String cause = classified.describe() + LateWrites.consequence(Optional.empty());

@@ -53,6 +53,6 @@ public final class LateWrites {
     public static String howToAccept(List<ClassifiedVolume> volumes) {
         return "accept late writes by annotating the workload or its claim with " + ANNOTATION + "="
                 + volumes.stream().map(each -> each.volume().name()).collect(Collectors.joining(","))
-                + " (docs/volumes.md)";
+                + " (docs/guard/volumes.md)";
     }
 }
