@@ -3802,8 +3802,8 @@ spec:
                     lastFailoverCause:
                       type: string
                       maxLength: 65536
-                      description: 'Why: released, switchover, expired, vanished, renewal-failed (the gate stopped the program
-                        because the lease could not be renewed) or crashed (the container was killed).'
+                      description: 'Why: released, switchover, drill, expired, vanished, renewal-failed (the gate stopped
+                        the program because the lease could not be renewed) or crashed (the container was killed).'
                     lastFailoverGapMillis:
                       type: integer
                       format: int64

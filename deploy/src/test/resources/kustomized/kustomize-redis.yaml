@@ -1,5 +1,5 @@
 # Rendered by `kubectl kustomize` from files with this digest; with -Dhighlander.deploy=write the test does it anew.
-# 7f29994666287f74372612dc01df738cd87cf0e2f63f25a44488fb0d40320a07
+# a211e3d4aade441d9a16174f2288add0ed87ceea3197af3c0a994c659d407c74
 apiVersion: v1
 kind: Namespace
 metadata:

@@ -7,7 +7,7 @@ phases:
     Pending: ["it should run, and does not yet", "if that lasts, look up its reason"]
     Scheduled: ["a cron job waits for its next time"]
     Running: ["it runs, or a cron job has an active run", "if it is unhealthy, look up its reason"]
-    Replacing: ["an old pod has to end before the next one starts", "wait. On an [unreachable node](../workloads.md#when-a-node-does-not-answer) that wait is deliberate"]
+    Replacing: ["an old pod has to end before the next one starts", "wait. On an [unreachable node](../controller/workloads.md#when-a-node-does-not-answer) that wait is deliberate"]
     BackingOff: ["it crashed or cannot start, and waits for the next try", "read the last error, and `highlander logs NAME --previous`"]
     Stalled: ["it was not ready within `readinessTimeout`, and is still tried", "check its log and its health check"]
     Suspended: ["it is suspended, or has no replicas", "`highlander resume NAME`, or scale it up"]
@@ -20,7 +20,7 @@ reasons:
   title: Reasons of a workload
   column: reason
   text: >-
-    The `reason` of its [conditions](../workloads.md#status). Where there is nothing to add, the reason is the name of the phase. A process whose container
+    The `reason` of its [conditions](../controller/workloads.md#status). Where there is nothing to add, the reason is the name of the phase. A process whose container
     waits has the kubelet's reason, such as `ImagePullBackOff`.
   rows:
     Accepted: ["the spec is valid, and this controller manages it"]
@@ -30,38 +30,38 @@ reasons:
     ClaimReplaced: ["a claim that was never bound is replaced by one with the new storage class or size"]
     ClockSkew: ["the leader's clock is behind the API server's, so no cron run starts until it has caught up", "set the clock, or `highlander step-down`"]
     ConfigChanged: ["a process is replaced because its ConfigMap has changed"]
-    ConfigMapUnreadable: ["`restartOnChange` cannot read a ConfigMap", "grant the [permission](../workloads.md#restarting-when-a-configmap-changes)"]
+    ConfigMapUnreadable: ["`restartOnChange` cannot read a ConfigMap", "grant the [permission](../controller/workloads.md#restarting-when-a-configmap-changes)"]
     CrashLoopBackOff: ["the kubelet delays the restart of a program that keeps failing", "read `highlander logs NAME --previous`"]
     CreateFailed: ["the request to create a process's pod failed", "fix what the message quotes, such as a quota or Pod Security"]
     Creating: ["its objects do not exist yet"]
-    DetachFailed: ["its volume cannot be [detached](../volumes.md#how-a-volume-moves) from a lost node", "the message has the API server's error; run `highlander doctor`"]
-    DetachPending: ["`FailoverBlocked`: its volume has not been [detached](../volumes.md#a-detach-that-hangs) from the old node. Also an event", "the message has the driver's error; check the driver's controller and the machine"]
+    DetachFailed: ["its volume cannot be [detached](../guard/volumes.md#how-a-volume-moves) from a lost node", "the message has the API server's error; run `highlander doctor`"]
+    DetachPending: ["`FailoverBlocked`: its volume has not been [detached](../guard/volumes.md#a-detach-that-hangs) from the old node. Also an event", "the message has the driver's error; check the driver's controller and the machine"]
     EgressRestricted: ["no pod holds the lease, and a NetworkPolicy restricts the pod's egress", "allow egress to the API server"]
-    Ending: ["it waits until an old pod or object is gone", "if that lasts, check [the pod's node](../workloads.md#when-a-node-does-not-answer) and finalizers"]
+    Ending: ["it waits until an old pod or object is gone", "if that lasts, check [the pod's node](../controller/workloads.md#when-a-node-does-not-answer) and finalizers"]
     FailedAttachVolume: ["Kubernetes cannot attach a volume to the pod's node", "check whether another node still has it"]
     FailedCreate: ["its pods are rejected", "fix what the message quotes, such as a quota, Pod Security or a missing ServiceAccount"]
     FailedCreatePodSandBox: ["the node cannot set up the pod", "check the node's container runtime and network plugin"]
     FailedMount: ["a volume cannot be mounted", "create the Secret, ConfigMap or claim that the message names"]
     Gone: ["its pods are gone, and another finalizer holds the custom resource", "see `metadata.finalizers`"]
-    GuardedPodsRemain: ["an injected object has lost its guard, and its unguarded pods wait for the guarded ones", "inject it again, or [remove the guard](../inject.md#removing-the-guard) properly"]
+    GuardedPodsRemain: ["an injected object has lost its guard, and its unguarded pods wait for the guarded ones", "inject it again, or [remove the guard](../guard/inject.md#removing-the-guard) properly"]
     GuardUnavailable: ["the guard's Lease, account or role cannot be written or read", "the message has the error; run `highlander doctor`"]
     HolderNotReady: ["a service's pod holds the lease, and gets no traffic until its program is ready", "if that lasts, check its log and its readiness probe"]
-    ImageUnreadable: ["the entry point of a guarded image cannot be read", "set `command`, or [allow the registry](../guard.md#without-a-command)"]
-    InactiveCluster: ["the tenant's workloads run in [another cluster](../clusters.md)"]
+    ImageUnreadable: ["the entry point of a guarded image cannot be read", "set `command`, or [allow the registry](../guard/guard.md#without-a-command)"]
+    InactiveCluster: ["the tenant's workloads run in [another cluster](../controller/clusters.md)"]
     Interrupted: ["a process's pod was evicted, preempted or shut down, or lost its lease. That is no failure, and it starts again"]
     InterventionUnreadable: ["its entry in the ConfigMap `highlander-interventions-TENANT` is invalid", "correct or delete the entry that the message names"]
     InvalidSpec: ["the custom resource has an invalid field", "correct the field that the message names"]
     LastRunFailed: ["a cron job's last run did not succeed", "read `highlander describe NAME`. A successful run clears it; `highlander run NAME` starts one"]
-    MissedSchedule: ["a scheduled time is late or was missed", "`highlander events NAME` says why; [backfill](../workloads.md#backfill) it if it must run"]
+    MissedSchedule: ["a scheduled time is late or was missed", "`highlander events NAME` says why; [backfill](../controller/workloads.md#backfill) it if it must run"]
     MostNodesSilent: ["`FailoverBlocked`: more than half of the nodes are silent, so no guarded pod is moved. Also an event", "check the network and the control plane. If those nodes are off, taint them `node.kubernetes.io/out-of-service`"]
-    Moving: ["it waits for the pods of what it [replaces](../workloads.md#never-two-at-once), as after a rename"]
+    Moving: ["it waits for the pods of what it [replaces](../controller/workloads.md#never-two-at-once), as after a rename"]
     NameClash: ["an object that is not its own has the name it needs, or the config file has an entry of its name", "rename the workload, or remove the other"]
     NamespaceTerminating: ["its namespace is being deleted, so nothing can be created in it", "for an entry of the config file, remove it or create the namespace again"]
     NoLeader: ["no controller has led for one lease", "see [nobody leads](../operations.md#nobody-leads)"]
     NoPod: ["a cron run has had no pod for 30 s, or an injected object has no guarded pod", "read `highlander events NAME`"]
     NoReplicas: ["it is scaled to 0"]
     NoSuccessor: ["`FailoverBlocked`: the holder runs on a silent node, and could not run elsewhere; the message says why. Also an event", "repair that node's kubelet, or make room on another node"]
-    NotConfigured: ["the controller has [no complete config file](../configuration.md#what-is-removed), and leaves the workload as it is", "give it the file"]
+    NotConfigured: ["the controller has [no complete config file](../controller/configuration.md#what-is-removed), and leaves the workload as it is", "give it the file"]
     NotReady: ["it runs, and is not ready", "if that lasts, check its log and its readiness probe"]
     Orphaning: ["it is deleted with `--cascade=orphan`, and its pods keep running"]
     OtherNode: ["`NodeRedundant` is true: a standby waits on another node than the holder"]
@@ -70,10 +70,10 @@ reasons:
     ReadinessTimeout: ["it was not ready within `readinessTimeout`", "check its log and its health check, or raise the timeout"]
     ReconcileError: ["the controller failed to reconcile it, and retries", "the message has the error; run `highlander doctor`"]
     ReferenceMissing: ["its `workloadCRDRef` names a custom resource that does not exist, or is another tenant's", "create it, or correct the reference"]
-    ReplacementRejected: ["the running pod is kept, because its guarded replacement would be rejected", "fix what the message quotes, or set [`guard.resources`](../guard-operations.md#resources)"]
+    ReplacementRejected: ["the running pod is kept, because its guarded replacement would be rejected", "fix what the message quotes, or set [`guard.resources`](../guard/guard-operations.md#resources)"]
     Restarting: ["a failed process's pod is being replaced"]
     RestartLimitReached: ["a process has failed more than `maxRestarts` times in a row", "fix the cause, then `highlander restart NAME`"]
-    Restoring: ["it waits for the rest of a [restore](../gitops.md#backup-and-restore)", "let the restore finish"]
+    Restoring: ["it waits for the rest of a [restore](../guard/gitops.md#backup-and-restore)", "let the restore finish"]
     RunFailing: ["the pod of an active cron run fails or cannot start", "the message has the error; read `highlander logs NAME`"]
     SameNode: ["`NodeRedundant` is false: every standby is on the holder's node. The workload stays healthy", "if another node can run the pod, delete a standby"]
     SpecChanged: ["a process is replaced because its spec has changed"]
@@ -83,11 +83,11 @@ reasons:
     Suspending: ["a suspended process's pod is being stopped"]
     TenantPaused: ["`Paused` is true, because the whole tenant is"]
     UnguardedWriter: ["a pod has lost its lease, and is not removed because an unguarded container can still write its volume", "make sure that its node is off, then force-delete the pod"]
-    UnfencedVolume: ["`FailoverBlocked`: the pod stays on its lost node, whose [late writes](../volumes.md#an-unfenced-volume) could overwrite a successor's. Also an event", "bring the node back, taint it `node.kubernetes.io/out-of-service` if it is off, or accept late writes"]
-    VolumeInUse: ["its volume is not [moved](../volumes.md#how-a-volume-moves), because another pod uses it on another node", "if that node is lost, make sure that it is off, then force-delete that pod; otherwise give both pods an affinity to each other"]
+    UnfencedVolume: ["`FailoverBlocked`: the pod stays on its lost node, whose [late writes](../guard/volumes.md#an-unfenced-volume) could overwrite a successor's. Also an event", "bring the node back, taint it `node.kubernetes.io/out-of-service` if it is off, or accept late writes"]
+    VolumeInUse: ["its volume is not [moved](../guard/volumes.md#how-a-volume-moves), because another pod uses it on another node", "if that node is lost, make sure that it is off, then force-delete that pod; otherwise give both pods an affinity to each other"]
     VolumeResizeFailed: ["a claim cannot be expanded", "allow expansion in its StorageClass, or put the old `size` back"]
     VolumeResizing: ["a claim waits to be expanded", "if that lasts, read the claim's events"]
-    WaitingForLease: ["no pod holds the [guard's](../guard.md#limits) lease, or its holder has stopped renewing it", "if that lasts, read `kubectl logs POD -c highlander-guard`"]
+    WaitingForLease: ["no pod holds the [guard's](../guard/guard.md#limits) lease, or its holder has stopped renewing it", "if that lasts, read `kubectl logs POD -c highlander-guard`"]
     WorkloadPaused: ["`Paused` is true for this workload"]
     WriteFailed: ["a write of the controller failed", "the message has the error; run `highlander doctor`"]
 protection:
@@ -95,54 +95,54 @@ protection:
   column: protection
   text: "`status.guard.protection` says whether the program would outlast an outage of the API server. The last two are also Warning events."
   rows:
-    Protected: ["the holder has reached its [witnesses](../witnesses.md)"]
+    Protected: ["the holder has reached its [witnesses](../guard/witnesses.md)"]
     "Off": ["`outageTolerance` is `0s`"]
-    Unprotected: ["the holder has no witness. That is normal for a few seconds after a start", "run a standby or a controller on another node, and open [its port](../witnesses.md#network)"]
+    Unprotected: ["the holder has no witness. That is normal for a few seconds after a start", "run a standby or a controller on another node, and open [its port](../guard/witnesses.md#network)"]
     OnWitnesses: ["the holder cannot renew its lease, and runs until the outage tolerance ends", "repair its way to the API server"]
-    AwaitingWitnesses: ["a failover waits for the outage tolerance, because no witness responds", "wait, or [force it](../witnesses.md#forcing-a-failover)"]
+    AwaitingWitnesses: ["a failover waits for the outage tolerance, because no witness responds", "wait, or [force it](../guard/witnesses.md#forcing-a-failover)"]
 events:
   title: Events of workloads and controllers
   column: event
   text: >-
     `highlander events` and `kubectl get events` show them. A workload that gets a problem also has one Warning with that [reason](#reasons-of-a-workload).
   rows:
-    AnnotationIgnored: ["Warning: an annotation for [Reloader](../workloads.md#restarting-when-a-configmap-changes) does not do here what it does there", "change it as the message says"]
+    AnnotationIgnored: ["Warning: an annotation for [Reloader](../controller/workloads.md#restarting-when-a-configmap-changes) does not do here what it does there", "change it as the message says"]
     ClockSkew: ["Warning: a clock that was ahead had moved a cron schedule, which goes back to the present", "check the times that ran early: they may run again"]
     Completed: ["a cron run's main container has succeeded, and its sidecars are stopped"]
     ConfigurationFollowed: ["a controller has loaded its changed config file"]
     ConfigurationMatches: ["the tenant's controllers have the same config file again"]
-    ConfigurationMismatch: ["Warning: the tenant's controllers have [different files](../configuration.md#controllers-with-different-files)", "give them the same file"]
+    ConfigurationMismatch: ["Warning: the tenant's controllers have [different files](../controller/configuration.md#controllers-with-different-files)", "give them the same file"]
     ConfigurationRefused: ["Warning: a changed config file is invalid, and the previous one stays in force", "run `highlander validate FILE`"]
     Created: ["a pod, a Job or another object was created"]
     Deleted: ["a cron job's Job or pod was deleted; the message says why"]
     Failover: ["Warning: another pod has taken over, because the lease expired or was deleted, or the program crashed", "check the old holder's node and log; `highlander describe NAME` shows the gap"]
     GuardLimited: ["Warning: a container or a labelled object is not guarded, or the pod does not qualify for standbys or a rolling update", "follow the message; `status.guard.warnings` keeps it"]
-    GuardRemoved: ["Warning: the template of an injected or labelled object has lost its guard", "if that was not intended, [restore the guard](../inject.md#a-lost-guard)"]
+    GuardRemoved: ["Warning: the template of an injected or labelled object has lost its guard", "if that was not intended, [restore the guard](../guard/inject.md#a-lost-guard)"]
     HandedOver: ["the lease has moved after a planned stop"]
     HolderGone: ["Warning: a lease was freed although no witness responds, on the evidence that the message names"]
-    ImageUnreadable: ["Warning: an image keeps its stored digest, because its registry cannot be asked", "check the registry and [its credentials](../guard.md#without-a-command)"]
-    MissedSchedule: ["Warning: a scheduled time was given up", "[backfill](../workloads.md#backfill) it, or set `catchUpPolicy: All`"]
+    ImageUnreadable: ["Warning: an image keeps its stored digest, because its registry cannot be asked", "check the registry and [its credentials](../guard/guard.md#without-a-command)"]
+    MissedSchedule: ["Warning: a scheduled time was given up", "[backfill](../controller/workloads.md#backfill) it, or set `catchUpPolicy: All`"]
     NameClash: ["Warning: the config file has an entry with this custom resource's name, and that entry is followed", "rename one of the two"]
-    NodeLost: ["Warning: an unguarded pod on an unreachable node is replaced, and may run twice", "make sure that the node is off; a [guard](../guard.md) prevents this"]
-    NotServed: ["Warning: [no controller serves](../controller.md#which-custom-resources-it-serves) this custom resource", "label it, or move it, as the message says"]
+    NodeLost: ["Warning: an unguarded pod on an unreachable node is replaced, and may run twice", "make sure that the node is off; a [guard](../guard/guard.md) prevents this"]
+    NotServed: ["Warning: [no controller serves](../controller/controller.md#which-custom-resources-it-serves) this custom resource", "label it, or move it, as the message says"]
     PodLost: ["Warning: a guarded pod of a lost node was removed, so that it is replaced", "check that node"]
     PodReplaced: ["Warning: a pod was deleted, because another pod has held the lease since its init containers ran"]
     RenewalFailed: ["Warning: the guard stopped the program, because it could not renew the lease in time", "check the API server, and the workload's [protection](#protection-of-a-guarded-workload)"]
     Renewing: ["an object is recreated, because an immutable field has changed"]
     Replacing: ["a persistent set's unready pod that blocks an update, or its unbound claim, was deleted"]
     Restarting: ["pods are replaced because a ConfigMap has changed"]
-    Restored: ["a change by somebody else was [undone](../workloads.md#changes-by-others)", "change the workload instead of its objects"]
+    Restored: ["a change by somebody else was [undone](../controller/workloads.md#changes-by-others)", "change the workload instead of its objects"]
     Stopping: ["a pod or another object is being deleted; the message says why"]
-    TokenOutdated: ["Warning: the cluster's signing key has changed, and the agent's [token](../guard-operations.md#credentials) cannot be replaced", "delete the Secret that the message names"]
+    TokenOutdated: ["Warning: the cluster's signing key has changed, and the agent's [token](../guard/guard-operations.md#credentials) cannot be replaced", "delete the Secret that the message names"]
     TokenReissued: ["the agent's token was replaced after a change of the signing key"]
     Updated: ["an object was changed to match the spec"]
-    DetachRequested: ["Warning: the leader has asked Kubernetes to [detach](../volumes.md#how-a-volume-moves) a volume from a lost node", "check that node"]
-    VolumeDetached: ["Warning: a volume was [detached](../volumes.md#how-a-volume-moves) from a lost node, and the new pod has mounted it", "check that node"]
+    DetachRequested: ["Warning: the leader has asked Kubernetes to [detach](../guard/volumes.md#how-a-volume-moves) a volume from a lost node", "check that node"]
+    VolumeDetached: ["Warning: a volume was [detached](../guard/volumes.md#how-a-volume-moves) from a lost node, and the new pod has mounted it", "check that node"]
 timeline:
   title: Reasons in a workload's timeline
   column: reason
   text: >-
-    Why an entry of the [timeline](../controller.md#did-it-ever-run-twice) ended. Otherwise it is the guard's [cause](../guard.md#status), or the kubelet's
+    Why an entry of the [timeline](../controller/controller.md#did-it-ever-run-twice) ended. Otherwise it is the guard's [cause](../guard/guard.md#status), or the kubelet's
     reason, such as `OOMKilled`.
   rows:
     Exited: ["the container exited, and the kubelet gave no reason"]
@@ -153,7 +153,7 @@ timeline:
 shardReasons:
   title: Reasons of a ShardConfig
   column: reason
-  text: "Each begins with the [condition](../shards.md#status) that is true. A `Stalled` config also has a Warning event with its reason."
+  text: "Each begins with the [condition](../shards/shards.md#status) that is true. A `Stalled` config also has a Warning event with its reason."
   rows:
     Balanced: ["`Ready`: every worker owns its keys, and none move"]
     Changing: ["`Reconciling`: workers are joining or rolling out, or keys are moving"]

@@ -14,7 +14,7 @@ public record GuardStatus(
         @Field(doc = "The fencing token that the holder sees as HIGHLANDER_EPOCH; of a persistent set the highest.", min = 0, max = Long.MAX_VALUE) long epoch,
         @Field(doc = "The number of standby pods.", min = 0) int standbys,
         @Field(doc = "When the lease last changed hands.") String lastFailoverTime,
-        @Field(doc = "Why: released, switchover, expired, vanished, renewal-failed (the gate stopped the program because the lease could not be renewed) or crashed (the container was killed).") String lastFailoverCause,
+        @Field(doc = "Why: released, switchover, drill, expired, vanished, renewal-failed (the gate stopped the program because the lease could not be renewed) or crashed (the container was killed).") String lastFailoverCause,
         @Field(doc = "From the old holder's release or last renewal to the new holder's grant, by the two nodes' clocks.", min = 0, max = Long.MAX_VALUE) long lastFailoverGapMillis,
         @Field(doc = "The pods that still have the Bash gate of version 0.2.0.") @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> outdatedPods,
         @Field(doc = "How to give those pods the current gate.") @JsonInclude(JsonInclude.Include.NON_EMPTY) String remedy,

@@ -13,7 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 
 /**
- * What one process may work on, and until when: the worker's side of the protocol of {@code docs/shards/shards.md}, rules 2 and 3.
+ * What one process may work on, and until when: the worker's side of the protocol of {@code docs/internals/shard-protocol.md}, rules 2 and 3.
  *
  * <p>It may work on a key while the newest spec that it has seen names it as holder and has the key's slot, and the lease that its last answered report
  * began has not ended. The lease is counted from before the report left, by this process's own monotonic clock, and is a little shorter than what was

@@ -17,7 +17,7 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Decides what the specs of a config's shards are to say next, from what they say now; the protocol of {@code docs/shards/shards.md}.
+ * Decides what the specs of a config's shards are to say next, from what they say now; the protocol of {@code docs/internals/shard-protocol.md}.
  *
  * <p>Pure. What it concludes rests on what is written already, never on what this very turn writes, so the writes of a turn need no order and each
  * may fail. Three rules make it safe, and are all that safety rests on:
