@@ -30,7 +30,8 @@ class ScriptsTest {
 
     @BeforeEach
     void createCheckout() throws IOException {
-        for (String file : List.of("highlander", "pom.xml", "README.md", "build/link-jdk", "scripts/release",
+        for (String file : List.of("highlander", "pom.xml", "README.md", "docs/install.md", "build/link-jdk",
+                "scripts/release",
                 "scripts/version", "deploy/archive/lib/jvm-options.sh")) {
             Files.createDirectories(home.resolve(file).getParent());
             Files.copy(Path.of("..", file), home.resolve(file), StandardCopyOption.COPY_ATTRIBUTES);
@@ -79,10 +80,11 @@ class ScriptsTest {
     }
 
     @Test
-    void aNewVersionReachesTheReadme() throws Exception {
+    void aNewVersionReachesTheInstallCommands() throws Exception {
         run("scripts/version 9.8.7", 0);
 
-        assertThat(home.resolve("README.md")).content(UTF_8).contains("9.8.7").doesNotContain("-SNAPSHOT");
+        assertThat(home.resolve("docs/install.md")).content(UTF_8).contains("9.8.7").doesNotContain("-SNAPSHOT");
+        assertThat(home.resolve("README.md")).content(UTF_8).doesNotContain("-SNAPSHOT");
     }
 
     @ParameterizedTest
