@@ -6,12 +6,10 @@ import dev.highlander.e2e.generated.Testbed;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** The cluster as generated cases use it. It removes its namespaces and its controller when it is closed. */
+/** The cluster as generated cases use it. It removes its namespaces and its controllers when it is closed. */
 final class ClusterTestbed implements Testbed, AutoCloseable {
     private final Cluster cluster;
     private final TestNamespace namespace;
@@ -19,8 +17,8 @@ final class ClusterTestbed implements Testbed, AutoCloseable {
     private @Nullable Release release;
     /** Guarded by {@code this}; started with the first controller. */
     private @Nullable VersionedRegistry registry;
-    /** The controllers of single cases, by the namespace that each serves. */
-    private final Map<String, Release> ownReleases = new ConcurrentHashMap<>();
+    /** Guarded by {@code this}. Each install gets new namespaces, because those of the last may still be terminating. */
+    private int installs;
 
     /** Starts one pod for all runs of {@code inject}. No case needs it during a cut. */
     ClusterTestbed(Cluster cluster) {
@@ -55,42 +53,43 @@ final class ClusterTestbed implements Testbed, AutoCloseable {
     }
 
     @Override
-    public String namespace(boolean withController) {
-        return withController ? release().namespace() : namespace.name();
+    public String namespace() {
+        return namespace.name();
     }
 
     @Override
-    public synchronized String installController() {
-        // The first release has the policies of the whole cluster, and must outlast the others.
-        Release own = install(release().name() + "-" + ownReleases.size(), 1);
-        ownReleases.put(own.namespace(), own);
-        return own.namespace();
+    public synchronized void installControllers() {
+        if (registry == null) {
+            registry = new VersionedRegistry(cluster);
+        }
+        if (release == null) {
+            release = Release.install(cluster, namespace.name() + "-" + installs++,
+                    "{allNamespaces: true, guard: " + VersionedRegistry.GUARD_VALUES + "}");
+            release.controllers().awaitSpread();
+        }
     }
 
     @Override
-    public void rotateCertificate(String served) {
-        Release own = ownRelease(served);
-        Webhooks webhooks = new Webhooks(own);
+    public synchronized void rotateCertificate() {
+        Release installed = Objects.requireNonNull(release);
+        Controllers controllers = installed.controllers();
+        Webhooks webhooks = new Webhooks(installed);
         List<String> before = webhooks.authorities();
-        cluster.kubectl("rollout restart " + own.controllers().workload() + " -n " + own.controllers().namespace());
-        own.controllers().awaitReady();
-        Cluster.await("only a new CA")
-                .untilAsserted(() -> assertThat(webhooks.authorities()).hasSize(1).doesNotContainAnyElementsOf(before));
+        cluster.kubectl("rollout restart " + controllers.workload() + " -n " + controllers.namespace());
+        controllers.awaitReady().awaitSpread();
+        Cluster.await("only new CAs")
+                .untilAsserted(
+                        () -> assertThat(webhooks.authorities()).isNotEmpty().doesNotContainAnyElementsOf(before));
     }
 
     @Override
-    public void uninstallController(String served) {
-        Release own = ownRelease(served);
-        run("", List.of("helm", "uninstall", "--ignore-not-found", own.name(), "-n", own.controllers().namespace()));
+    public synchronized void uninstallControllers() {
+        Release installed = Objects.requireNonNull(release);
+        release = null;
+        installed.uninstall();
         assertThat(cluster.kubectl(
                 "get mutatingwebhookconfigurations,validatingwebhookconfigurations,validatingadmissionpolicies -o name"))
-                .doesNotContain(new Webhooks(own).name());
-    }
-
-    @Override
-    public void removeController(String served) {
-        uninstallController(served);
-        cluster.kubectl("delete namespace --wait=false " + served + " " + ownRelease(served).controllers().namespace());
+                .doesNotContain(new Webhooks(installed).name());
     }
 
     @Override
@@ -118,23 +117,5 @@ final class ClusterTestbed implements Testbed, AutoCloseable {
         if (registry != null) {
             registry.close();
         }
-    }
-
-    /** The default chart. It serves one namespace and not all, because some cases are to have no controller. */
-    private synchronized Release release() {
-        if (release == null) {
-            registry = new VersionedRegistry(cluster);
-            release = install(namespace.name() + "-served", 3);
-        }
-        return release;
-    }
-
-    private Release install(String name, int controllers) {
-        return Release.install(cluster, name,
-                "{replicaCount: " + controllers + ", guard: " + VersionedRegistry.GUARD_VALUES + "}");
-    }
-
-    private Release ownRelease(String served) {
-        return Objects.requireNonNull(ownReleases.get(served), served);
     }
 }

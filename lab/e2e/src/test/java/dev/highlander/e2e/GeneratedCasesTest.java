@@ -6,8 +6,9 @@ import dev.highlander.e2e.generated.Campaign;
 import dev.highlander.e2e.generated.CoreSeeds;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.LongStream;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -23,7 +24,7 @@ class GeneratedCasesTest {
     @Test
     @Tag(EndToEnd.CORE)
     void aWholePodAndAStandbyAreSafe(Cluster cluster) {
-        assertSafe(cluster, LongStream.of(CoreSeeds.WHOLE_POD, CoreSeeds.STANDBY));
+        assertSafe(cluster, campaign -> campaign.runSeeds(CoreSeeds.WHOLE_POD, CoreSeeds.STANDBY));
     }
 
     @Test
@@ -32,14 +33,14 @@ class GeneratedCasesTest {
     void everyCaseOfACampaignIsSafe(Cluster cluster) {
         assertThat(cluster.nodes()).as("the nodes of scripts/kubernetes up --nodes 3").hasSize(3);
         String seeds = System.getProperty("e2e.seeds", "");
-        assertSafe(cluster, seeds.isEmpty()
-                ? Campaign.seedsFor(Duration.ofMinutes(Long.getLong("e2e.minutes", 10)), Long.getLong("e2e.from", 1))
-                : Stream.of(seeds.split(",", -1)).mapToLong(Long::parseLong));
+        assertSafe(cluster, campaign -> seeds.isEmpty()
+                ? campaign.runFor(Duration.ofMinutes(Long.getLong("e2e.minutes", 10)), Long.getLong("e2e.from", 1))
+                : campaign.runSeeds(Stream.of(seeds.split(",", -1)).mapToLong(Long::parseLong).toArray()));
     }
 
-    private static void assertSafe(Cluster cluster, LongStream seeds) {
+    private static void assertSafe(Cluster cluster, Function<Campaign, List<String>> run) {
         try (ClusterTestbed testbed = new ClusterTestbed(cluster)) {
-            assertThat(new Campaign(testbed, Path.of(System.getProperty("e2e.logs")), seeds).run()).as("failed cases")
+            assertThat(run.apply(new Campaign(testbed, Path.of(System.getProperty("e2e.logs"))))).as("failed cases")
                     .isEmpty();
         }
     }

@@ -14,40 +14,49 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.stream.LongStream;
 
-/** Runs the cases of some seeds, three at a time. Prints each verdict and a summary, which it also saves as {@code generated.txt}. */
+/** Runs the cases of some seeds, {@link Phase} by phase. Prints each verdict and a summary, which it also saves as {@code generated.txt}. */
 public final class Campaign {
-    private static final int WORKERS = 3;
-
     private final Testbed testbed;
     private final Path logs;
-    /** Guarded by {@code this}. */
-    private final Iterator<Long> seeds;
-    private final NodeCut nodeCut;
     private final List<Report> reports = new CopyOnWriteArrayList<>();
     private final List<String> failures = new CopyOnWriteArrayList<>();
 
-    /** The stream is read lazily, one seed whenever a worker is free. */
-    public Campaign(Testbed testbed, Path logs, LongStream seeds) {
+    public Campaign(Testbed testbed, Path logs) {
         this.testbed = testbed;
         this.logs = logs;
-        this.seeds = seeds.iterator();
-        this.nodeCut = new NodeCut(testbed, WORKERS);
     }
 
-    /** Consecutive seeds until a time has passed. The cases that are running then are finished. */
-    public static LongStream seedsFor(Duration duration, long first) {
-        long start = System.nanoTime();
-        return LongStream.iterate(first, _ -> System.nanoTime() - start < duration.toNanos(), seed -> seed + 1);
+    /** Runs the cases of these seeds. Returns a description of each case that failed. */
+    public List<String> runSeeds(long... seeds) {
+        for (Phase phase : Phase.values()) {
+            runPhase(phase, LongStream.of(seeds));
+        }
+        return summarize();
     }
 
-    /** Returns a description of each case that failed. */
-    public List<String> run() {
+    /** Like {@link #runSeeds}, with consecutive seeds. Each phase starts cases until its share of the time has passed, and finishes them. */
+    public List<String> runFor(Duration duration, long firstSeed) {
+        for (Phase phase : Phase.values()) {
+            long start = System.nanoTime();
+            long share = duration.toNanos() / 100 * phase.percentOfTime;
+            runPhase(phase, LongStream.iterate(firstSeed, _ -> System.nanoTime() - start < share, seed -> seed + 1));
+        }
+        return summarize();
+    }
+
+    /** The seeds are read lazily, whenever a worker is free. */
+    private void runPhase(Phase phase, LongStream seeds) {
+        Iterator<Case> cases = seeds.mapToObj(Generator::generate).filter(each -> each.phase() == phase).iterator();
+        NodeCut nodeCut = new NodeCut(testbed, phase.casesAtOnce);
         try (ExecutorService workers = Executors
                 .newThreadPerTaskExecutor(Thread.ofPlatform().name("generated-", 1).factory())) {
-            for (int i = 0; i < WORKERS; i++) {
-                workers.execute(this::work);
+            for (int i = 0; i < phase.casesAtOnce; i++) {
+                workers.execute(() -> work(cases, nodeCut));
             }
         }
+    }
+
+    private List<String> summarize() {
         String summary = Report
                 .summary(
                         reports.stream().sorted(Comparator.comparingLong(report -> report.testCase().seed())).toList());
@@ -60,21 +69,21 @@ public final class Campaign {
         return List.copyOf(failures);
     }
 
-    private void work() {
+    private void work(Iterator<Case> cases, NodeCut nodeCut) {
         try {
-            for (Optional<Case> next = nextCase(); next.isPresent(); next = nextCase()) {
-                run(next.get());
+            for (Optional<Case> next = nextCase(cases); next.isPresent(); next = nextCase(cases)) {
+                run(next.get(), nodeCut);
             }
         } finally {
             nodeCut.leave();
         }
     }
 
-    private synchronized Optional<Case> nextCase() {
-        return seeds.hasNext() ? Optional.of(Generator.generate(seeds.next())) : Optional.empty();
+    private synchronized Optional<Case> nextCase(Iterator<Case> cases) {
+        return cases.hasNext() ? Optional.of(cases.next()) : Optional.empty();
     }
 
-    private void run(Case testCase) {
+    private void run(Case testCase, NodeCut nodeCut) {
         Report report;
         try {
             report = new CaseRun(testbed, nodeCut, testCase).run(logs);

@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * All that a seed decides.
  *
- * @param hasController whether a controller serves the case's namespace
+ * @param hasController whether Highlander's chart is installed
  * @param steps the first one installs
  */
 record Case(long seed, Shape shape, Tool tool, boolean hasController, List<Step> steps) {
@@ -21,9 +21,13 @@ record Case(long seed, Shape shape, Tool tool, boolean hasController, List<Step>
         return steps.stream().map(Step::operation).toList();
     }
 
-    /** Whether it restarts or uninstalls its controller, and so cannot share one. */
-    boolean disturbsController() {
-        return operations().contains(Operation.ROTATE_CERTIFICATE) || operations().contains(Operation.UNINSTALL);
+    Phase phase() {
+        if (!hasController) {
+            return Phase.NO_CONTROLLERS;
+        }
+        return operations().contains(Operation.ROTATE_CERTIFICATE) || operations().contains(Operation.UNINSTALL)
+                ? Phase.DISTURBED_CONTROLLERS
+                : Phase.SHARED_CONTROLLERS;
     }
 
     /** Without a controller, nothing unblocks the return to an unguarded revision. */

@@ -22,7 +22,6 @@ final class CaseRun {
     private final Testbed testbed;
     private final NodeCut nodeCut;
     private final Case testCase;
-    private final String namespace;
     private final List<Outcome> outcomes = new ArrayList<>();
     /** Whether the standbys have the object's template. */
     private boolean withStandbys = true;
@@ -31,13 +30,14 @@ final class CaseRun {
         this.testbed = testbed;
         this.nodeCut = nodeCut;
         this.testCase = testCase;
-        this.namespace = testCase.disturbsController()
-                ? testbed.installController()
-                : testbed.namespace(testCase.hasController());
     }
 
     /** Runs the case, and copies its records into a folder of {@code logs} unless the verdict is clean. */
     Report run(Path logs) {
+        if (testCase.hasController()) {
+            testbed.installControllers();
+        }
+        String namespace = testbed.namespace();
         try (Workload guarded = new Workload(testbed, namespace, testCase, false);
                 Workload twin = new Workload(testbed, namespace, testCase, true)) {
             for (Step step : testCase.steps()) {
@@ -59,10 +59,6 @@ final class CaseRun {
             }
             return new Report(testCase, List.copyOf(outcomes), acknowledged.size(), verdict,
                     guarded.manifest().render(new Revision(1, true)), saved);
-        } finally {
-            if (testCase.disturbsController()) {
-                testbed.removeController(namespace);
-            }
         }
     }
 
@@ -86,10 +82,10 @@ final class CaseRun {
         if (step.operation() == Operation.NODE_CUT) {
             nodeCut.join();
         } else if (step.operation() == Operation.ROTATE_CERTIFICATE) {
-            testbed.rotateCertificate(namespace);
+            testbed.rotateCertificate();
         } else if (step.operation() == Operation.UNINSTALL) {
             Optional<Instance> before = guarded.server();
-            testbed.uninstallController(namespace);
+            testbed.uninstallControllers();
             if (Workload.happens(OutageLimit.LEASE.multipliedBy(2), () -> !guarded.server().equals(before))) {
                 throw new AssertionError("the uninstall has restarted " + before);
             }

@@ -96,13 +96,11 @@ final class Generator {
         return Stream.concat(Stream.of(Operation.values()), Stream.of(Operation.HELM_ROLLBACK, Operation.ROLLOUT_UNDO))
                 .filter(operation -> switch (operation) {
                     case INSTALL, ADD_GUARD, ADD_LABEL, MOVE_TO_LABEL -> false;
-                    case REMOVE_LABEL -> history.live().labelled();
-                    // Such a case has a single controller of its own, which a cut could hit.
-                    case ROTATE_CERTIFICATE, UNINSTALL -> history.live().labelled() && !history.has(Operation.NODE_CUT);
+                    case REMOVE_LABEL, ROTATE_CERTIFICATE, UNINSTALL -> history.live().labelled();
                     case HELM_ROLLBACK -> tool.isHelm() && history.canRollBack();
                     case ROLLOUT_UNDO -> history.canUndo();
                     case CRASH_SIDECAR -> shape.crashingSidecar().isPresent();
-                    case NODE_CUT -> !history.has(operation) && !history.has(Operation.ROTATE_CERTIFICATE);
+                    case NODE_CUT -> !history.has(operation);
                     case UPGRADE, REPLACE, REAPPLY, ROLLOUT_RESTART, SCALE_TO_0_AND_1, SCALE_TO_0_AND_REAPPLY,
                             CRASH_MAIN, DELETE_POD ->
                         true;

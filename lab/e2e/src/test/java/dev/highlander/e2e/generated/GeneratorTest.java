@@ -54,7 +54,7 @@ class GeneratorTest {
             assertThat(ofTool.stream().flatMap(each -> each.operations().stream())).as(tool.name())
                     .hasSameElementsAs(List.of(Operation.values()).stream()
                             .filter(operation -> tool.isHelm() || operation != Operation.HELM_ROLLBACK).toList());
-            assertThat(ofTool).extracting(Case::hasController).containsOnly(true, false);
+            assertThat(ofTool).extracting(Case::phase).containsOnly(Phase.values());
         }
         assertThat(cases.stream().flatMap(each -> each.steps().stream()).filter(step -> !step.revision().guarded()))
                 .extracting(Step::operation)

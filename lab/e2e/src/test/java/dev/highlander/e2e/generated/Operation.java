@@ -36,7 +36,7 @@ enum Operation {
     MOVE_TO_LABEL,
     /** Applies the manifest without the label. */
     REMOVE_LABEL,
-    /** Restarts the controller, which gives the webhooks a new CA and certificate, and then deletes the serving pod. */
+    /** Restarts the controllers, which gives the webhooks new CAs and certificates, and then deletes the serving pod. */
     ROTATE_CERTIFICATE,
     /** Uninstalls Highlander, and waits for two leases. Nothing follows it. */
     UNINSTALL;

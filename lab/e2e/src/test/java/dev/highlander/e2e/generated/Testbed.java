@@ -17,20 +17,17 @@ public interface Testbed {
     /** The output of {@code highlander inject}; throws an {@link AssertionError} if that fails. */
     String inject(String manifest);
 
-    /** A namespace that a controller serves, or one that none does. Cases share them. */
-    String namespace(boolean withController);
+    /** The namespace of all cases. The chart's values do not name it. */
+    String namespace();
 
-    /** Installs a controller for one case, and returns the namespace that it serves. */
-    String installController();
+    /** Installs the chart as the manual says, for all namespaces and on any nodes, unless it is installed. */
+    void installControllers();
 
-    /** Restarts that controller, and waits until the webhooks trust only its new CA. */
-    void rotateCertificate(String namespace);
+    /** Restarts the controllers, and waits until the webhooks trust only their new CAs. */
+    void rotateCertificate();
 
-    /** Uninstalls it with Helm, and checks that its admission objects are gone. */
-    void uninstallController(String namespace);
-
-    /** Removes what is left of it, and the namespace. */
-    void removeController(String namespace);
+    /** Uninstalls the chart, and checks that its admission objects are gone. */
+    void uninstallControllers();
 
     /** A new directory that every node has at the same path, also while it is cut off. */
     Path newDirectory(String prefix);
