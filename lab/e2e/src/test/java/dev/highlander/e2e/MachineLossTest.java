@@ -2,6 +2,7 @@ package dev.highlander.e2e;
 
 import static dev.highlander.e2e.Cluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.InstanceOfAssertFactories.DURATION;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -37,6 +38,8 @@ import org.junit.jupiter.api.parallel.Isolated;
 class MachineLossTest {
     /** More than two leases, and less than Kubernetes takes to notice. */
     private static final Duration CUT = Duration.ofSeconds(35);
+    /** A client on a busy machine misses a few responses. A restart, or a pod that is out of its Service, takes longer. */
+    private static final Duration UNDISTURBED = Duration.ofSeconds(5);
     private static final String THIRD = "node-3";
 
     private final InstantSource clock = InstantSource.system();
@@ -45,6 +48,7 @@ class MachineLossTest {
     @AutoClose
     private final TestNamespace namespace;
     private final List<Program> programs = new ArrayList<>();
+    private Instant reconnected = Instant.EPOCH;
 
     private record Program(String name, String home, boolean guarded, Witness witness) {}
 
@@ -129,6 +133,7 @@ class MachineLossTest {
 
     /** Waits until every program serves from its own node, and has all the witnesses that it can have. */
     private void settle() {
+        awaitNodeHeartbeats();
         controllers.awaitSpread();
         await("no node is marked")
                 .until(() -> cluster.pods(namespace.name(), "highlander.plexobject.io/lost-node").isEmpty());
@@ -139,6 +144,16 @@ class MachineLossTest {
             });
         }
         cluster.awaitWitnesses(namespace.name(), cluster.nodes().size() == 3 ? 3 : 1);
+    }
+
+    /**
+     * A kubelet takes some seconds to renew its Lease after an outage of the API server. If the next outage began before that, the two would
+     * add up: Kubernetes would mark a healthy node as not ready, and take its pods out of their Services, guarded or not.
+     */
+    private void awaitNodeHeartbeats() {
+        await("a recent heartbeat of each node").until(() -> cluster.nodes().stream()
+                .map(node -> cluster.client().leases().inNamespace("kube-node-lease").withName(node).require())
+                .allMatch(lease -> lease.getSpec().getRenewTime().toInstant().isAfter(reconnected)));
     }
 
     private void lose(String node, boolean withApiServer) {
@@ -172,6 +187,9 @@ class MachineLossTest {
         assertThat(observed).as("what happened, against doctor --node").isEqualTo(predicted);
         if (nodes == 3 || !withApiServer) {
             assertThat(starts(bystanders)).as("starts on the other nodes").isEqualTo(starts);
+            assertThat(bystanders).allSatisfy(program -> assertThat(clients).extractingByKey(program)
+                    .extracting(ServiceClient::longestGap, DURATION).as("outage of " + program.name)
+                    .isLessThan(UNDISTURBED));
         }
     }
 
@@ -220,6 +238,7 @@ class MachineLossTest {
             return scheduled;
         } finally {
             cluster.script("reconnect", List.of(node));
+            reconnected = clock.instant();
         }
     }
 
