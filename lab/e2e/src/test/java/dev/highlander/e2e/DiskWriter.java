@@ -11,45 +11,54 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** A StatefulSet of one BusyBox pod that syncs a record to a disk every second. It logs each acknowledged record outside Kubernetes. */
+/** A BusyBox pod of a StatefulSet that syncs a record to a disk every second. It logs each acknowledged record outside Kubernetes. */
 final class DiskWriter {
     private final TestNamespace namespace;
     private final String name;
+    private final String podName;
     private final Disk disk;
-    private final String firstNode;
     private final Path logs;
+    private String firstNode = "";
     private String firstUid = "";
 
     /** Each instance continues from the record that it finds on the disk. */
     private record Write(String instance, String node, long number) {}
 
-    private DiskWriter(TestNamespace namespace, String name, Disk disk, String firstNode) {
-        this.firstNode = firstNode;
+    private DiskWriter(TestNamespace namespace, String name, int ordinal, Disk disk, Path logs) {
         this.namespace = namespace;
         this.name = name;
+        this.podName = name + "-" + ordinal;
         this.disk = disk;
-        logs = namespace.cluster().newDirectory("writer-");
+        this.logs = logs;
     }
 
     /** Creates the disk and its claim. The caller applies the {@link #manifest}. */
     static DiskWriter onNewDisk(TestNamespace namespace, DiskCluster disks, String name, Mode mode) {
         Disk disk = disks.createDisk(namespace.name() + "-" + name, mode, "ReadWriteOnce");
-        namespace.cluster().client().resource("""
-                apiVersion: v1
-                kind: PersistentVolumeClaim
-                metadata: {name: %1$s, namespace: %2$s}
-                spec: {storageClassName: %1$s, accessModes: [ReadWriteOnce], resources: {requests: {storage: 256Mi}}}
-                """.formatted(disk.name(), namespace.name())).create();
-        return new DiskWriter(namespace, name, disk, disks.faultyNode());
+        createClaim(namespace, disk.name(), disk);
+        return new DiskWriter(namespace, name, 0, disk, namespace.cluster().newDirectory("writer-"));
+    }
+
+    /** The ordinals of one StatefulSet, each with a fencing disk and its claim. The caller applies the {@link #setManifest} of any of them. */
+    static List<DiskWriter> setOnNewDisks(TestNamespace namespace, DiskCluster disks, String name, int replicas) {
+        Path logs = namespace.cluster().newDirectory("writer-");
+        List<DiskWriter> ordinals = new ArrayList<>();
+        for (int ordinal = 0; ordinal < replicas; ordinal++) {
+            Disk disk = disks.createDisk(namespace.name() + "-" + name + "-" + ordinal, Mode.FENCING, "ReadWriteOnce");
+            createClaim(namespace, "data-" + name + "-" + ordinal, disk);
+            ordinals.add(new DiskWriter(namespace, name, ordinal, disk, logs));
+        }
+        return ordinals;
     }
 
     DiskWriter onSameClaim(String otherName) {
-        return new DiskWriter(namespace, otherName, disk, firstNode);
+        return new DiskWriter(namespace, otherName, 0, disk, logs);
     }
 
     String name() {
@@ -61,6 +70,19 @@ final class DiskWriter {
     }
 
     String manifest() {
+        return statefulSet("", ", {name: data, persistentVolumeClaim: {claimName: " + disk.name() + "}}");
+    }
+
+    String setManifest(int replicas, boolean labelled) {
+        return statefulSet(labelled ? ", highlander.plexobject.io/guard: 'true'" : "", "")
+                + """
+                        replicas: %d
+                        volumeClaimTemplates: [{metadata: {name: data}, spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 256Mi}}}}]
+                        """
+                        .formatted(replicas).indent(2);
+    }
+
+    private String statefulSet(String moreLabels, String moreVolumes) {
         return """
                 ---
                 apiVersion: apps/v1
@@ -70,10 +92,10 @@ final class DiskWriter {
                   serviceName: %1$s
                   selector: {matchLabels: {app: %1$s}}
                   template:
-                    metadata: {labels: {app: %1$s, %2$s: "true"}}
+                    metadata: {labels: {app: %1$s, %2$s: "true"%5$s}}
                     spec:
                       terminationGracePeriodSeconds: 1
-                      volumes: [{name: data, persistentVolumeClaim: {claimName: %3$s}}, {name: logs, hostPath: {path: %4$s}}]
+                      volumes: [{name: logs, hostPath: {path: %4$s}}%3$s]
                       containers:
                         - name: main
                           image: busybox:1.36
@@ -89,15 +111,15 @@ final class DiskWriter {
                               while :; do
                                 record=$((record + 1))
                                 echo $record | dd of=%1$s conv=notrunc,fsync status=none
-                                echo $instance $NODE $record >>/logs/writes
+                                echo $instance $NODE $record >>/logs/$HOSTNAME
                                 sleep 1
                               done
                 """
-                .formatted(name, DiskCluster.LABEL, disk.name(), logs);
+                .formatted(name, DiskCluster.LABEL, moreVolumes, logs, moreLabels);
     }
 
     Optional<Pod> pod() {
-        return namespace.pods(name).stream().findFirst();
+        return namespace.pods(name).stream().filter(pod -> Cluster.name(pod).equals(podName)).findFirst();
     }
 
     boolean hasNode() {
@@ -108,9 +130,10 @@ final class DiskWriter {
         return pod().filter(Readiness::isPodReady).isPresent();
     }
 
-    /** Waits until it runs on the faulty node, and remembers that pod. */
-    void awaitFirstWrite() {
-        await("the first write of " + name).until(() -> isReady() && starts().contains(firstNode));
+    /** Waits until it runs on this node, and remembers that pod. */
+    void awaitFirstWriteOn(String node) {
+        await("the first write of " + podName).until(() -> isReady() && starts().contains(node));
+        firstNode = node;
         firstUid = pod().orElseThrow().getMetadata().getUid();
     }
 
@@ -146,8 +169,17 @@ final class DiskWriter {
         assertThat(writes()).as("the records of " + name).extracting(Write::number).isSorted().doesNotHaveDuplicates();
     }
 
+    private static void createClaim(TestNamespace namespace, String claim, Disk disk) {
+        namespace.cluster().client().resource("""
+                apiVersion: v1
+                kind: PersistentVolumeClaim
+                metadata: {name: %s, namespace: %s}
+                spec: {storageClassName: %s, accessModes: [ReadWriteOnce], resources: {requests: {storage: 256Mi}}}
+                """.formatted(claim, namespace.name(), disk.name())).create();
+    }
+
     private List<Write> writes() {
-        Path file = logs.resolve("writes");
+        Path file = logs.resolve(podName);
         try {
             List<String> lines = Files.exists(file) ? Files.readAllLines(file) : List.of();
             return lines.stream().map(line -> line.split(" ", -1)).filter(words -> words.length == 3)

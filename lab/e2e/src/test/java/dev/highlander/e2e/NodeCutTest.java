@@ -86,7 +86,7 @@ class NodeCutTest {
             cluster.awaitWitnesses(workload.namespace, 3);
         }
         database.awaitCommits();
-        unfenced.awaitFirstWrite();
+        unfenced.awaitFirstWriteOn(cutNode);
         List<String> uids = workloads.stream().flatMap(workload -> readyPods(workload).stream())
                 .map(pod -> pod.getMetadata().getUid()).toList();
 

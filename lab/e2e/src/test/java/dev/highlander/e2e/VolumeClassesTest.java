@@ -77,7 +77,7 @@ class VolumeClassesTest {
         disks.onlyOn(FAULTY_NODE, () -> deploy(restored.guarded));
         cluster.kubectl("annotate statefulset accepted highlander.plexobject.io/accept-late-writes=data -n "
                 + namespace.name());
-        writers(all).forEach(DiskWriter::awaitFirstWrite);
+        writers(all).forEach(writer -> writer.awaitFirstWriteOn(DiskCluster.FAULTY_NODE));
         String doctor = doctor();
         assertThat(restored.guarded.pod().orElseThrow().getSpec().getInitContainers()).extracting(Container::getName)
                 .contains("restore-wait");
