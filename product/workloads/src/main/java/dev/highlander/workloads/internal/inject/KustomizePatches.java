@@ -40,7 +40,8 @@ public final class KustomizePatches {
             ManifestObject object = before.get(i);
             if (!object.tree().equals(after.get(i).tree())) {
                 requireUnique(object);
-                add(patches, object.kind(), ObjectPatch.of(object, after.get(i))).put("name", literal(object.name()));
+                boolean hasStandbyObject = added.stream().anyMatch(other -> Standbys.belongsTo(other, object));
+                add(patches, object.kind(), ObjectPatch.of(object, after.get(i), hasStandbyObject)).put("name", literal(object.name()));
             }
         }
         List<String> kinds = new ArrayList<>(

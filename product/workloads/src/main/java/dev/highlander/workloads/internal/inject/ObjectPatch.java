@@ -5,18 +5,23 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The JSON patch (RFC 6902) that makes the changes of {@code inject} to one object. It takes images, labels and annotations from the object to which it is
- * applied, and fails if the rest of a workload's spec differs: whatever was added there has not been guarded, nor checked.
+ * The JSON patch (RFC 6902) that makes the changes of {@code inject} to one object. It takes images, labels, annotations and the amounts of requests and
+ * limits from the object to which it is applied, and fails if the rest of a workload's spec differs:
+ * whatever was added there has not been guarded, nor checked.
  */
 final class ObjectPatch {
     /** Where the chart's spec is kept meanwhile. Kustomize's error names the path. */
     private static final String CHART = "/spec that highlander inject has seen";
     private static final String SPEC = "/spec";
+    private static final List<String> AMOUNTS = Stream.of("cpu", "memory", "ephemeral-storage")
+            .flatMap(name -> Stream.of("/resources/requests/" + name, "/resources/limits/" + name)).toList();
 
     private final ManifestObject before;
     private final ManifestObject after;
@@ -27,14 +32,18 @@ final class ObjectPatch {
         this.after = after;
     }
 
-    /** For a workload or a Service. */
-    static ArrayNode of(ManifestObject before, ManifestObject after) {
+    /**
+     * For a workload or a Service.
+     *
+     * @param hasStandbyObject whether a copy of its pod is applied apart from the chart; then requests and limits must not change either
+     */
+    static ArrayNode of(ManifestObject before, ManifestObject after, boolean hasStandbyObject) {
         ObjectPatch patch = new ObjectPatch(before, after);
         if (!before.namespace().isEmpty()) {
             patch.test("/metadata/namespace");
         }
         if (before.isWorkload()) {
-            patch.replaceSpec();
+            patch.replaceSpec(hasStandbyObject ? Map.of() : patch.amounts());
             patch.extendMetadata("/metadata");
             patch.extendMetadata(before.template() + "/metadata");
         } else {
@@ -44,7 +53,7 @@ final class ObjectPatch {
         return patch.operations;
     }
 
-    private void replaceSpec() {
+    private void replaceSpec(Map<String, String> amounts) {
         ObjectNode expected = before.tree().deepCopy();
         ObjectNode guarded = after.tree().deepCopy();
         List<String> metadata = Stream.of("/spec/jobTemplate/metadata", before.template() + "/metadata")
@@ -60,6 +69,11 @@ final class ObjectPatch {
             remove(expected, image);
             transfers.add(operation("remove", inChart(image)));
         }
+        amounts.forEach((from, to) -> {
+            remove(expected, from);
+            remove(guarded, to);
+            transfers.add(operation("move", to).put("from", inChart(from)));
+        });
         for (String path : metadata) {
             remove(expected, path);
             transfers.add(operation("move", path).put("from", inChart(path)));
@@ -70,6 +84,23 @@ final class ObjectPatch {
         operations.addAll(transfers);
         operations.add(operation("test", CHART).set("value", expected.at(SPEC)));
         operations.add(operation("remove", CHART));
+    }
+
+    /**
+     * The JSON pointers of the chart's requests and limits, each with its pointer in the guarded object. One that is added later still fails the patch,
+     * because a quota may then demand the same of the agent.
+     */
+    private Map<String, String> amounts() {
+        Map<String, String> amounts = new TreeMap<>();
+        for (String from : images(before)) {
+            for (String to : images(after)) {
+                if (containerName(before, from).equals(containerName(after, to))) {
+                    AMOUNTS.stream().filter(amount -> !before.text(parent(from) + amount).isEmpty())
+                            .forEach(amount -> amounts.put(parent(from) + amount, parent(to) + amount));
+                }
+            }
+        }
+        return amounts;
     }
 
     /** Where the chart has the image of a guarded pod's container: in the one of that name, or else in the one whose image it pulls. */

@@ -125,6 +125,16 @@ class KustomizePatchesTest {
     }
 
     @Test
+    void newAmountsOfRequestsAndLimitsPass() throws Exception {
+        String chart = Manifests.workload("StatefulSet", "db", "",
+                "command: [db], resources: {requests: {cpu: 0.5}, limits: {memory: 1Gi}}").replace("containers:",
+                        "initContainers: [{name: seed, image: seed, command: [seed], resources: {limits: {memory: 1Gi}}}], containers:");
+        String next = chart.replace("1Gi", "2Gi").replace("0.5", "750m");
+        KustomizePatches result = manifests.patches(chart);
+        assertThat(byName(built(next + result.objects(), result))).isEqualTo(byName(manifests.inject(next)));
+    }
+
+    @Test
     void anEntryPointFromTheRegistryPinsNoImageAndIsNamed() throws Exception {
         String chart = Manifests.workload("Deployment", "web", "", "");
         KustomizePatches result = manifests.patches(chart);
@@ -143,6 +153,8 @@ class KustomizePatchesTest {
         "restartPolicy: Never,  | restartPolicy: Never, initContainers: [{name: more}], | " + CHANGED,
         "restartPolicy: Never,  | restartPolicy: Never, hostPID: true,                  | " + CHANGED,
         "command: [serve]       | command: [serve, all]                                 | " + CHANGED,
+        "cpu: 0.5               | cpu: 2                                                | " + CHANGED,
+        "command: [db]          | command: [db], resources: {limits: {cpu: 1}}          | " + CHANGED,
         "replicas: 2            | replicas: 3                                           | " + CHANGED,
         "proxy,migrate          | proxy                                                 | passive failed",
         "namespace: shop        | namespace: other                                      | /metadata/namespace failed",
