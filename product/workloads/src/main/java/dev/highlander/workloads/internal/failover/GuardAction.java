@@ -19,7 +19,7 @@ public sealed interface GuardAction {
      *
      * @param marker to create first, if another node accepts the pod; see {@link NodeMarkers}
      */
-    record RemovePod(Pod pod, boolean expired, Pod marker) implements GuardAction {}
+    record RemovePod(Pod pod, RemovalCause cause, Pod marker) implements GuardAction {}
 
     /** Deletes a pod gracefully whose init containers ran before another pod held the lease. */
     record ReplacePod(Pod pod) implements GuardAction {}
@@ -35,6 +35,11 @@ public sealed interface GuardAction {
 
     /** Creates one of the {@link Placeholders}, unless it exists. */
     record RequestNode(Pod placeholder) implements GuardAction {}
+
+    /** Why a pod is removed. */
+    enum RemovalCause {
+        SILENT_NODE, EXPIRED_LEASE, DRILL
+    }
 
     /** Why a Lease is written. */
     enum Purpose {

@@ -69,14 +69,12 @@ public record GuardExecutor(ApiWriter api, EventRecorder events, PodPlacement pl
                 placement.steer(key, pod.getSpec());
                 api.openGate(pod);
             }
-            case GuardAction.RemovePod(Pod pod, boolean expired, Pod marker) -> {
+            case GuardAction.RemovePod(Pod pod, GuardAction.RemovalCause cause, Pod marker) -> {
                 if (cache.nodes().filter(nodes -> NodeFit.othersAccepting(pod, nodes).isEmpty()).isEmpty()) {
                     markNode(marker);
                 }
                 api.forceDeleteGuarded(pod);
-                events.warning(subject, Reason.PodLost, "removed pod " + pod.getMetadata().getName() + " of node "
-                        + pod.getSpec().getNodeName() + ": "
-                        + (expired ? "a lease has expired there" : "the node does not answer"));
+                reportRemoval(pod, cause, subject);
             }
             case GuardAction.ReplacePod(Pod pod) -> {
                 api.delete(pod);
@@ -86,6 +84,15 @@ public record GuardExecutor(ApiWriter api, EventRecorder events, PodPlacement pl
             case GuardAction.MarkStaleMount(Pod marker) -> markNode(marker);
             case GuardAction.RequestNode(Pod placeholder) -> requestNode(placeholder, subject);
             case GuardAction.MoveVolume move -> moveVolume(move.attachment(), subject);
+        }
+    }
+
+    private void reportRemoval(Pod pod, GuardAction.RemovalCause cause, EventSubject subject) {
+        String removed = "removed pod " + pod.getMetadata().getName() + " of node " + pod.getSpec().getNodeName();
+        switch (cause) {
+            case SILENT_NODE -> events.warning(subject, Reason.PodLost, removed + ": the node does not answer");
+            case EXPIRED_LEASE -> events.warning(subject, Reason.PodLost, removed + ": a lease has expired there");
+            case DRILL -> events.normal(subject, api.epoch(), Reason.Drill, removed + ": a drill let the lease expire");
         }
     }
 

@@ -2,6 +2,7 @@ package dev.highlander.workloads.internal.failover;
 
 import dev.highlander.workloads.guard.GuardedPod;
 import dev.highlander.workloads.guard.Switchover;
+import dev.highlander.workloads.internal.failover.GuardAction.RemovalCause;
 import dev.highlander.workloads.internal.failover.lease.GuardSnapshot;
 import dev.highlander.workloads.internal.failover.lease.LeaseView;
 import dev.highlander.workloads.internal.failover.lease.ObservedLease;
@@ -64,8 +65,16 @@ final class LostPods {
         if (!expired && silentNode(snapshot, pod).isEmpty()) {
             return GuardPlan.NONE;
         }
+        RemovalCause cause = expired ? causeOfExpiry(snapshot, lease, pod) : RemovalCause.SILENT_NODE;
         return reasonToWait(snapshot, lease, pod, expired).orElseGet(() -> GuardPlan
-                .of(new GuardAction.RemovePod(pod, expired, NodeMarkers.lostNode(snapshot.target(), pod))));
+                .of(new GuardAction.RemovePod(pod, cause, NodeMarkers.lostNode(snapshot.target(), pod))));
+    }
+
+    /** A node that falls silent during a drill is a real loss. */
+    private static RemovalCause causeOfExpiry(GuardSnapshot snapshot, ObservedLease lease, Pod pod) {
+        return lease.view().wasLostInDrill() && silentNode(snapshot, pod).isEmpty()
+                ? RemovalCause.DRILL
+                : RemovalCause.EXPIRED_LEASE;
     }
 
     /** The plan for a lost pod that must stay for now. */

@@ -113,6 +113,11 @@ public record LeaseView(State state, LeaseRecord record, Obstacle obstacle) {
                 .filter(loss -> !loss.uid.isEmpty() || !loss.node.isEmpty());
     }
 
+    /** Whether a drill made the last holder lose the lease. */
+    public boolean wasLostInDrill() {
+        return FailoverCause.of(record.reportedCause()) == FailoverCause.DRILL;
+    }
+
     /** Empty without a holder, and for a lease's first grant. */
     public Optional<Handover> handover() {
         return holder().filter(_ -> !record.get(Field.CAUSE).isEmpty())
