@@ -42,6 +42,7 @@ void init_report(int directory, int namespace_error) {
     if (strcmp(process_name, "init") == 0 && access("/sbin/init", X_OK) != 0 && access("/bin/init", X_OK) != 0) {
         return;
     }
+    // InitFailures.java recognizes both messages by their words up to "PID 1".
     char message[512];
     if (namespace_error == 0) {
         snprintf(message, sizeof message,

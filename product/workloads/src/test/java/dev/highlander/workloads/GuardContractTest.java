@@ -143,6 +143,35 @@ class GuardContractTest {
         await().until(() -> hasEvent("PodLost") && reason(Condition.FAILING_OVER).equals("PodRemoved"));
     }
 
+    @ParameterizedTest
+    @CsvSource({"0, Normal Drill", "1, Warning PodLost"})
+    void onlyTheDrilledEpochEndsWithoutAWarning(int epochsAgo, String expected) throws Exception {
+        hold(Map.of(Field.DRILLED_EPOCH, Long.toString(epoch() - epochsAgo)));
+        cluster.pass(LEASE);
+        await().untilAsserted(() -> assertThat(cluster.all(Event.class))
+                .filteredOn(event -> event.getMessage().startsWith("removed pod"))
+                .extracting(event -> event.getType() + " " + event.getReason()).containsOnly(expected));
+        assertThat(exists()).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            runit has failed, probably because it is not PID 1. It gets a PID namespace | ip_unprivileged_port_start
+            runit must be PID 1, and this container may not create a PID namespace      | keeps failing
+            """)
+    void anInitThatFailsUnderTheGateIsAWarningWithARemedy(String ofGate, String expected) throws Exception {
+        hold(Map.of());
+        // An event is named by its object and time, and the Deployment's controller has used this instant.
+        cluster.pass(Duration.ofSeconds(1));
+        cluster.client.resource(pod).subresource("status").patch(PatchContext.of(PatchType.JSON), """
+                [{"op": "add", "path": "/status/containerStatuses/0/lastState",
+                  "value": {"terminated": {"exitCode": 111, "message": "%s"}}}]""".formatted(ofGate));
+        await().untilAsserted(() -> assertThat(cluster.all(Event.class))
+                .filteredOn(event -> event.getReason().equals("GuardLimited")).extracting(Event::getMessage)
+                .singleElement().asString().contains("runit", expected, "Set `command`"));
+        assertThat(status().guard().warnings()).anyMatch(warning -> warning.contains(expected));
+    }
+
     @Test
     void aHolderRunsOnWhileNoOtherNodeCanTakeIt() throws Exception {
         hold(Map.of());

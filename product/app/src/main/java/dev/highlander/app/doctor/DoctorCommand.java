@@ -53,6 +53,9 @@ public final class DoctorCommand implements Callable<Integer> {
     @Option(names = "--singletons", description = "List the cluster's unguarded one-replica workloads instead: what a node loss does to each, and whether it can be guarded. Takes --kubeconfig, --context and --namespace.")
     boolean singletons;
 
+    @Option(names = "--read-images", description = "With --singletons, also read the images' entry points from their registries, to find an init that needs PID 1. Uses the credentials of `docker login`.")
+    boolean readImages;
+
     @Option(names = "--failover", description = "Only check the guarded workloads and estimate their outages, which needs no access to the controller's store.")
     boolean failoverOnly;
 
@@ -81,6 +84,9 @@ public final class DoctorCommand implements Callable<Integer> {
         if (Stream.of("--node", "--singletons", "--failover")
                 .filter(spec.commandLine().getParseResult()::hasMatchedOption).count() > 1) {
             throw new UserError("--node, --singletons and --failover are separate reports; choose one");
+        }
+        if (readImages && !singletons) {
+            throw new UserError("--read-images works only with --singletons; add that option");
         }
         if (node != null) {
             return predictLoss(node);
@@ -176,7 +182,9 @@ public final class DoctorCommand implements Callable<Integer> {
                     || matched(given, "--all-namespaces").filter(Boolean::parseBoolean).isPresent();
             Optional<String> namespace = matched(given, "--namespace")
                     .or(() -> everywhere ? Optional.empty() : Optional.of(KubectlPlugin.namespace(client)));
-            Singletons found = Singletons.read(client, namespace, spec.commandLine().getErr());
+            ImageEntrypoints images = new ImageEntrypoints(
+                    readImages ? Optional.of(ImageEntrypoints.registries(System.getenv())) : Optional.empty());
+            Singletons found = Singletons.read(client, namespace, images, spec.commandLine().getErr());
             if (form == Form.json) {
                 Report.printJson(found.document(), spec.commandLine().getOut());
             } else {

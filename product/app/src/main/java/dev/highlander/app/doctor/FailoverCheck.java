@@ -10,6 +10,7 @@ import dev.highlander.workloads.internal.injected.InjectedWorkload;
 import dev.highlander.workloads.internal.outage.OutageEstimate;
 import dev.highlander.workloads.internal.outage.OutagePart;
 import dev.highlander.workloads.internal.outage.OutageReader;
+import dev.highlander.workloads.internal.pod.InitFailures;
 import dev.highlander.workloads.render.MarkedObject;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -45,8 +46,12 @@ record FailoverCheck(KubernetesClient client, String namespace, Optional<Highlan
         InstalledControllers controllers = new InstalledControllers(client, given);
         OutageReader reader = new OutageReader(client, now);
         List<Finding> findings = new ArrayList<>();
-        targets(client, pods).forEach(target -> reader.estimate(target, controllers.of(target.pods().getFirst()))
-                .ifPresent(estimate -> findings.add(finding(target.key(), estimate))));
+        for (GuardTarget target : targets(client, pods)) {
+            reader.estimate(target, controllers.of(target.pods().getFirst()))
+                    .ifPresent(estimate -> findings.add(finding(target.key(), estimate)));
+            InitFailures.warnings(target.pods()).forEach(
+                    warning -> findings.add(Finding.warn(target.key() + " has an init that needs PID 1", warning)));
+        }
         return Finding.orOk(findings, "no guarded workload" + scope + " has a pod that could fail over");
     }
 

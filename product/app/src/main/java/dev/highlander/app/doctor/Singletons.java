@@ -33,12 +33,12 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The unguarded one-replica Deployments and StatefulSets of a cluster: what a node loss does to each, and whether it can be guarded. */
-record Singletons(List<ManifestObject> objects, RelatedObjects cluster, InstalledControllers controllers) {
+record Singletons(List<ManifestObject> objects, RelatedObjects cluster, InstalledControllers controllers, ImageEntrypoints images) {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final long DEFAULT_TOLERATION_SECONDS = 300;
 
     /** Only the workloads are essential; {@code warnings} is told if the autoscalers cannot be listed. */
-    static Singletons read(KubernetesClient client, Optional<String> namespace, PrintWriter warnings) {
+    static Singletons read(KubernetesClient client, Optional<String> namespace, ImageEntrypoints images, PrintWriter warnings) {
         RelatedObjects cluster = new RelatedObjects(new ClientApi(client, TIMEOUT));
         String scope = namespace.map(name -> "/namespaces/" + name).orElse("");
         List<ManifestObject> objects = new ArrayList<>();
@@ -55,7 +55,7 @@ record Singletons(List<ManifestObject> objects, RelatedObjects cluster, Installe
             }
         }
         warnings.flush();
-        return new Singletons(objects, cluster, new InstalledControllers(client, Optional.empty()));
+        return new Singletons(objects, cluster, new InstalledControllers(client, Optional.empty()), images);
     }
 
     void print(PrintWriter out) {
@@ -76,7 +76,7 @@ record Singletons(List<ManifestObject> objects, RelatedObjects cluster, Installe
                 warnings.forEach(warning -> out.println("  - " + Printable.line(warning)));
             }
         }
-        cluster.errors().forEach(error -> out.printf("%nNot checked: %s%n", Printable.line(error)));
+        notChecked().forEach(error -> out.printf("%nNot checked: %s%n", Printable.line(error)));
         out.flush();
     }
 
@@ -85,7 +85,11 @@ record Singletons(List<ManifestObject> objects, RelatedObjects cluster, Installe
                 unguarded().stream().map(object -> Map.of("namespace", object.namespace(), "kind", object.kind(),
                         "name", object.name(), "onNodeLoss", onNodeLoss(object), "canBeGuarded", verdict(object),
                         "warnings", warnings(object))).toList(),
-                "notChecked", cluster.errors());
+                "notChecked", notChecked());
+    }
+
+    private List<String> notChecked() {
+        return Stream.concat(cluster.errors().stream(), images.errors().stream()).toList();
     }
 
     private List<ManifestObject> unguarded() {
@@ -97,7 +101,7 @@ record Singletons(List<ManifestObject> objects, RelatedObjects cluster, Installe
     }
 
     private List<String> warnings(ManifestObject object) {
-        return Preflight.warnings(object, object.podSpec(), cluster.of(object), controllers.of(object).classifier());
+        return Preflight.warnings(object, images.complete(object.podSpec()), cluster.of(object), controllers.of(object).classifier());
     }
 
     private String onNodeLoss(ManifestObject object) {

@@ -1,9 +1,9 @@
 package dev.highlander.app.guard;
 
 import dev.highlander.app.UserError;
-import dev.highlander.app.internal.registry.Proxies;
 import dev.highlander.app.internal.registry.Registries;
 import dev.highlander.app.internal.registry.RegistrySettings;
+import dev.highlander.app.internal.registry.UserRegistries;
 import dev.highlander.workloads.guard.internal.ImageConfig;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -67,21 +66,9 @@ final class RegistryOptions {
             };
         }
         return new Registries(
-                new RegistrySettings(Optional.empty(), credentialFiles(environment), caFiles,
-                        Optional.of(Path.of("/etc/docker/certs.d")),
-                        RegistrySettings.mirrors("--registry-mirror", mirrors), Set.copyOf(plainHttp),
-                        new Proxies(environment)),
+                UserRegistries.settings(environment, caFiles, RegistrySettings.mirrors("--registry-mirror", mirrors),
+                        Set.copyOf(plainHttp)),
                 new Registries.Remedies("run `docker login`", "pass its CA with --registry-ca, or --plain-http",
                         "choose one with --platform"));
-    }
-
-    /** Docker's, then Podman's. */
-    private static List<Path> credentialFiles(Map<String, String> environment) {
-        String home = environment.getOrDefault("HOME", System.getProperty("user.home"));
-        return Stream.of(Optional.ofNullable(environment.get("REGISTRY_AUTH_FILE")).map(Path::of),
-                Optional.of(Path.of(environment.getOrDefault("DOCKER_CONFIG", home + "/.docker"), "config.json")),
-                Optional.ofNullable(environment.get("XDG_RUNTIME_DIR"))
-                        .map(folder -> Path.of(folder, "containers", "auth.json")))
-                .flatMap(Optional::stream).toList();
     }
 }

@@ -165,8 +165,16 @@ class FailoverCheckTest {
         assertThat(run("doctor", "--singletons", "--kubeconfig", cluster.kubeconfig().toString()))
                 .contains("not yet: a NetworkPolicy", "Before you guard StatefulSet default/media",
                         "NetworkPolicy closed",
-                        "PID 1", "claim data is unfenced")
-                .doesNotContain("Not checked");
+                        "probably has an init", "claim data is unfenced", "pass --read-images")
+                .containsOnlyOnce("Not checked");
+    }
+
+    @Test
+    void anInitThatHasFailedUnderTheGateIsNamed() throws IOException {
+        client.resource(database("StatefulSet", DISK)).subresource("status").patch(PatchContext.of(PatchType.JSON_MERGE), """
+                {"status": {"containerStatuses": [{"name": "db", "lastState": {"terminated":
+                  {"exitCode": 1, "message": "init has failed, probably because it is not PID 1."}}}]}}""");
+        assertThat(doctor("--failover")).contains("has an init that needs PID 1", "container db", "Set `command`");
     }
 
     @Test

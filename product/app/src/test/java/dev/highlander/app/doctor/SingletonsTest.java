@@ -3,7 +3,10 @@ package dev.highlander.app.doctor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.testkit.HighlanderTest;
+import dev.highlander.workloads.guard.internal.ImageConfig;
+import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.List;
@@ -36,6 +39,26 @@ class SingletonsTest {
                 .containsExactly("no unguarded Deployment or StatefulSet has one replica");
     }
 
+    @Test
+    void anInitIsFoundInAnImageAndInAConfigMap(KubernetesClient client) {
+        client.resource(new ConfigMapBuilder().withNewMetadata().withName("scripts").withNamespace("default")
+                .endMetadata().addToData("boot", "exec runit").build()).create();
+        create(client, "StatefulSet", "media", 1, "containers: [{name: main, image: s6}]");
+        create(client, "StatefulSet", "private", 1, "containers: [{name: main, image: private}]");
+        create(client, "StatefulSet", "scripted", 1, "volumes: [{name: w, configMap: {name: scripts}}], containers:"
+                + " [{name: main, image: app, command: [sh, /w/boot], volumeMounts: [{name: w, mountPath: /w}]}]");
+        assertThat(String.join("\n", rows(client, Optional.empty()))).contains(
+                "default/media:\n- container main starts /init", "default/scripted:\n- container main starts runit",
+                "Not checked: cannot read image private: access denied");
+    }
+
+    private static ImageConfig image(String name, Optional<String> architecture) throws IOException {
+        if (name.equals("private")) {
+            throw new IOException("access denied");
+        }
+        return new ImageConfig("sha256:1", List.of(name.equals("s6") ? "/init" : "/serve"), List.of(), "");
+    }
+
     private static void create(KubernetesClient client, String kind, String name, int replicas, String pod) {
         client.resource("""
                 apiVersion: apps/v1
@@ -51,7 +74,7 @@ class SingletonsTest {
     private static List<String> rows(KubernetesClient client, Optional<String> namespace) {
         StringWriter output = new StringWriter();
         PrintWriter writer = new PrintWriter(output);
-        Singletons.read(client, namespace, writer).print(writer);
+        Singletons.read(client, namespace, new ImageEntrypoints(Optional.of(SingletonsTest::image)), writer).print(writer);
         return output.toString().lines().map(line -> line.strip().replaceAll(" {2,}", " | ")).toList();
     }
 }

@@ -13,6 +13,7 @@ import dev.highlander.workloads.internal.failover.lease.ObservedLease;
 import dev.highlander.workloads.internal.failover.lease.Protection;
 import dev.highlander.workloads.internal.failover.lease.Volumes;
 import dev.highlander.workloads.internal.pod.Durations;
+import dev.highlander.workloads.internal.pod.InitFailures;
 import dev.highlander.workloads.internal.reason.Cause;
 import dev.highlander.workloads.internal.reason.Reason;
 import dev.highlander.workloads.internal.snapshot.EventSubject;
@@ -20,6 +21,7 @@ import dev.highlander.workloads.report.Fault;
 import dev.highlander.workloads.report.Timestamps;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -29,6 +31,7 @@ public final class GuardEvents {
     private final WorkloadListener listener;
     private final Map<WorkloadKey, Map<String, Reported>> reported;
     private final Map<WorkloadKey, String> blocks;
+    private final Map<WorkloadKey, List<String>> initFailures;
     /** The attachments to lost nodes that a pod has waited for, by their names. */
     private final Map<WorkloadKey, Map<String, Awaited>> awaited;
 
@@ -44,6 +47,7 @@ public final class GuardEvents {
         this.listener = listener;
         this.reported = memory.newMap();
         this.blocks = memory.newMap();
+        this.initFailures = memory.newMap();
         this.awaited = memory.newMap();
     }
 
@@ -71,10 +75,23 @@ public final class GuardEvents {
                     .ifPresent(handover -> reportFailover(subject, handover, now.epoch, epoch));
         }
         reportDetaches(snapshot, subject);
+        if (snapshot.target().injected().isPresent()) {
+            reportInitFailures(snapshot.target().pods(), subject);
+        }
         if (blocked.isEmpty()) {
             blocks.remove(subject.key());
         } else if (!blocked.get().reason().equals(blocks.put(subject.key(), blocked.get().reason()))) {
             events.warning(subject, Cause.named(blocked.get().reason()), blocked.get().message());
+        }
+    }
+
+    /** A declared workload gets this event when the warning enters its stored status, which an injected one does not have. */
+    private void reportInitFailures(List<Pod> pods, EventSubject subject) {
+        List<String> warnings = InitFailures.warnings(pods);
+        if (warnings.isEmpty()) {
+            initFailures.remove(subject.key());
+        } else if (!warnings.equals(initFailures.put(subject.key(), warnings))) {
+            events.warning(subject, Reason.GuardLimited, String.join(". ", warnings));
         }
     }
 

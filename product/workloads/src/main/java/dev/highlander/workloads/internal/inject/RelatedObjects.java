@@ -3,6 +3,8 @@ package dev.highlander.workloads.internal.inject;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.guard.lease.KubernetesApi;
+import dev.highlander.workloads.internal.pod.PodContainers;
+import io.fabric8.kubernetes.api.model.PodSpec;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -21,6 +23,7 @@ import java.util.stream.Stream;
 public final class RelatedObjects {
     /** The ordinals of a StatefulSet usually have the same kind of storage, so only the first one's claims are read. */
     private static final String FIRST_ORDINAL = "/spec/ordinals/start";
+    private static final String OBJECT_NAME = "[a-z0-9][-a-z0-9.]*";
 
     private final KubernetesApi api;
     private final Map<String, List<ManifestObject>> responses = new HashMap<>();
@@ -30,7 +33,7 @@ public final class RelatedObjects {
         this.api = api;
     }
 
-    /** The network policies, claims and volumes that concern a workload. What cannot be read is left out, and named by {@link #errors}. */
+    /** The network policies, claims, volumes and start scripts that concern a workload. What cannot be read is left out, and named by {@link #errors}. */
     public List<ManifestObject> of(ManifestObject workload) {
         String scope = "/namespaces/" + workload.namespace();
         List<ManifestObject> related = new ArrayList<>(networkOf(workload.namespace()));
@@ -42,6 +45,10 @@ public final class RelatedObjects {
                 }
             }
         }
+        PodSpec pod = workload.podSpec();
+        PodContainers.all(pod).flatMap(container -> ConfigMapFile.namedBy(container, pod).stream())
+                .map(ConfigMapFile::configMap).filter(name -> name.matches(OBJECT_NAME)).distinct()
+                .forEach(name -> related.addAll(readIfPossible("/api/v1" + scope, "configmaps", name)));
         return related;
     }
 
@@ -100,7 +107,7 @@ public final class RelatedObjects {
                 workload.tree().at(workload.template() + "/spec/volumes").findValuesAsText("claimName").stream(),
                 workload.tree().at("/spec/volumeClaimTemplates").valueStream()
                         .map(template -> claimName(workload, template)))
-                .filter(name -> name.matches("[a-z0-9][-a-z0-9.]*")).toList();
+                .filter(name -> name.matches(OBJECT_NAME)).toList();
     }
 
     static String claimName(ManifestObject statefulSet, JsonNode template) {

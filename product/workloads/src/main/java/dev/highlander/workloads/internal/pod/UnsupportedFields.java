@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Finds the fields of newer Kubernetes versions that do not work under the guard. */
+/** Finds the fields of a container that do not work under the guard. */
 final class UnsupportedFields {
     private static final JsonMapper JSON = new JsonMapper();
     private static final List<String> HANDLERS = List.of("/startupProbe", "/livenessProbe", "/readinessProbe",
@@ -34,11 +34,23 @@ final class UnsupportedFields {
                 warnings.add("container " + container.getName() + " has restartPolicy `Never`, so it stays down after"
                         + " the gate has stopped it for a lost lease; remove that field");
             }
+            if (!seLinuxLevel(container, guarded).equals(seLinuxLevel(HelperPods.agentOf(guarded), guarded))) {
+                warnings.add("container " + container.getName() + " has another seLinuxOptions.level than the main"
+                        + " container, so SELinux may keep it from the agent's files, and then it never starts;"
+                        + " set one level in the pod's securityContext, or declare the container passive");
+            }
             droppedFields(container).forEach(field -> warnings.add("container " + container.getName() + ": the guard"
                     + " ignores " + field
                     + " when it makes that request; if the request then fails, use `exec` instead"));
         }
         return warnings;
+    }
+
+    /** The container's own, else the pod's; empty if the runtime chooses one for the whole pod. */
+    private static String seLinuxLevel(Container container, PodSpec pod) {
+        JsonNode own = JSON.valueToTree(container.getSecurityContext());
+        JsonNode shared = JSON.valueToTree(pod.getSecurityContext());
+        return own.at("/seLinuxOptions/level").asText(shared.at("/seLinuxOptions/level").asText(""));
     }
 
     private List<String> droppedFields(Container container) {

@@ -10,6 +10,7 @@ import dev.highlander.workloads.internal.desired.Rendering;
 import dev.highlander.workloads.internal.failover.lease.GuardReport;
 import dev.highlander.workloads.internal.failover.lease.GuardReports;
 import dev.highlander.workloads.internal.pod.GateVersion;
+import dev.highlander.workloads.internal.pod.InitFailures;
 import dev.highlander.workloads.internal.pod.PodContainers;
 import dev.highlander.workloads.internal.pod.StandbyPlacement;
 import dev.highlander.workloads.internal.pod.UnguardedWriters;
@@ -123,6 +124,7 @@ public record GuardCoverage(List<String> guarded, List<String> passive, List<Str
         if (!writers.isEmpty()) {
             warnings.add(UnguardedWriters.warning(writers));
         }
+        warnings.addAll(InitFailures.warnings(pods));
         return new GuardCoverage(without(names(templates, PodContainers::guarded), unguarded),
                 without(names(templates, PodContainers::passive), unguarded), unguarded, List.copyOf(warnings),
                 StandbyPlacement.of(pods, holder));

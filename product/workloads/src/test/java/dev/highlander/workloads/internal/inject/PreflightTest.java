@@ -47,6 +47,11 @@ class PreflightTest {
             command: [/init, serve]                                                  | starts /init
             command: [/lib/systemd/systemd]                                          | needs PID 1
             command: [sh, -c], args: ["prepare; exec /sbin/init"]                    | starts /sbin/init
+            command: [sh, -c, "prepare && exec 'init'"]                              | starts init
+            command: [/bin/sh, -c, /init]                                            | starts /init
+            command: [/entrypoint.sh], args: [/usr/sbin/init]                        | starts /usr/sbin/init
+            command: [cp, -r, /seed, /init]                                          | ''
+            command: [sh, /scripts/start.sh]                                         | ''
             command: [db, init]                                                      | ''
             command: [/scripts/init]                                                 | ''
             command: [/init], env: [{name: HIGHLANDER_PID_NAMESPACE, value: "false"}] | ''
@@ -59,6 +64,34 @@ class PreflightTest {
             """)
     void aContainerThatBehavesDifferentlyUnderTheGateIsNamed(String container, String expected) {
         assertWarning(workload("StatefulSet", "web", "", container), expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            sh, /w/boot              | mountPath: /w                  | ''                          | starts /init
+            sh, -c, "cd /; /w/boot"  | mountPath: /w/                 | ''                          | starts /init
+            /run.sh                  | mountPath: /run.sh, subPath: boot | ''                       | starts /init
+            /w/bin/go                | mountPath: /w                  | {key: boot, path: bin/go}   | starts /init
+            sh, /w/plain             | mountPath: /w                  | ''                          | ''
+            sh, /wboot               | mountPath: /w                  | ''                          | ''
+            """)
+    void anInitIsFoundInTheScriptThatIsStartedFromAConfigMap(String command, String mount, String items,
+            String expected) {
+        String chart = workload("StatefulSet", "web", "",
+                "command: [" + command + "], volumeMounts: [{name: w, " + mount + "}]").replace("containers:",
+                        "volumes: [{name: w, configMap: {name: scripts, items: [" + items + "]}}], containers:");
+        assertWarning(chart + """
+                ---
+                {kind: ConfigMap, metadata: {name: scripts}, data: {boot: "prepare\\nexec /init", plain: "# exec /init\\nexec web"}}
+                """, expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"{level: 's0:c2'}, container sync has another seLinuxOptions.level", "{level: 's0:c1'}, ''", "{}, ''"})
+    void aGuardedContainerNeedsTheAgentsSeLinuxLevel(String options, String expected) {
+        assertWarning(workload("StatefulSet", "web", "", "").replace("containers: [",
+                "securityContext: {seLinuxOptions: {level: 's0:c1'}}, containers: [{name: sync, image: sync,"
+                        + " securityContext: {seLinuxOptions: " + options + "}}, "), expected);
     }
 
     @ParameterizedTest
