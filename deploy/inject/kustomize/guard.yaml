@@ -10,3 +10,5 @@ metadata:
 spec:
   image: registry.example.com/team/k8-highlander:0.5.0-SNAPSHOT
   leaseDuration: 15s
+  # Fail if a registry is down, instead of leaving a sidecar unguarded.
+  strict: true

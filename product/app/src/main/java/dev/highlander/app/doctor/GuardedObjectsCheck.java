@@ -59,8 +59,13 @@ record GuardedObjectsCheck(KubernetesClient client, String namespace,
         List<Finding> findings = new ArrayList<>();
         for (String path : PATHS) {
             for (ManifestObject object : cluster.read(path.formatted(scope),
-                    each -> isGuarded(each) || agents.contains(each.namespace() + "/" + each.guardName()))) {
-                if (!isGuarded(object)) {
+                    each -> isGuarded(each) || hasMisplacedLabel(each)
+ || agents.contains(each.namespace() + "/" + each.guardName()))) {
+                if (hasMisplacedLabel(object)) {
+                    findings.add(Finding.warn(
+                            name(object) + " is not guarded: the label " + InjectedMarks.GUARD + " is not on its pods",
+                            "move the label from metadata.labels to the pod template; most charts call that podLabels"));
+                } else if (!isGuarded(object)) {
                     findings.add(lostGuard(object));
                 } else if (!object.texts("/metadata/labels").containsKey(StandbyObject.LABEL)) {
                     checkController(object, controllers).ifPresent(findings::add);
@@ -91,6 +96,11 @@ record GuardedObjectsCheck(KubernetesClient client, String namespace,
 
     private static boolean isGuarded(ManifestObject object) {
         return object.isGuarded() || object.hasGuardLabel();
+    }
+
+    /** {@code kubectl label} puts it there, and no webhook sees such an object. */
+    private static boolean hasMisplacedLabel(ManifestObject object) {
+        return !isGuarded(object) && "true".equals(object.texts("/metadata/labels").get(InjectedMarks.GUARD));
     }
 
     private static Finding lostGuard(ManifestObject object) {

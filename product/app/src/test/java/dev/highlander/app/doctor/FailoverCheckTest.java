@@ -144,6 +144,10 @@ class FailoverCheckTest {
         assertThat(check.run()).singleElement().asString().contains("WARN", "default/db has lost its guard");
         client.serviceAccounts().inNamespace("default").withName("guard.statefulset.db").delete();
         assertThat(check.run()).extracting(Finding::level).containsExactly(Finding.Level.OK);
+
+        client.apps().statefulSets().inNamespace("default").withName("db")
+                .accept(set -> set.getMetadata().getLabels().put("highlander.plexobject.io/guard", "true"));
+        assertThat(check.run()).singleElement().asString().contains("WARN", "is not on its pods");
     }
 
     @Test

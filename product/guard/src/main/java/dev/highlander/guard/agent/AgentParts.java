@@ -61,6 +61,7 @@ final class AgentParts {
             Agent.Listener listener, TimeSource time, InstantSource clock, Consumer<String> log) throws IOException {
         this.api = api;
         this.podName = required(environment, Variable.POD_NAME.name());
+        checkOrdinal(environment, podName);
         this.clusterName = environment.getOrDefault(Variable.GUARD_CLUSTER.name(), "");
         String namespace = required(environment, Variable.POD_NAMESPACE.name());
         String uid = required(environment, Variable.POD_UID.name());
@@ -119,6 +120,15 @@ final class AgentParts {
         }
         role.update(gates.current().filter(claim -> claim.state() == GateStatus.State.WAITING).isPresent(),
                 witnesses.protocol().awaitsTolerance());
+    }
+
+    /** A pod that {@code kubectl scale} has added to such a set has other volumes, so it would take over with other data. */
+    static void checkOrdinal(Map<String, String> environment, String pod) throws IOException {
+        String ordinal = environment.get(Variable.GUARD_ORDINAL.name());
+        if (ordinal != null && !pod.endsWith("-" + ordinal)) {
+            throw new IOException("pod " + pod + " has no lease, because its StatefulSet was injected for ordinal "
+                    + ordinal + " alone; scale it back to 1, then inject it again with the replicas that you want");
+        }
     }
 
     private static PodGates.Settings gateSettings(Map<String, String> environment, Duration lease) {

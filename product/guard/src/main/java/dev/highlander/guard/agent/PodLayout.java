@@ -107,6 +107,8 @@ public final class PodLayout {
         /** {@code true} if a standby's container restarts before it takes over, to read its Secrets and ConfigMaps again. */
         GUARD_RESTARTS_STANDBY,
         /** The injected object, as {@code deployments/NAME}, if a second object holds its standbys. */
-        GUARD_PRIMARY
+        GUARD_PRIMARY,
+        /** The only ordinal that may take the Lease, for a StatefulSet with claims that was injected with one replica. */
+        GUARD_ORDINAL
     }
 }

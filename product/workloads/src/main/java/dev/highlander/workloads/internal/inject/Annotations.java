@@ -4,7 +4,10 @@ import dev.highlander.resources.Guard;
 import dev.highlander.resources.document.NearestName;
 import dev.highlander.resources.schema.Spans;
 import dev.highlander.workloads.internal.pod.PodContainers;
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.PodSpec;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -89,6 +92,22 @@ final class Annotations {
 
     Optional<String> tenant() {
         return read("tenant", "a tenant's name", text -> Optional.of(text).filter(Injector::isTenant));
+    }
+
+    /** A warning for each annotation that does nothing for an unguarded pod, as after a typo. */
+    List<String> withoutEffect(PodSpec pod, Container main) {
+        List<String> warnings = new ArrayList<>();
+        for (String name : passive()) {
+            if (PodContainers.all(pod).noneMatch(container -> name.equals(container.getName()))) {
+                warnings.add("the annotation " + PREFIX + "passive names " + name
+                        + ", which is no container of it, unless a webhook adds it");
+            }
+        }
+        if (values.containsKey("entrypoint") && !main.getCommand().isEmpty()) {
+            warnings.add("the annotation " + PREFIX + "entrypoint is ignored, because container " + main.getName()
+                    + " has a command; remove one of them");
+        }
+        return warnings;
     }
 
     private void add(String name, String value) {

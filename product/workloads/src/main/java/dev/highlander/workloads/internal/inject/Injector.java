@@ -243,18 +243,15 @@ public final class Injector {
     }
 
     private static void completeCommands(Target target, Entrypoints entrypoints, Consumer<String> warn) {
+        target.annotations.withoutEffect(target.pod, target.main).forEach(warn);
         entrypoints.complete(target.object, target.pod, target.main);
         Set<String> passive = target.annotations.passive();
-        List<Container> containers = PodContainers.all(target.pod).toList();
-        containers.stream()
+        PodContainers.all(target.pod)
                 .filter(container -> !passive.contains(container.getName())
                         && !container.getName().equals(target.main.getName()))
                 .forEach(container -> entrypoints.completeIfKnown(target.object, target.pod, container)
                         .ifPresent(why -> warn.accept("container " + container.getName() + ": " + why
                                 + ". Or give it as --entrypoint '" + container.getName() + "=[\"WORD\", \"WORD\"]'")));
-        passive.stream().filter(name -> containers.stream().noneMatch(container -> name.equals(container.getName())))
-                .forEach(name -> warn.accept(PASSIVE + " names " + name
-                        + ", which is no container of it, unless a webhook adds it"));
     }
 
     /** Before the pod is guarded. No lease ever gets more than one replica, unless the user insists. */
@@ -289,6 +286,11 @@ public final class Injector {
                 object.mapping(annotations).put(name, value);
             }
         });
+        if (Selection.hasVolumesOfItsOwn(object) && !settings.perOrdinal()) {
+            // A lease for each ordinal would do too, but the agents and controllers of 0.4.0 name ordinal 0's differently.
+            GuardTemplate.setVariable(pod, Variable.GUARD_ORDINAL,
+                    Integer.toString(object.tree().at("/spec/ordinals/start").asInt(0)));
+        }
         GuardedPod.requireArchitecture(pod, options.agent().architectures());
         Placement.avoidLostNodes(pod);
         if (object.is(ManifestObject.CRON_JOB)) {

@@ -55,6 +55,16 @@ public final class LabelInjector {
         }
     }
 
+    /** A warning for each option that has no effect. */
+    public List<String> ignoredOptions() {
+        List<String> warnings = new ArrayList<>(annotations.withoutEffect(template, main));
+        if (!annotations.enabled().orElse(true)) {
+            warnings.add("the annotation " + Annotations.PREFIX + "enabled applies only to `highlander inject`; to"
+                    + " leave the pods unguarded, set the label " + InjectedMarks.GUARD + " to \"false\"");
+        }
+        return warnings;
+    }
+
     /** The template's containers whose entry point only their image knows. */
     public List<Container> commandless() {
         return PodContainers.all(template).filter(container -> container.getCommand().isEmpty()

@@ -32,8 +32,9 @@ public final class MainContainer {
                     ManifestObject.field(object.template()) + ".spec.containers: expected containers with names");
         }
         if (name.isPresent()) {
-            return named(containers, name.get()).orElseThrow(() -> object.error("it has no container " + name.get()
-                    + ", only " + names(containers) + "; name one of them, or choose objects with --only"));
+            return named(containers, name.get()).orElseThrow(() -> object.error("it has no container `" + name.get()
+                    + "`, only " + names(containers) + "; name one of them in the annotation " + Annotations.PREFIX
+                    + "container"));
         }
         Optional<Container> declared = named(containers, "main").or(() -> named(containers,
                 object.texts(object.template() + "/metadata/annotations").getOrDefault(DEFAULT_CONTAINER, "")));

@@ -144,7 +144,7 @@ public record InjectedWorkload(WorkloadKey key, Optional<HasMetadata> object, Li
                         Figures.ofReplicas(restarts, replicas(), (int) live().filter(PodFacts::ready).count(), ""), 0,
                         previous, seen.now()),
                 GuardCoverage.ofInjected(pods, object, name).withStorageWarning(guard, false)
-                        .withWarning(labelWarning()));
+                        .withWarning(labelWarning()).withWarning(sharedLeaseWarning()));
         Map<String, Object> details = new LinkedHashMap<>();
         details.put(DETAIL, settings());
         status.condition(Condition.READY).filter(_ -> !status.healthy())
@@ -170,6 +170,16 @@ public record InjectedWorkload(WorkloadKey key, Optional<HasMetadata> object, Li
         if (readyAfterRollout(object.get()) > pods.size()) {
             return Optional.of("a pod is not guarded, because it is older than the label or than Highlander's webhook;"
                     + " check that the chart's guard.label.enabled is on, and delete that pod");
+        }
+        return Optional.empty();
+    }
+
+    /** For a StatefulSet with claims that was injected with one replica, and has been scaled up since. */
+    private Optional<String> sharedLeaseWarning() {
+        if (object.orElse(null) instanceof StatefulSet set && !set.getSpec().getVolumeClaimTemplates().isEmpty()
+                && pods.size() > 1 && !isPerOrdinal()) {
+            return Optional.of("it was injected with one replica, so only one of its pods can run; scale it back to 1,"
+                    + " delete the added pods if they stay, and inject it again with the replicas that you want");
         }
         return Optional.empty();
     }

@@ -49,7 +49,7 @@ record OwnerAdmission(KubernetesApi api, WorkloadSettings settings, Resolver res
         List<ManifestObject> siblings = owners.siblings(owner);
         OwnerRules.checkSiblings(owner, siblings);
 
-        List<String> warnings = new ArrayList<>();
+        List<String> warnings = new ArrayList<>(injector.ignoredOptions());
         LabelRecords records = new LabelRecords(api);
         Resolution resolution = resolver.resolve(owner, records.read(owner), warnings::add);
         Pod pod = PodTrial.podOf(owner);

@@ -208,6 +208,17 @@ class InjectTest {
     }
 
     @Test
+    void theLeaseOfASetOfOneWithClaimsIsForThatOrdinalAlone() {
+        manifests.only = Set.of("db");
+        String claims = "volumeClaimTemplates: [{metadata: {name: data}}],";
+        assertThat(inject(workload("StatefulSet", "db", claims, ""))).containsPattern("GUARD_ORDINAL\\s+value: \"0\"");
+        assertThat(inject(workload("StatefulSet", "db", claims + " ordinals: {start: 4},", "")))
+                .containsPattern("GUARD_ORDINAL\\s+value: \"4\"");
+        assertThat(inject(workload("StatefulSet", "db", claims + " replicas: 2,", ""))).doesNotContain("GUARD_ORDINAL");
+        assertThat(inject(workload("StatefulSet", "db", "replicas: 2,", ""))).doesNotContain("GUARD_ORDINAL");
+    }
+
+    @Test
     void anObjectThatIsScaledBetweenZeroAndOneIsGuardedWhenAsked() {
         String chart = workload("Deployment", "scaled", "", "")
                 + """

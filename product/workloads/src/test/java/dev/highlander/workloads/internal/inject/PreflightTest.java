@@ -118,6 +118,16 @@ class PreflightTest {
                 .anyMatch(warning -> warning.contains("a standby on another node cannot mount it"));
     }
 
+    @ParameterizedTest
+    @CsvSource({"passive: exportr, names exportr", "entrypoint: /other, has a command",
+        "enabled: \"false\", set the label"})
+    void anOptionOfTheLabelThatHasNoEffectIsNamed(String option, String expected) {
+        String set = workload("StatefulSet", "web", "", "command: [serve]").replace("{name: web}",
+                "{name: web, annotations: {" + Annotations.PREFIX + option + "}}");
+        assertThat(new LabelInjector(Manifests.objects(set).getFirst()).ignoredOptions()).singleElement().asString()
+                .contains(expected);
+    }
+
     @Test
     void aKindTellsObjectsOfOneNameApart() {
         manifests.only = Set.of("deployment/shop");

@@ -10,8 +10,11 @@ import dev.highlander.workloads.GuardedPods;
 import dev.highlander.workloads.internal.failover.lease.LeaseView;
 import dev.highlander.workloads.render.PodTemplates;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.api.model.apps.DeploymentBuilder;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.api.model.apps.StatefulSetBuilder;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -44,6 +47,21 @@ class InjectedWorkloadTest {
     @Test
     void aLostPodWithAnUnguardedWriterIsTheCause() {
         assertThat(state(GuardedPods.running(POD), HELD.expired(Instant.EPOCH))).isEqualTo("Pending UnguardedWriter");
+    }
+
+    @Test
+    void aSetWithClaimsWhosePodsShareALeaseHasAWarning() {
+        assertThat(warningsOfSet(List.of(POD))).noneMatch(warning -> warning.contains("scale it back"));
+        Pod added = new PodBuilder(POD).editMetadata().withName("b").withUid("b").endMetadata().build();
+        assertThat(warningsOfSet(List.of(POD, added))).anyMatch(warning -> warning.contains("scale it back"));
+    }
+
+    private static List<String> warningsOfSet(List<Pod> pods) {
+        StatefulSet set = new StatefulSetBuilder().withNewMetadata().withName("web").withNamespace("default")
+                .endMetadata().withNewSpec().withTemplate(PodTemplates.of(POD).orElseThrow())
+                .addNewVolumeClaimTemplate().endVolumeClaimTemplate().endSpec().build();
+        return new InjectedWorkload(InjectedWorkload.keyOf(set).orElseThrow(), Optional.of(set), pods, Optional.empty())
+                .report(_ -> Optional.empty(), Instant.EPOCH).status().guard().warnings();
     }
 
     private static String state(Pod pod, LeaseRecord lease) {
