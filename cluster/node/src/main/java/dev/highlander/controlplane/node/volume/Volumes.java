@@ -126,12 +126,17 @@ public final class Volumes {
         if (!inside.startsWith(volume)) {
             throw new VolumeUnavailable("subPath \"" + subPath + "\" leaves its volume");
         }
-        if (!Files.exists(inside)) {
+        boolean missing = !Files.exists(inside);
+        if (missing) {
             Files.createDirectories(inside);
         }
         Path real = inside.toRealPath();
         if (!real.startsWith(volume.toRealPath())) {
             throw new VolumeUnavailable("subPath \"" + subPath + "\" leaves its volume by a link");
+        }
+        if (missing) {
+            // As the kubelet does, so that a container of any user can write there.
+            Files.setAttribute(real, "unix:mode", (Integer) Files.getAttribute(volume, "unix:mode") & 07777);
         }
         return real;
     }

@@ -214,6 +214,16 @@ class VolumesTest {
                 .hasMessageContaining("link");
     }
 
+    @Test
+    void aNewSubPathGetsTheModeOfItsVolume() throws Exception {
+        Path volume = Files.createDirectory(root.resolve("v"));
+        Files.setAttribute(volume, "unix:mode", 02777);
+        List<Mount> mounts = Volumes.mounts(POD, mounting("sub"), Map.of("v", volume),
+                new Environment(Map.of(), List.of(), List.of()));
+        assertThat(Files.getAttribute(mounts.getFirst().source(), "unix:mode"))
+                .isEqualTo(Files.getAttribute(volume, "unix:mode"));
+    }
+
     private static Container mounting(String subPath) {
         return new ContainerBuilder().withName("main").addNewVolumeMount().withName("v").withMountPath("/data/")
                 .withSubPathExpr(subPath).endVolumeMount().build();
