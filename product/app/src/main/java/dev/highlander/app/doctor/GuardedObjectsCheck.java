@@ -60,7 +60,7 @@ record GuardedObjectsCheck(KubernetesClient client, String namespace,
         for (String path : PATHS) {
             for (ManifestObject object : cluster.read(path.formatted(scope),
                     each -> isGuarded(each) || hasMisplacedLabel(each)
- || agents.contains(each.namespace() + "/" + each.guardName()))) {
+                            || agents.contains(each.namespace() + "/" + each.guardName()))) {
                 if (hasMisplacedLabel(object)) {
                     findings.add(Finding.warn(
                             name(object) + " is not guarded: the label " + InjectedMarks.GUARD + " is not on its pods",

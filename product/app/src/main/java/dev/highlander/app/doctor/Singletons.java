@@ -33,12 +33,14 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The unguarded one-replica Deployments and StatefulSets of a cluster: what a node loss does to each, and whether it can be guarded. */
-record Singletons(List<ManifestObject> objects, RelatedObjects cluster, InstalledControllers controllers, ImageEntrypoints images) {
+record Singletons(List<ManifestObject> objects, RelatedObjects cluster, InstalledControllers controllers,
+        ImageEntrypoints images) {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final long DEFAULT_TOLERATION_SECONDS = 300;
 
     /** Only the workloads are essential; {@code warnings} is told if the autoscalers cannot be listed. */
-    static Singletons read(KubernetesClient client, Optional<String> namespace, ImageEntrypoints images, PrintWriter warnings) {
+    static Singletons read(KubernetesClient client, Optional<String> namespace, ImageEntrypoints images,
+            PrintWriter warnings) {
         RelatedObjects cluster = new RelatedObjects(new ClientApi(client, TIMEOUT));
         String scope = namespace.map(name -> "/namespaces/" + name).orElse("");
         List<ManifestObject> objects = new ArrayList<>();
@@ -101,7 +103,8 @@ record Singletons(List<ManifestObject> objects, RelatedObjects cluster, Installe
     }
 
     private List<String> warnings(ManifestObject object) {
-        return Preflight.warnings(object, images.complete(object.podSpec()), cluster.of(object), controllers.of(object).classifier());
+        return Preflight.warnings(object, images.complete(object.podSpec()), cluster.of(object),
+                controllers.of(object).classifier());
     }
 
     private String onNodeLoss(ManifestObject object) {

@@ -175,9 +175,10 @@ class FailoverCheckTest {
 
     @Test
     void anInitThatHasFailedUnderTheGateIsNamed() throws IOException {
-        client.resource(database("StatefulSet", DISK)).subresource("status").patch(PatchContext.of(PatchType.JSON_MERGE), """
-                {"status": {"containerStatuses": [{"name": "db", "lastState": {"terminated":
-                  {"exitCode": 1, "message": "init has failed, probably because it is not PID 1."}}}]}}""");
+        client.resource(database("StatefulSet", DISK)).subresource("status")
+                .patch(PatchContext.of(PatchType.JSON_MERGE), """
+                        {"status": {"containerStatuses": [{"name": "db", "lastState": {"terminated":
+                          {"exitCode": 1, "message": "init has failed, probably because it is not PID 1."}}}]}}""");
         assertThat(doctor("--failover")).contains("has an init that needs PID 1", "container db", "Set `command`");
     }
 

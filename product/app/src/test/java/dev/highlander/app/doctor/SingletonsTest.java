@@ -74,7 +74,8 @@ class SingletonsTest {
     private static List<String> rows(KubernetesClient client, Optional<String> namespace) {
         StringWriter output = new StringWriter();
         PrintWriter writer = new PrintWriter(output);
-        Singletons.read(client, namespace, new ImageEntrypoints(Optional.of(SingletonsTest::image)), writer).print(writer);
+        Singletons.read(client, namespace, new ImageEntrypoints(Optional.of(SingletonsTest::image)), writer)
+                .print(writer);
         return output.toString().lines().map(line -> line.strip().replaceAll(" {2,}", " | ")).toList();
     }
 }

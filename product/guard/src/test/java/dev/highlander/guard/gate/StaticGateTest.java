@@ -126,7 +126,8 @@ class StaticGateTest extends GateContract {
         Process first = rig.start(command);
         rig.grant(1, HOUR);
         assertThat(first.waitFor()).isEqualTo(111);
-        assertThat(rig.read("log")).contains("runit has failed, probably because it is not PID 1", "HIGHLANDER_PID_NAMESPACE=true");
+        assertThat(rig.read("log")).contains("runit has failed, probably because it is not PID 1",
+                "HIGHLANDER_PID_NAMESPACE=true");
 
         Process second = rig.start(command);
         rig.holdUntil("started");

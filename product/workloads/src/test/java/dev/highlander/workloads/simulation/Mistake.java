@@ -97,7 +97,8 @@ enum Mistake {
     private Optional<GuardAction> action(Nodes nodes, ObservedLease lease, Pod pod) {
         LeaseView view = lease.view();
         int silent = nodes.census().map(Nodes.Census::silent).orElse(0);
-        Optional<GuardAction> removal = Optional.of(new GuardAction.RemovePod(pod, GuardAction.RemovalCause.SILENT_NODE, new PodBuilder(pod).build()));
+        Optional<GuardAction> removal = Optional
+                .of(new GuardAction.RemovePod(pod, GuardAction.RemovalCause.SILENT_NODE, new PodBuilder(pod).build()));
         return switch (this) {
             case REMOVES_PODS_OF_SILENT_CLUSTER ->
                 removal.filter(_ -> silent > 1 && silent == nodes.census().orElseThrow().all() && view.isHeldBy(pod));

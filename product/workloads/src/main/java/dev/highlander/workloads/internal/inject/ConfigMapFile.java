@@ -18,7 +18,8 @@ record ConfigMapFile(String configMap, String key) {
     /** The files whose absolute paths are in a container's command line, also inside the script of {@code sh -c}. */
     static List<ConfigMapFile> namedBy(Container container, PodSpec pod) {
         List<String> paths = Stream.concat(container.getCommand().stream(), container.getArgs().stream())
-                .flatMap(word -> Stream.of(word.split("[\\s;&\"']+", -1))).filter(word -> word.startsWith("/")).toList();
+                .flatMap(word -> Stream.of(word.split("[\\s;&\"']+", -1))).filter(word -> word.startsWith("/"))
+                .toList();
         List<ConfigMapFile> files = new ArrayList<>();
         for (VolumeMount mount : container.getVolumeMounts()) {
             for (Volume volume : pod.getVolumes()) {

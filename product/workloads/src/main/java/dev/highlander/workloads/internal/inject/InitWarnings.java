@@ -34,7 +34,8 @@ final class InitWarnings {
             if (PodContainers.isGated(container) || !GuardedPod.isGuarded(pod)) {
                 List<String> scripts = ConfigMapFile.namedBy(container, pod).stream()
                         .map(file -> file.contentIn(neighbours)).toList();
-                of(container, scripts).ifPresent(warning -> warnings.add("container " + container.getName() + " " + warning));
+                of(container, scripts)
+                        .ifPresent(warning -> warnings.add("container " + container.getName() + " " + warning));
             }
         }
         return warnings;
@@ -51,7 +52,8 @@ final class InitWarnings {
                             + " seccomp's RuntimeDefault forbids, and in which ping and ports below 1024 may fail;"
                             + " add that capability, or set `command` to the service itself");
         }
-        return init(container, scripts).map(init -> "starts " + init + ". An init such as s6-overlay or systemd needs PID 1,"
+        return init(container, scripts).map(init -> "starts " + init
+                + ". An init such as s6-overlay or systemd needs PID 1,"
                 + " so it fails at its first guarded start. Without SYS_ADMIN it then keeps failing, or may lose ping and"
                 + " ports below 1024. " + InitFailures.REMEDY + "; set it to false if this is no such init");
     }

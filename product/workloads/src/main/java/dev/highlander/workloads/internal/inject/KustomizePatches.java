@@ -41,7 +41,8 @@ public final class KustomizePatches {
             if (!object.tree().equals(after.get(i).tree())) {
                 requireUnique(object);
                 boolean hasStandbyObject = added.stream().anyMatch(other -> Standbys.belongsTo(other, object));
-                add(patches, object.kind(), ObjectPatch.of(object, after.get(i), hasStandbyObject)).put("name", literal(object.name()));
+                add(patches, object.kind(), ObjectPatch.of(object, after.get(i), hasStandbyObject)).put("name",
+                        literal(object.name()));
             }
         }
         List<String> kinds = new ArrayList<>(

@@ -28,7 +28,7 @@ public final class Preflight {
 
     static List<String> warnings(ManifestObject object, PodSpec pod, List<ManifestObject> related,
             Controller controller, GuardShape shape) {
-        return Stream.of(new EgressCheck(object, related).warnings(pod), 
+        return Stream.of(new EgressCheck(object, related).warnings(pod),
                 InitWarnings.of(pod, related.stream().filter(object::mayShareNamespace).toList()), ofSpec(object, pod),
                 OutageWarnings.of(object, pod, shape, controller, related)).flatMap(List::stream).toList();
     }

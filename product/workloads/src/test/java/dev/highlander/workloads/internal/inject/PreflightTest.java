@@ -80,10 +80,12 @@ class PreflightTest {
         String chart = workload("StatefulSet", "web", "",
                 "command: [" + command + "], volumeMounts: [{name: w, " + mount + "}]").replace("containers:",
                         "volumes: [{name: w, configMap: {name: scripts, items: [" + items + "]}}], containers:");
-        assertWarning(chart + """
-                ---
-                {kind: ConfigMap, metadata: {name: scripts}, data: {boot: "prepare\\nexec /init", plain: "# exec /init\\nexec web"}}
-                """, expected);
+        assertWarning(
+                chart + """
+                        ---
+                        {kind: ConfigMap, metadata: {name: scripts}, data: {boot: "prepare\\nexec /init", plain: "# exec /init\\nexec web"}}
+                        """,
+                expected);
     }
 
     @ParameterizedTest
@@ -91,7 +93,8 @@ class PreflightTest {
     void aGuardedContainerNeedsTheAgentsSeLinuxLevel(String options, String expected) {
         assertWarning(workload("StatefulSet", "web", "", "").replace("containers: [",
                 "securityContext: {seLinuxOptions: {level: 's0:c1'}}, containers: [{name: sync, image: sync,"
-                        + " securityContext: {seLinuxOptions: " + options + "}}, "), expected);
+                        + " securityContext: {seLinuxOptions: " + options + "}}, "),
+                expected);
     }
 
     @ParameterizedTest
