@@ -213,9 +213,22 @@ final class ConfigWork {
         if (decision instanceof ScalingDecision.ScaleTo(int next, String reason) && next != desired) {
             log.info("config={}/{} workers={} wanted={} reason={}", namespace, name, desired, next, reason);
             tools.listener().scaled(namespace, name, desired, next, reason);
-            tools.events().normal(config, "Scaled", "from " + desired + " to " + next + " workers, by " + reason);
+            tools.events().normal(config, "Scaled", scaledMessage(desired, next, reason));
             desired = next;
         }
+    }
+
+    /** The message of the event {@code Scaled}. It ends with the reason as logs and metrics have it. */
+    static String scaledMessage(int from, int to, String reason) {
+        String explanation = switch (reason) {
+            case "Bounds" -> ", to stay between minShards and maxShards";
+            case "Cost" -> ", because fewer are enough for costPolicy.targetLoad";
+            case "Load" -> ", because of their mean load";
+            case "Metric" -> ", because of the configured metric";
+            case "QueueDepth" -> ", because of the length of their queues";
+            default -> "";
+        };
+        return "from " + from + " to " + to + " workers" + explanation + " (" + reason + ")";
     }
 
     private static double load(List<Shard> ready) {
