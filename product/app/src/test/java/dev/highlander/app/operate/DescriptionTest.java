@@ -38,6 +38,27 @@ class DescriptionTest {
     }
 
     @Test
+    void theTimelineComesBeforeTheSpecAndThePodEvents() {
+        ObjectNode detail = JsonNodeFactory.instance.objectNode();
+        detail.putObject("spec");
+        StringWriter out = new StringWriter();
+        new Description(new PrintWriter(out, true)).print(detail);
+
+        assertThat(out.toString()).containsSubsequence("Timeline:", "Spec:", "Pod events:");
+    }
+
+    @Test
+    void theLogOfTheLastExitIsShownWithoutColourCodes() {
+        ObjectNode detail = JsonNodeFactory.instance.objectNode();
+        detail.putObject("spec");
+        detail.putObject("lastExit").putArray("log").add("\033[31mdisk full\033[0m");
+        StringWriter out = new StringWriter();
+        new Description(new PrintWriter(out, true)).print(detail);
+
+        assertThat(out.toString().lines()).contains("  | disk full");
+    }
+
+    @Test
     void aPauseIsShownWithItsMessage() {
         ObjectNode detail = JsonNodeFactory.instance.objectNode();
         detail.putObject("spec");
