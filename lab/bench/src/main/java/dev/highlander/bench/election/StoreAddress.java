@@ -70,7 +70,7 @@ public sealed interface StoreAddress {
                 + ", expected redis://…, postgres://… or kubernetes:KUBECONFIG");
     }
 
-    private static Duration patience(Duration ttl) {
+    private static Duration timeout(Duration ttl) {
         Duration quarter = ttl.dividedBy(4);
         Duration least = Duration.ofMillis(50);
         Duration most = Duration.ofSeconds(1);
@@ -130,9 +130,9 @@ public sealed interface StoreAddress {
 
         @Override
         public OpenedStore open(Duration ttl, TimeSource time) {
-            Duration patience = patience(ttl);
-            RedisLeaseStoreConfig config = RedisLeaseStoreConfig.builder(uri).commandTimeout(patience)
-                    .connectTimeout(patience).restartWait(false).build();
+            Duration timeout = timeout(ttl);
+            RedisLeaseStoreConfig config = RedisLeaseStoreConfig.builder(uri).commandTimeout(timeout)
+                    .connectTimeout(timeout).restartWait(false).build();
             return new OpenedStore(RedisLeaseStore.open(config, time), () -> {});
         }
 
@@ -178,7 +178,7 @@ public sealed interface StoreAddress {
 
         @Override
         public OpenedStore open(Duration ttl, TimeSource time) {
-            PostgresLeaseStoreConfig config = PostgresLeaseStoreConfig.builder(url).answerTimeout(patience(ttl))
+            PostgresLeaseStoreConfig config = PostgresLeaseStoreConfig.builder(url).answerTimeout(timeout(ttl))
                     .connectTimeout(Duration.ofSeconds(1)).restartWait(false).build();
             return new OpenedStore(PostgresLeaseStore.open(config, time), () -> {});
         }
@@ -277,21 +277,21 @@ public sealed interface StoreAddress {
 
         @Override
         public OpenedStore open(Duration ttl, TimeSource time) {
-            Duration patience = patience(ttl);
-            KubernetesClient client = client(patience);
+            Duration timeout = timeout(ttl);
+            KubernetesClient client = client(timeout);
             return new OpenedStore(new KubernetesLeaseStore(client,
-                    KubernetesLeaseOptions.in(namespace).withRequestTimeout(patience), time, InstantSource.system()),
+                    KubernetesLeaseOptions.in(namespace).withRequestTimeout(timeout), time, InstantSource.system()),
                     client::close);
         }
 
         /**
          * A client that does not try anything twice.
          *
-         * @param patience for connecting
+         * @param timeout for connecting
          */
-        public KubernetesClient client(Duration patience) {
+        public KubernetesClient client(Duration timeout) {
             Config config = new ConfigBuilder(config()).withRequestRetryBackoffLimit(0)
-                    .withConnectionTimeout((int) patience.toMillis()).build();
+                    .withConnectionTimeout((int) timeout.toMillis()).build();
             return new KubernetesClientBuilder().withConfig(config).withHttpClientFactory(new JdkHttpClientFactory())
                     .build();
         }

@@ -23,9 +23,9 @@ final class KeyDuty implements Duty {
     private final KeyWork work;
     private final KeySource keys;
     private final int capacity;
-    private final boolean anew;
+    private final boolean reprocessesMovedKeys;
     private final TimeSource time;
-    private final Duration patience;
+    private final Duration prepareTimeout;
     private SlotSet expected = SlotSet.NONE;
     private long expectedSince;
     /** What goes along when keys change hands. */
@@ -42,7 +42,7 @@ final class KeyDuty implements Duty {
         Processing processing = place.wanted().processor().orElse(Processors.NOTHING);
         this.tenure = tenure;
         this.time = time;
-        this.patience = place.wanted().migration().orElse(Migration.DEFAULT).timeout().dividedBy(2);
+        this.prepareTimeout = place.wanted().migration().orElse(Migration.DEFAULT).timeout().dividedBy(2);
         this.capacity = processing.concurrency();
         this.processor = processor;
         // A config that selects no objects has nothing to claim or hand over, and its workers have no rights on ConfigMaps.
@@ -54,8 +54,8 @@ final class KeyDuty implements Duty {
         this.work = new KeyWork(tenure, claims, processor, processing, place.identity().shard(),
                 place.config().getMetadata().getUid(), time, clock);
         this.keys = new InformedKeys(client, place.wanted(), place.identity().namespace(), work::offer, time);
-        this.anew = processor.beginsAnew();
-        if (hasKeys && !anew) {
+        this.reprocessesMovedKeys = processor.beginsAnew();
+        if (hasKeys && !reprocessesMovedKeys) {
             luggage.add(new StateTransfer(client, place.identity(), place.config(), "done", work.marks()));
         }
         if (hasKeys && place.wanted().migration().filter(Migration::statePreserving).isPresent()) {
@@ -77,7 +77,7 @@ final class KeyDuty implements Duty {
 
     @Override
     public void inherits(SlotSet gained) {
-        if (anew) {
+        if (reprocessesMovedKeys) {
             work.marks().forget(gained);
         }
         luggage.forEach(one -> one.inherits(gained));
@@ -100,7 +100,7 @@ final class KeyDuty implements Duty {
             expected = arriving;
             expectedSince = time.nanos();
         }
-        return keys.knows(arriving) || time.since(expectedSince).compareTo(patience) >= 0;
+        return keys.knows(arriving) || time.since(expectedSince).compareTo(prepareTimeout) >= 0;
     }
 
     @Override

@@ -6,8 +6,8 @@ import java.util.Locale;
 public enum ShardFault {
     /** A worker is killed, and comes back under its name. */
     KILL("kill -9 of a worker"),
-    /** A worker stands still for more than two leases, with requests on their way, and goes on. */
-    PAUSE("a worker stands still for 2.5 leases"),
+    /** A worker is paused for more than two leases, with requests in flight, and then resumes. */
+    PAUSE("a worker is paused for 2.5 leases"),
     /** A worker's shard is drained by its label, and takes part again. */
     DRAIN("a shard is drained and comes back"),
     /** Many workers join at once, and all but three of them end in good order. */
