@@ -117,7 +117,7 @@ class GuardTest {
         assertThat(cluster.pods(namespace, "app=web")).filteredOn(pod -> !pod.isMarkedForDeletion()).hasSize(2)
                 .flatExtracting((Pod pod) -> pod.getStatus().getContainerStatuses())
                 .allMatch(container -> container.getRestartCount() == 0, "never restarted");
-        cluster.kubectl("delete deployment web -n " + namespace);
+        cluster.kubectl("delete deployment web web-standby -n " + namespace);
     }
 
     /** Waits until the Service has one endpoint, which serves an epoch above the given one. */
