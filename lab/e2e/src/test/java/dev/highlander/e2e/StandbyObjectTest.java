@@ -71,23 +71,26 @@ class StandbyObjectTest {
     @ValueSource(strings = {Release.IMAGE, IMAGE_0_3_0})
     void aControllerFinishesAnUndoToTheUnguardedRevision(String image, Release release) {
         try (TestNamespace namespace = new TestNamespace(cluster, "standby-undo")) {
-            String plain = chart("Recreate").replace("  replicas: 2\n", "").replace("$HIGHLANDER_EPOCH",
-                    "${HIGHLANDER_EPOCH:-1}");
+            String plain = chart("Recreate").replace("  replicas: 2\n", "");
             String guarded = namespace.injectWith(image, plain, "--standbys", "1");
             String target = " -n " + release.namespace();
             EpochService service = apply(release, plain);
-            service.awaitEpochAbove(0);
-            apply(release, guarded).awaitEpochAbove(1);
+            awaitUnguarded(service);
+            apply(release, guarded).awaitEpochAbove(0);
             await("a holder and a standby").until(() -> cluster.pods(release.namespace(), "app=web").stream()
                     .filter(Readiness::isPodReady).count() == 2);
 
             cluster.kubectl("rollout undo deployment web" + target);
-            await("the unguarded program serves").until(() -> service.request().orElse(0) == 1);
+            awaitUnguarded(service);
             assertThat(cluster.pods(release.namespace(), "app=web")).hasSize(1);
             assertThat(witness.overlaps()).isZero();
             cluster.kubectl(
                     "delete deployment,service web web-standby --ignore-not-found --cascade=foreground" + target);
         }
+    }
+
+    private static void awaitUnguarded(EpochService service) {
+        await("the unguarded program serves the epoch 0").until(() -> service.request().orElse(-1) == 0);
     }
 
     private EpochService apply(Release release, String manifest) {
