@@ -70,7 +70,7 @@ class ChartFilesTest {
     @ValueSource(strings = {"guard/agent-policy.yaml", "guard/flow-schema.yaml", "fencing/epoch-policy.yaml",
         "fencing/fence-policy.yaml", "monitoring/alerts.yaml", "monitoring/dashboard.json"})
     void aMissingOrEmptyFileFailsTheRendering(String file) throws IOException {
-        copy(HelmRelease.CHART, files(HelmRelease.CHART), folder);
+        HelmRelease.copyWithoutCrds(folder);
         Map<String, String> values = Map.of("monitoring.prometheusRule.enabled", "true", "monitoring.dashboard.enabled",
                 "true");
         try (TestCluster cluster = TestCluster.start()) {

@@ -209,7 +209,7 @@ class ChartTest {
 
     @Test
     void doctorAsksForNoPermissionThatTheChartDoesNotGrant() throws Exception {
-        HelmRelease release = HelmRelease.install(cluster, "checked", "checked", Map.of());
+        HelmRelease release = HelmRelease.installWithCrds(cluster, "checked", "checked", Map.of());
         KubernetesClient account = cluster
                 .client("system:serviceaccount:checked:" + template(release).getSpec().getServiceAccountName());
         PermissionCheck check = new PermissionCheck(account, loaded(release).config());
@@ -244,7 +244,7 @@ class ChartTest {
 
     @Test
     void anUpgradeKeepsSecretsAndRestartsControllersOnlyForWhatTheyDoNotFollow() {
-        HelmRelease release = HelmRelease.install(cluster, "k8-highlander", "k8-highlander",
+        HelmRelease release = HelmRelease.installWithCrds(cluster, "k8-highlander", "k8-highlander",
                 Map.of("redis.addr", "my-redis:6379"));
         PodTemplateSpec before = template(release);
         Secret tokens = secret(release, "k8-highlander-console");

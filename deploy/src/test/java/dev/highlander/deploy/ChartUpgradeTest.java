@@ -29,6 +29,9 @@ class ChartUpgradeTest {
             Map.of("redis.addr", "redis:6379", "redis.password", "secret", "monitoring.dashboard.enabled", "true"),
             Map.of("storageType", "raft", "raft.tls.existingSecret", "certificates", "rbac.namespaces[0]", "default"));
 
+    /** A fresh install depends only on the user's values, so all releases are compared with the same one. */
+    private static final Map<Map<String, String>, String> freshManifests = new HashMap<>();
+
     @SuppressWarnings("NullAway.Init") // filled before all tests
     private static TestCluster cluster;
 
@@ -66,10 +69,16 @@ class ChartUpgradeTest {
         release.upgrade(Map.of());
         String upgraded = release.manifestText();
         release.uninstall();
-        String fresh = HelmRelease.install(cluster, "release", "system", values).manifestText();
-        release.uninstall();
+        String fresh = freshManifests.computeIfAbsent(values, ChartUpgradeTest::freshManifest);
 
         assertThat(upgraded).contains("serviceaccounts/token", "agent.guard.highlander", "kind: FlowSchema")
                 .isEqualTo(fresh);
+    }
+
+    private static String freshManifest(Map<String, String> values) {
+        HelmRelease release = HelmRelease.install(cluster, "release", "system", values);
+        String manifest = release.manifestText();
+        release.uninstall();
+        return manifest;
     }
 }

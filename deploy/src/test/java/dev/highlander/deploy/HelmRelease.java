@@ -13,11 +13,13 @@ import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 
 /**
@@ -29,13 +31,20 @@ import java.util.zip.GZIPInputStream;
  */
 record HelmRelease(TestCluster cluster, String name, String namespace) {
     static final Path CHART = Path.of("helm", "k8-highlander");
+    /** The CRDs are most of the chart's bytes, and Helm compresses the whole chart whenever it records a release, even with {@code --skip-crds}. */
+    private static final Path WITHOUT_CRDS = temporaryCopyWithoutCrds();
 
     /**
-     * As {@code helm install NAME CHART -n NAMESPACE --create-namespace --set …}.
+     * As {@code helm install NAME CHART -n NAMESPACE --create-namespace --skip-crds --set …}.
      *
      * @throws IllegalStateException with what Helm has to say, if it refuses
      */
     static HelmRelease install(TestCluster cluster, String name, String namespace, Map<String, String> values) {
+        return install(cluster, WITHOUT_CRDS, name, namespace, values);
+    }
+
+    /** The same with the chart's CRDs, which is slower. */
+    static HelmRelease installWithCrds(TestCluster cluster, String name, String namespace, Map<String, String> values) {
         return install(cluster, CHART, name, namespace, values);
     }
 
@@ -54,7 +63,7 @@ record HelmRelease(TestCluster cluster, String name, String namespace) {
 
     /** As {@code helm upgrade NAME CHART -n NAMESPACE --reuse-values --set …}. */
     void upgrade(Map<String, String> values) {
-        UpgradeCommand command = new Helm(CHART).upgrade().withName(name).withNamespace(namespace).reuseValues()
+        UpgradeCommand command = new Helm(WITHOUT_CRDS).upgrade().withName(name).withNamespace(namespace).reuseValues()
                 .withKubeConfig(kubeconfig(cluster));
         values.forEach(command::set);
         command.call();
@@ -89,6 +98,28 @@ record HelmRelease(TestCluster cluster, String name, String namespace) {
         return Arrays.stream(text.split("(?m)^---$", -1))
                 .filter(document -> document.lines().anyMatch(line -> !line.isBlank() && !line.startsWith("#")))
                 .map(document -> yaml.unmarshal(document, GenericKubernetesResource.class)).toList();
+    }
+
+    /** Copies the chart, except for its CRDs, into an empty folder. */
+    static void copyWithoutCrds(Path folder) throws IOException {
+        try (Stream<Path> all = Files.walk(CHART)) {
+            for (Path file : all.filter(Files::isRegularFile).map(CHART::relativize).toList()) {
+                if (!file.startsWith("crds")) {
+                    Files.createDirectories(folder.resolve(file).resolveSibling(""));
+                    Files.copy(CHART.resolve(file), folder.resolve(file));
+                }
+            }
+        }
+    }
+
+    private static Path temporaryCopyWithoutCrds() {
+        try {
+            Path folder = Files.createTempDirectory(Path.of("target"), "chart");
+            copyWithoutCrds(folder);
+            return folder;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private static Path kubeconfig(TestCluster cluster) {

@@ -71,7 +71,7 @@ class InstalledRightsTest {
     @CsvSource({"allNamespaces, false", "allNamespaces, true", "rbac.namespaces[0], kube-public",
         "guard.moveVolumes, false"})
     void theChartGrantsEnough(String key, String value) throws Exception {
-        HelmRelease _ = HelmRelease.install(cluster, RELEASE, RELEASE, Map.of(key, value));
+        HelmRelease _ = HelmRelease.installWithCrds(cluster, RELEASE, RELEASE, Map.of(key, value));
         HighlanderConfig config = config(
                 requireNonNull(admin.configMaps().inNamespace(RELEASE).withName(RELEASE).require().getData()
                         .get("config.yaml")));

@@ -96,7 +96,7 @@ class LeastPrivilegeTest {
     @Test
     void itMayDoAllThatItDoesAndDoesAllThatItMay() throws Exception {
         try (TestCluster cluster = TestCluster.start(); SystemTime time = new SystemTime("test-time")) {
-            HelmRelease release = HelmRelease.install(cluster, "k8-highlander", "highlander-system",
+            HelmRelease release = HelmRelease.installWithCrds(cluster, "k8-highlander", "highlander-system",
                     Map.of("storageType", "lease", "guard.label.enabled", "false")); // LabelChartTest has the webhook's rights
             RecordedRequests requests = new RecordedRequests(cluster.handler());
             Set<String> granted = granted(release);

@@ -34,7 +34,7 @@ class PlainManifestTest {
     @Test
     void thePlainManifestIsWhatTheChartMakes() throws Exception {
         try (TestCluster cluster = TestCluster.start()) {
-            HelmRelease release = HelmRelease.install(cluster, "k8-highlander", "k8-highlander",
+            HelmRelease release = HelmRelease.installWithCrds(cluster, "k8-highlander", "k8-highlander",
                     Map.of("existingConfigMap", "k8-highlander-config", "console.bind", "127.0.0.1", "fencing.enabled",
                             "false", "guard.admissionPolicy", "false", "guard.flowSchema", "false",
                             "guard.label.enabled", "false"));
