@@ -135,6 +135,8 @@
     <!-- The tier that Surefire runs, as a JUnit tag expression, and the folder of its reports (docs/internals/testing.md). -->
     <groups>!integration &amp; !long</groups>
     <test.tier>unit</test.tier>
+    <!-- How many JVMs share a module's unit tests. A slow module raises it if the rest of the build has to wait for that module. -->
+    <test.forks>1</test.forks>
     <!-- Whether simulations run more seeds. -->
     <test.long>false</test.long>
     <!-- Whether Surefire prints only totals and failures. The tests' logs then go to files beside the reports. -->
@@ -764,6 +766,8 @@
         <jdk.directory>${java.home}</jdk.directory>
         <jdk.link.phase>none</jdk.link.phase>
         <maven.compiler.fork>false</maven.compiler.fork>
+        <!-- To divide test classes among JVMs, Maven itself must be able to load them. -->
+        <forkCount>${test.forks}</forkCount>
       </properties>
     </profile>
     <profile>

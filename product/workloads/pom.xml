@@ -15,6 +15,10 @@
   <name>Highlander :: product/workloads</name>
   <description>The singleton controller.</description>
 
+  <properties>
+    <test.forks>2</test.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.highlander</groupId>
