@@ -48,7 +48,8 @@ class EverydayCommandsTest {
             console: {tlsDir: FOLDER/tls, clientCA: FOLDER/pki/ca.crt, readTokenFile: FOLDER/read, operateTokenFile: FOLDER/operate}
             workloads:
               processes:
-                - {name: beat, image: busybox, script: {commands: ['while true; do echo beat; sleep 0.2; done']}}
+                # The shell reports "Terminated" on stderr when a restart ends its sleep.
+                - {name: beat, image: busybox, script: {commands: ['while true; do echo beat; sleep 0.2; done 2>/dev/null']}}
                 - {name: mute, image: busybox, script: {commands: ['exec sleep 7103']}, terminationGracePeriod: 1s}
               cronJobs:
                 - {name: report, image: busybox, schedule: '0 0 1 1 *', script: {commands: ['echo reported']},

@@ -53,8 +53,9 @@ class CrowdedClusterTest {
             Process controller = start(folder, api, port, log);
             try {
                 await().atMost(Duration.ofMinutes(10)).pollInterval(Duration.ofSeconds(1))
-                        .until(() -> !controller.isAlive() || api.unlisted().isEmpty());
-                assertThat(controller.isAlive()).as("%s; unlisted: %s", Files.readString(log), api.unlisted()).isTrue();
+                        .failFast(() -> assertThat(controller.isAlive()).as("%s", Files.readString(log)).isTrue())
+                        .untilAsserted(() -> assertThat(api.unlisted())
+                                .as("unfinished lists; the controller's log: %s", Files.readString(log)).isEmpty());
                 await().atMost(Duration.ofMinutes(1)).ignoreExceptionsInstanceOf(IOException.class)
                         .untilAsserted(() -> {
                             assertThat(get(port, "api/shards")).contains("Only namespace default is shown");

@@ -47,6 +47,8 @@ final class Http2Client implements AutoCloseable {
                 boolean endless = request.isWatch() && !headers.containsKey("content-length");
                 return new WireAnswer(response.statusCode(), headers, endless ? new byte[0] : body.readAllBytes());
             }
+        } catch (IOException e) {
+            throw new IOException(request + " failed over HTTP/2: " + e, e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted", e);
