@@ -59,7 +59,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Timeout(120)
 @ExtendWith(SharedCluster.class)
 @SuppressWarnings("NullAway") // that client declares that whatever it reads may be missing
-@Tag("integration")
+@Tag("long")
 class OfficialJavaClientTest {
     private final RunningCluster cluster;
     private final ApiClient client;

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** fabric8's client, unchanged, over TLS. */
 @Timeout(120)
-@Tag("integration")
+@Tag("long")
 class ClientStreamsTest {
     @TempDir
     @SuppressWarnings("NullAway.Init") // filled before every test

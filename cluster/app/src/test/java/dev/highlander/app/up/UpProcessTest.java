@@ -149,6 +149,7 @@ class UpProcessTest {
     }
 
     @Test
+    @Tag("long")
     void aKilledProcessComesBackAndIsCounted() throws Exception {
         Sleeper sleeper = new Sleeper();
         try (ChildUp up = start("--config", sleeper.writeConfig(folder, "").toString(), "--data-dir",

@@ -43,7 +43,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The controllers against an API server, on a clock that stands still unless a test moves it. */
-@Tag("integration")
+@Tag("long")
 class ControllersClusterTest {
     private static final Duration BOUND = Duration.ofSeconds(20);
     private static final String PEM = "-----BEGIN CERTIFICATE-----\nMII=\n-----END CERTIFICATE-----\n";

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The agent against a real API server, with real processes. */
 @Timeout(120)
-@Tag("integration")
+@Tag("long")
 class ProcessNodeTest {
     private final NodeWorld world;
     private final Path directory;

@@ -77,6 +77,7 @@ class SimulatedNodeTest {
     }
 
     @Test
+    @Tag("long")
     void manyPodsRun() {
         for (int i = 0; i < 60; i++) {
             world.create(NodeWorld.pod("web-" + i, "true"));

@@ -34,7 +34,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The scheduler against an API server. */
-@Tag("integration")
+@Tag("long")
 class SchedulerClusterTest {
     private static final Logger log = LoggerFactory.getLogger(SchedulerClusterTest.class);
     private static final Duration BOUND = Duration.ofSeconds(20);

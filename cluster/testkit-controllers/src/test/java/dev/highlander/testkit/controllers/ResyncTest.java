@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The scheduler and the controllers behind a connection that drops watch events. */
-@Tag("integration")
+@Tag("long")
 class ResyncTest {
     private static final Duration BOUND = Duration.ofSeconds(30);
 

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("integration")
+@Tag("long")
 class SimulatedFleetTest {
     private static final Duration BOUND = Duration.ofSeconds(30);
     private static final String STAGE = PodCourse.ANNOTATION;

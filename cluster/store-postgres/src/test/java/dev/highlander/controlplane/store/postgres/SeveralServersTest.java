@@ -31,7 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Several API servers on one database are one store. */
-@Tag("integration")
+@Tag("long")
 class SeveralServersTest {
     private static final Key KEY = key("default", "a");
 
