@@ -86,8 +86,7 @@ class InjectedRollbackTest {
 
     private String chart(String name, String strategy) {
         return EpochService.deployment(name, witness, false)
-                .replace("  replicas: 2\n", "  strategy: {type: " + strategy + "}\n")
-                .replace("$HIGHLANDER_EPOCH", "${HIGHLANDER_EPOCH:-0}");
+                .replace("  replicas: 2\n", "  strategy: {type: " + strategy + "}\n");
     }
 
     private String inject(String image, String manifest, String... options) {
