@@ -173,7 +173,7 @@ class SameAsPlainOperatorTest {
         await().atMost(BOUND).untilAsserted(() -> assertThat(cleaning.reconciled).hasSameElementsAs(NAMES));
         delete();
         expectCalls(1);
-        assertThat(person.apps().deployments().list().getItems()).isEmpty();
+        await().atMost(BOUND).untilAsserted(() -> assertThat(person.apps().deployments().list().getItems()).isEmpty());
     }
 
     @Test
