@@ -8,6 +8,7 @@ import io.fabric8.kubernetes.api.model.APIResourceList;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.fabric8.kubernetes.client.RequestConfigBuilder;
 import io.fabric8.kubernetes.client.dsl.Resource;
 import io.fabric8.kubernetes.client.dsl.base.ResourceDefinitionContext;
 import java.io.IOException;
@@ -27,7 +28,9 @@ import org.slf4j.LoggerFactory;
 public final class Definitions {
     private static final Logger LOG = LoggerFactory.getLogger(Definitions.class);
     private static final long ESTABLISHED_SECONDS = 60;
-    private static final int RETRIES = 5;
+    private static final int CONFLICT_RETRIES = 5;
+    /** Of a request that times out, or gets a 429 or a 5xx. With the client's backoff, they span about 20 s. */
+    private static final int REQUEST_RETRIES = 10;
     private static final String BY_HAND = "kubectl apply --server-side -f deploy/crds";
 
     /** Saves the client a search through all of its kinds. */
@@ -44,12 +47,17 @@ public final class Definitions {
      * @throws UserError if one is missing and this account may not create it
      */
     public static void install(KubernetesClient client, String group) throws IOException, InterruptedException {
+        // Our clients leave retries to the reconciliation loops, and none runs yet. This one shares the caller's connections.
+        KubernetesClient retrying = client
+                .newClient(new RequestConfigBuilder(client.getConfiguration().getRequestConfig())
+                        .withRequestRetryBackoffLimit(REQUEST_RETRIES).build())
+                .adapt(KubernetesClient.class);
         List<GenericKubernetesResource> definitions = CustomResources.definitions(group);
         Map<String, String> denied = new LinkedHashMap<>();
         try (Aside aside = new Aside()) {
             List<Future<Optional<String>>> denials = new ArrayList<>();
             for (GenericKubernetesResource definition : definitions) {
-                denials.add(aside.begin(() -> install(client, definition, RETRIES)));
+                denials.add(aside.begin(() -> install(retrying, definition, CONFLICT_RETRIES)));
             }
             for (int i = 0; i < denials.size(); i++) {
                 String name = definitions.get(i).getMetadata().getName();
@@ -60,7 +68,7 @@ public final class Definitions {
             return;
         }
         // Discovery is open to every account.
-        APIResourceList served = client
+        APIResourceList served = retrying
                 .getApiResources(group + "/" + definitions.getFirst().get("spec", "versions", 0, "name"));
         List<String> missing = denied.keySet().stream().filter(name -> served == null
                 || served.getResources().stream().noneMatch(resource -> name.equals(resource.getName() + "." + group)))
@@ -115,8 +123,8 @@ public final class Definitions {
             }
             return Optional.empty();
         } catch (KubernetesClientException e) {
-            if (retries > 0 && (e.getCode() == 409 || Clusters.isSlow(e))) {
-                // Another controller, started at the same time, was first, or the request timed out: read it again.
+            if (retries > 0 && e.getCode() == 409) {
+                // Another controller was first, or our own request that timed out: read it again.
                 definition.getMetadata().setResourceVersion(null);
                 return install(client, definition, retries - 1);
             }

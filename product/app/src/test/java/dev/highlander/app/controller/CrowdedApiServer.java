@@ -33,6 +33,8 @@ final class CrowdedApiServer implements AutoCloseable {
     private final Set<Crowd> listed = ConcurrentHashMap.newKeySet();
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     private final HttpServer server;
+    private final Set<String> throttled = ConcurrentHashMap.newKeySet();
+    private volatile boolean throttles;
 
     /**
      * The objects that are added to the list with this path and label selector.
@@ -51,6 +53,11 @@ final class CrowdedApiServer implements AutoCloseable {
 
     String url() {
         return "http://127.0.0.1:" + server.getAddress().getPort();
+    }
+
+    /** From now on, the first request with each method and path gets a 429. */
+    void throttleFirstRequests() {
+        throttles = true;
     }
 
     /** Those whose last page nobody has asked for. */
@@ -74,7 +81,10 @@ final class CrowdedApiServer implements AutoCloseable {
                 .findFirst();
         try (exchange) {
             exchange.getResponseHeaders().set("Content-Type", "application/json");
-            if (crowd.isPresent()) {
+            if (throttles && throttled.add(exchange.getRequestMethod() + " " + exchange.getRequestURI().getPath())) {
+                exchange.getResponseHeaders().set("Retry-After", "1");
+                exchange.sendResponseHeaders(429, -1);
+            } else if (crowd.isPresent()) {
                 byte[] page = page(crowd.get(), query.getOrDefault("continue", ""), exchange)
                         .getBytes(StandardCharsets.UTF_8);
                 exchange.sendResponseHeaders(200, page.length);

@@ -50,7 +50,7 @@ class CrowdedClusterTest {
                     .withName("web").withImage("web").endContainer().endSpec().endTemplate().endSpec().build())
                     .create();
             Path log = folder.resolve("log");
-            Process controller = start(folder, api, port, log);
+            Process controller = start(folder, api, "memory", port, log);
             try {
                 await().atMost(Duration.ofMinutes(10)).pollInterval(Duration.ofSeconds(1))
                         .failFast(() -> assertThat(controller.isAlive()).as("%s", Files.readString(log)).isTrue())
@@ -64,6 +64,27 @@ class CrowdedClusterTest {
                 long live = liveBytes(controller);
                 System.out.println("live heap: " + (live >> 20) + " MiB");
                 assertThat(live).isLessThan(MOST_LIVE_BYTES);
+            } finally {
+                controller.destroyForcibly().waitFor();
+            }
+        }
+    }
+
+    @Test
+    void itStartsAndLeadsAlthoughTheApiServerThrottlesIt(@TempDir Path folder) throws Exception {
+        int port = Ports.next();
+        try (TestCluster cluster = TestCluster.start();
+                CrowdedApiServer api = new CrowdedApiServer(cluster.client(), List.of())) {
+            api.throttleFirstRequests();
+            Path log = folder.resolve("log");
+            Process controller = start(folder, api, "lease", port, log);
+            try {
+                await().atMost(Duration.ofMinutes(3)).ignoreExceptionsInstanceOf(IOException.class)
+                        .failFast(() -> assertThat(controller.isAlive()).as("%s", Files.readString(log)).isTrue())
+                        .untilAsserted(() -> {
+                            assertThat(get(port, "readyz")).isNotEmpty();
+                            assertThat(get(port, "metrics")).contains("k8_highlander_is_leader 1.0");
+                        });
             } finally {
                 controller.destroyForcibly().waitFor();
             }
@@ -107,7 +128,8 @@ class CrowdedClusterTest {
                         + "}").replace('\'', '"'));
     }
 
-    private static Process start(Path folder, CrowdedApiServer api, int port, Path log) throws IOException {
+    private static Process start(Path folder, CrowdedApiServer api, String store, int port, Path log)
+            throws IOException {
         Path kubeconfig = Files.writeString(folder.resolve("kubeconfig"), """
                 current-context: c
                 contexts: [{name: c, context: {cluster: c, user: u}}]
@@ -116,7 +138,7 @@ class CrowdedClusterTest {
                 """.formatted(api.url()));
         return new ProcessBuilder(jdk("java"), "@../../deploy/image/options/product", HEAP, "-cp",
                 System.getProperty("java.class.path"),
-                Main.class.getName(), "controller", "--storage-type", "memory", "--kubeconfig", kubeconfig.toString(),
+                Main.class.getName(), "controller", "--storage-type", store, "--kubeconfig", kubeconfig.toString(),
                 "--port", Integer.toString(port)).redirectErrorStream(true).redirectOutput(log.toFile()).start();
     }
 
