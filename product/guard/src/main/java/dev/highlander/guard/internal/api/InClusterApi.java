@@ -151,6 +151,9 @@ public final class InClusterApi implements KubernetesApi {
     private Response exchange(String token, String method, String path, String body, Duration limit,
             Meanwhile meanwhile)
             throws IOException {
+        if (!limit.isPositive()) {
+            throw new IOException("a request to " + server + " timed out before it was sent");
+        }
         Duration untilRepeat = timeout.multipliedBy(PERCENT_UNTIL_REPEAT).dividedBy(100);
         CompletableFuture<Response> first = new CompletableFuture<>();
         List<Call> calls = new ArrayList<>();

@@ -104,6 +104,13 @@ class InClusterApiTest {
     }
 
     @Test
+    void aRequestWhoseTimeoutHasPassedIsNotSent() {
+        assertThatThrownBy(() -> api.within(() -> Duration.ZERO).send("PUT", "/", "")).isInstanceOf(IOException.class)
+                .hasMessageEndingWith("timed out before it was sent");
+        assertThat(tokensSeen).isEmpty();
+    }
+
+    @Test
     void aNewConnectionResumesTheTlsSession() throws IOException {
         for (int i = 0; i < 4; i++) {
             assertThat(api.send("GET", "/close", "").status()).isEqualTo(200);
