@@ -17,12 +17,12 @@ workloads:
       restartPolicy: Always
       terminationGracePeriod: 5s
 
-    # Works for a while, then fails. Each time its pod is replaced, after a pause that grows up to a minute.
+    # Works for three to five minutes, then fails, and its pod is replaced.
     - name: now-and-then
       image: busybox:1.36
       script:
         commands:
-          - n=$(( $(date +%s) % 20 + 20 ))
+          - n=$(( $(date +%s) % 120 + 180 ))
           - echo "working for $n seconds"
           - sleep $n
           - echo "something broke" >&2

@@ -3,6 +3,7 @@ package dev.highlander.app.up;
 import dev.highlander.app.UserError;
 import dev.highlander.app.Version;
 import dev.highlander.app.connection.KubernetesClients;
+import dev.highlander.app.controller.Definitions;
 import dev.highlander.app.lifecycle.Closing;
 import dev.highlander.app.lifecycle.Output;
 import dev.highlander.app.node.RuntimeChoice;
@@ -15,6 +16,7 @@ import dev.highlander.controlplane.node.pressure.Thresholds;
 import dev.highlander.ownership.time.SystemTime;
 import dev.highlander.reconcile.connection.Kubeconfigs;
 import dev.highlander.resources.config.HighlanderConfig;
+import dev.highlander.resources.custom.CustomResources;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.ConfigBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
@@ -113,6 +115,10 @@ final class ClusterProcesses implements AutoCloseable {
                     true, API_PAUSE, TO_END)));
             Path kubeconfig = home.resolve("kubeconfig");
             await(api, server, kubeconfig);
+            // The banner suggests applying a workload, and is printed before any controller has started.
+            try (KubernetesClient client = KubernetesClients.open(Kubeconfigs.read(kubeconfig))) {
+                Definitions.install(client, CustomResources.GROUP);
+            }
 
             ClusterPki pki = ClusterPki.open(home.resolve("pki"), List.of(), InstantSource.system());
             int standing = Math.max(1, size.controllers);

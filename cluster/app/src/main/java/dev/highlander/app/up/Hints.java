@@ -31,12 +31,13 @@ record Hints(Path home, Path directory, String path) {
                 System.getenv().getOrDefault("PATH", ""));
     }
 
-    /** With kubectl: watch the pods, and apply an example if it is installed. */
+    /** With kubectl: watch the pods, and apply a plain and a guarded example if they are installed. */
     List<String> kubectl(Path kubeconfig) {
         String kubectl = "kubectl --kubeconfig " + quoted(kubeconfig.toString());
-        Path example = home.resolve("examples/process.yaml");
         return Stream.concat(Stream.of(kubectl + " get pods -A -w"),
-                Stream.of(kubectl + " apply -f " + file(example)).filter(_ -> Files.exists(example))).toList();
+                Stream.of("examples/process.yaml", "examples/guard.yaml").map(home::resolve).filter(Files::exists)
+                        .map(example -> kubectl + " apply -f " + file(example)))
+                .toList();
     }
 
     /** With the console at an address. */

@@ -179,7 +179,7 @@ public final class UpCommand implements Callable<Integer> {
             return Optional.empty();
         }
         return Optional.of("up elects its controller by itself, and ignores storageType ("
-                + configured
+                + configured + (configured == StorageType.REDIS ? ", the default" : "")
                 + "); to use that store, add --controllers 0 and run \"highlander controller\"");
     }
 

@@ -121,6 +121,8 @@ class ClusterProcessesTest {
         try (ChildUp up = ChildUp.start(folder.resolve("output"), Map.of(), List.of(), "--nodes", "1", "--controllers",
                 "1", "--config", config.toString(), "--data-dir", folder.resolve("data").toString()).awaitAnnounced();
                 KubernetesClient client = up.client()) {
+            assertThat(client.raw("/apis/highlander.plexobject.io/v1/workloadprocesses"))
+                    .as("the CRDs are served as soon as the banner is printed").isNotNull();
             awaitLong().until(() -> client.nodes().list().getItems().size() == 1);
             client.resource(new ReplicaSetBuilder().withNewMetadata().withName("steady").withNamespace("default")
                     .endMetadata().withNewSpec().withReplicas(REPLICAS).withNewSelector().addToMatchLabels("app", "s")

@@ -49,11 +49,12 @@ class HintsTest {
     }
 
     @Test
-    void theExampleIsFoundFromAnyDirectoryOrNotSuggested() {
+    void theExamplesAreFoundFromAnyDirectoryOrNotSuggested() {
         Path kubeconfig = Path.of("/my data/kubeconfig");
-        assertThat(new Hints(ChildUp.home(), folder, "").kubectl(kubeconfig).getLast())
-                .startsWith("kubectl --kubeconfig '/my data/kubeconfig' apply -f ")
-                .contains(ChildUp.home() + "/examples/process.yaml");
+        assertThat(new Hints(ChildUp.home(), folder, "").kubectl(kubeconfig))
+                .filteredOn(hint -> hint.startsWith("kubectl --kubeconfig '/my data/kubeconfig' apply -f "))
+                .satisfiesExactly(hint -> assertThat(hint).contains(ChildUp.home() + "/examples/process.yaml"),
+                        hint -> assertThat(hint).contains(ChildUp.home() + "/examples/guard.yaml"));
         assertThat(new Hints(folder, folder, "").kubectl(kubeconfig)).noneMatch(hint -> hint.contains("apply"));
     }
 
