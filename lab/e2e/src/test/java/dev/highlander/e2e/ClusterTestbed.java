@@ -63,8 +63,7 @@ final class ClusterTestbed implements Testbed, AutoCloseable {
             registry = new VersionedRegistry(cluster);
         }
         if (release == null) {
-            release = Release.install(cluster, namespace.name() + "-" + installs++,
-                    "{allNamespaces: true, guard: " + VersionedRegistry.GUARD_VALUES + "}");
+            release = Release.installWithRegistry(cluster, namespace.name() + "-" + installs++);
             release.controllers().awaitSpread();
         }
     }

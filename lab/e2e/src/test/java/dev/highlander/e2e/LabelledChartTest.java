@@ -37,7 +37,7 @@ class LabelledChartTest {
         this.cluster = cluster;
         cluster.reset();
         registry = new VersionedRegistry(cluster);
-        release = Release.install(cluster, "labelled", "allNamespaces: true\nguard: " + VersionedRegistry.GUARD_VALUES);
+        release = Release.installWithRegistry(cluster, "labelled");
         witness = new Witness(cluster);
         chart = cluster.newDirectory("chart-");
     }

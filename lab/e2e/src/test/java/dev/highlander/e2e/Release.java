@@ -11,6 +11,7 @@ record Release(Cluster cluster, String name, Controllers controllers) {
     static final String TAG = "0.5.0-SNAPSHOT";
     static final String IMAGE = "k8-highlander:" + TAG;
     private static final String SHARED = "shared";
+    private static final String DOCUMENTED_VALUES = "allNamespaces: true\n";
 
     /** Two controllers with a Lease, installed on first use and left for the next test. Give workloads names that no other test has. */
     static synchronized Release shared(Cluster cluster) {
@@ -22,7 +23,12 @@ record Release(Cluster cluster, String name, Controllers controllers) {
     /** Empties the cluster, and installs the chart as the manual says: three controllers on any nodes, for all namespaces. */
     static Release installAsDocumented(Cluster cluster) {
         cluster.reset();
-        return install(cluster, "documented", "{allNamespaces: true}");
+        return install(cluster, "documented", DOCUMENTED_VALUES);
+    }
+
+    /** The manual's install, whose webhook may also read the images of a {@link VersionedRegistry}. */
+    static Release installWithRegistry(Cluster cluster, String name) {
+        return install(cluster, name, DOCUMENTED_VALUES + "guard: " + VersionedRegistry.GUARD_VALUES);
     }
 
     /** Installs the chart with values in YAML, and waits until a controller leads. */
