@@ -1,5 +1,7 @@
 package dev.highlander.workloads.internal.inject;
 
+import static dev.highlander.workloads.internal.pod.InitFailures.PID_NAMESPACE;
+
 import dev.highlander.workloads.guard.GuardedPod;
 import dev.highlander.workloads.internal.pod.InitFailures;
 import dev.highlander.workloads.internal.pod.PodContainers;
@@ -15,7 +17,6 @@ import java.util.stream.Stream;
 
 /** Finds containers that probably start an init system, which insists on being PID 1. In a guarded container the gate is PID 1. */
 final class InitWarnings {
-    private static final String PID_NAMESPACE = InitFailures.PID_NAMESPACE;
     /** The inits that the gate's {@code init.c} recognizes once they have failed. */
     private static final Pattern INIT = Pattern.compile(
             "(?:\\S*/)?(?:s6-overlay-suexec|s6-linux-init|systemd|openrc-init|runit|runit-init)|(?:/|(?:/usr)?/s?bin/)?init");
