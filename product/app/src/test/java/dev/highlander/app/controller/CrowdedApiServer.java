@@ -130,6 +130,7 @@ final class CrowdedApiServer implements AutoCloseable {
         HttpResponse<InputStream> response = upstream.getHttpClient().sendAsync(request.build(), InputStream.class)
                 .join();
         exchange.sendResponseHeaders(response.code(), 0);
+        exchange.getResponseBody().flush(); // a watch may send nothing after its headers
         try (InputStream body = response.body()) {
             byte[] buffer = new byte[8192];
             for (int length = body.read(buffer); length >= 0; length = body.read(buffer)) {

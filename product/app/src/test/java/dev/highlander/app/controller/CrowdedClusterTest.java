@@ -32,6 +32,7 @@ class CrowdedClusterTest {
     private static final String HEAP = "-Xmx204m";
     private static final long MOST_LIVE_BYTES = 64 << 20;
     private static final String OURS = "/apis/highlander.plexobject.io/v1/";
+    private static final String IN_DEFAULT = "/namespaces/default/";
     private static final String TENANT = "'highlander.plexobject.io/tenant':'other'";
     private static final String POD = "'spec':{'containers':[{'name':'main','image':'app:#','command':['run','#']}]}";
 
@@ -42,7 +43,7 @@ class CrowdedClusterTest {
                 CrowdedApiServer api = new CrowdedApiServer(cluster.client(), crowds())) {
             Stream.of(CustomResources.GROUP, "shard.io").flatMap(group -> CustomResources.definitions(group).stream())
                     .forEach(definition -> cluster.client().resource(definition).create());
-            // Leases are watched once the tenant has a guard.
+            // A namespace's Leases are watched once the tenant has a guard there.
             cluster.client().resource(new DeploymentBuilder().withNewMetadata().withNamespace("default").withName("web")
                     .addToLabels("highlander.plexobject.io/injected", "true").endMetadata().withNewSpec()
                     .withNewSelector().withMatchLabels(Map.of("app", "web")).endSelector().withNewTemplate()
@@ -99,7 +100,8 @@ class CrowdedClusterTest {
                 crowd("/api/v1/events", "", 300_000, "",
                         "'type':'Warning','reason':'Unhealthy','message':'Readiness probe failed #',"
                                 + "'lastTimestamp':'2026-01-01T00:00:00Z','involvedObject':{'kind':'Pod','namespace':'team','name':'pod-#','uid':'pod-#'}"),
-                crowd("/apis/coordination.k8s.io/v1/leases", "highlander.plexobject.io/guard=true", 100_000,
+                crowd("/apis/coordination.k8s.io/v1" + IN_DEFAULT + "leases", "highlander.plexobject.io/guard=true",
+                        100_000,
                         "'highlander.plexobject.io/guard':'true'},'annotations':{'guard.highlander.plexobject.io/epoch':'#',"
                                 + "'guard.highlander.plexobject.io/claim':'claim-#','guard.highlander.plexobject.io/witness-terms':'claim-#,15000,key-#',"
                                 + "'guard.highlander.plexobject.io/witnesses':'controller,place-#,id-#,127.0.0.1,1,node-#,zone'",
@@ -122,8 +124,9 @@ class CrowdedClusterTest {
     }
 
     private static Crowd crowd(String path, String selector, int count, String labels, String body) {
+        String namespace = path.contains(IN_DEFAULT) ? "default" : "team";
         return new Crowd(path, selector, count,
-                ("{'metadata':{'namespace':'team','name':'object-#','uid':'uid-#','resourceVersion':'1',"
+                ("{'metadata':{'namespace':'" + namespace + "','name':'object-#','uid':'uid-#','resourceVersion':'1',"
                         + "'generation':1,'creationTimestamp':'2026-01-01T00:00:00Z','labels':{" + labels + "}}," + body
                         + "}").replace('\'', '"'));
     }
