@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -15,29 +13,26 @@ import org.junit.jupiter.api.Test;
 class ConformancePageTest {
     private static final Path PAGE = Path.of("../../docs/cluster/conformance.md");
     private static final Path SOURCES = Path.of("src/test/java/dev/highlander/controlplane/conformance");
-    /** A test method's name, and a row of {@link ApiOperationsConformanceTest}. */
-    private static final List<Pattern> NAMES = List.of(
-            Pattern.compile("@DisplayName\\(\"([^\"]+)\"\\)(?=\\s*(?:@\\w+(?:\\([^)]*\\))?\\s*)*void)"),
-            Pattern.compile("new Row\\(\"[^\"]+\", \"([^\"]+)\""));
+    /** A test method, or a row of {@link ApiOperationsConformanceTest}. */
+    private static final Pattern TEST = Pattern.compile("@Test\\b|new Row\\(");
 
     @Test
     void thePageCountsTheTests() throws IOException {
-        assertThat(Files.readString(PAGE)).contains("has " + shown().size() + " tests");
+        long tests = countTests();
+
+        assertThat(Files.readString(PAGE)).contains("has " + tests + " tests", "Tests run: " + tests + ",");
     }
 
-    private static List<String> shown() throws IOException {
-        List<String> shown = new ArrayList<>();
+    private static long countTests() throws IOException {
+        long tests = 0;
         try (Stream<Path> files = Files.list(SOURCES)) {
             for (Path file : files.toList()) {
-                String source = Files.readString(file).replaceAll("\"\\s*\\+\\s*\"", "")
-                        .replace("BASIC + \"", "\"Basic StatefulSet functionality ");
+                String source = Files.readString(file);
                 if (source.contains("\n@Tag(\"conformance\")")) {
-                    String test = file.getFileName().toString().replace(".java", "");
-                    NAMES.forEach(names -> names.matcher(source).results()
-                            .forEach(name -> shown.add(test + ": " + name.group(1))));
+                    tests += TEST.matcher(source).results().count();
                 }
             }
         }
-        return shown;
+        return tests;
     }
 }
