@@ -16,7 +16,6 @@ import java.util.Optional;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.LockProvider;
 import net.javacrumbs.shedlock.core.SimpleLock;
-import net.javacrumbs.shedlock.provider.jdbc.JdbcLockProvider;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,7 +45,7 @@ final class ShedLockPeer implements Peer {
         config.setConnectionTimeout(1_000);
         config.setInitializationFailTimeout(-1);
         pool = new HikariDataSource(config);
-        provider = new JdbcLockProvider(pool);
+        provider = new NamedJdbcLockProvider(pool, options.holder());
     }
 
     @Override
@@ -80,7 +79,7 @@ final class ShedLockPeer implements Peer {
             tried = sent;
             try {
                 Optional<SimpleLock> next = held.extend(options.ttl(), Duration.ZERO);
-                // A holder is known by its host's name: an answer that comes late may be about another's lock, on the same host.
+                // The lock may have expired while the response was on its way.
                 if (next.isEmpty() || time.since(prolonged).compareTo(options.ttl()) >= 0) {
                     return false;
                 }

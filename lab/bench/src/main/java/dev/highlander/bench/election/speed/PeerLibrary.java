@@ -22,8 +22,8 @@ public enum PeerLibrary {
                     + " isHeldByCurrentThread before each effect; waiters told by publish/subscribe"),
     /** ShedLock over JDBC. */
     SHEDLOCK(StoreKind.POSTGRES, "shedlock", "shedlock-provider-jdbc-",
-            "JdbcLockProvider, lockAtMostFor the time to live, extended at a third of it; who waits looks every 100 ms, as nobody"
-                    + " is told; the owner stops by itself when its lock might be over; clocks of the clients"),
+            "the statements of JdbcLockProvider, with a name for each contender; lockAtMostFor the time to live, extended at a third of it;"
+                    + " who waits looks every 100 ms, as nobody is told; the owner stops by itself when its lock might be over; clocks of the clients"),
     /** fabric8's elector on a Lease. */
     FABRIC8(StoreKind.KUBERNETES, "fabric8", "kubernetes-client-api-",
             "LeaderElector on a LeaseLock, leaseDuration the time to live, renewDeadline 2/3 and retryPeriod 2/15 of it as in"
