@@ -125,7 +125,7 @@ final class AgentParts {
     /** A pod that {@code kubectl scale} has added to such a set has other volumes, so it would take over with other data. */
     static void checkOrdinal(Map<String, String> environment, String pod) throws IOException {
         String ordinal = environment.get(Variable.GUARD_ORDINAL.name());
-        if (ordinal != null && !pod.endsWith("-" + ordinal)) {
+        if (ordinal != null && !PodLayout.hasOrdinal(pod, ordinal)) {
             throw new IOException("pod " + pod + " has no lease, because its StatefulSet was injected for ordinal "
                     + ordinal + " alone; scale it back to 1, then inject it again with the replicas that you want");
         }

@@ -54,6 +54,11 @@ public final class PodLayout {
                 : variable + ordinal;
     }
 
+    /** Whether a StatefulSet's pod is the one that the value of {@link Variable#GUARD_ORDINAL} names. */
+    public static boolean hasOrdinal(String pod, String ordinal) {
+        return pod.endsWith("-" + ordinal);
+    }
+
     /** The name of the Lease that records that a Lease has had witnesses, in case that one is deleted. */
     public static String markerName(String lease) {
         return "witnessed." + lease;

@@ -136,6 +136,12 @@ public final class GuardedPod {
                 .map(lease -> PodLayout.leaseName(lease, pod.getMetadata().getName()));
     }
 
+    /** Whether a pod's agent refuses to start, because its StatefulSet was injected for another ordinal alone. */
+    static boolean isExcludedOrdinal(Pod pod) {
+        return variable(pod.getSpec(), Variable.GUARD_ORDINAL)
+                .filter(ordinal -> !PodLayout.hasOrdinal(pod.getMetadata().getName(), ordinal)).isPresent();
+    }
+
     /** The duration of that lease. */
     public static Optional<Duration> leaseDuration(Pod pod) {
         return variable(pod.getSpec(), Variable.GUARD_LEASE_MILLIS).filter(text -> text.matches("[0-9]{1,9}"))

@@ -129,7 +129,8 @@ public final class Switchover {
 
     /** Whether a guarded pod's agent runs, and its containers or one of its guarded init containers, so that it holds the lease or could take it. */
     public static boolean isAtGate(Pod pod) {
-        if (!GuardedPod.isGuarded(pod.getSpec()) || pod.isMarkedForDeletion() || pod.getStatus() == null) {
+        if (!GuardedPod.isGuarded(pod.getSpec()) || GuardedPod.isExcludedOrdinal(pod) || pod.isMarkedForDeletion()
+                || pod.getStatus() == null) {
             return false;
         }
         List<ContainerStatus> init = pod.getStatus().getInitContainerStatuses();

@@ -5,11 +5,13 @@ import static dev.highlander.workloads.GuardedPods.in;
 import static dev.highlander.workloads.GuardedPods.running;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.guard.agent.PodLayout.Variable;
 import dev.highlander.guard.internal.pod.GuardedContainer;
 import dev.highlander.workloads.GuardedPods;
 import dev.highlander.workloads.guard.GuardedPod;
 import dev.highlander.workloads.guard.Switchover;
 import dev.highlander.workloads.internal.failover.lease.Volumes;
+import dev.highlander.workloads.internal.pod.GuardTemplate;
 import dev.highlander.workloads.internal.pod.StandbyPlacement;
 import dev.highlander.workloads.internal.pod.UnguardedWriters;
 import dev.highlander.workloads.internal.status.GuardCoverage;
@@ -114,5 +116,16 @@ class WholePodRulesTest {
                 .contains(new StandbyPlacement("node-1", true));
         assertThat(StandbyPlacement.of(List.of(holder, beside, running(elsewhere)), "a"))
                 .contains(new StandbyPlacement("node-1", false));
+    }
+
+    @Test
+    void anOrdinalThatMayNotTakeTheLeaseIsNoStandby() {
+        Pod holder = running(GuardedPods.of("db-0", "node-1", GUARDED));
+        Pod added = running(GuardedPods.of("db-10", "node-2", GUARDED));
+        List<Pod> pods = List.of(holder, added);
+        pods.forEach(pod -> GuardTemplate.setVariable(pod.getSpec(), Variable.GUARD_ORDINAL, "0"));
+
+        assertThat(pods).filteredOn(Switchover::isAtGate).containsExactly(holder);
+        assertThat(StandbyPlacement.of(pods, "db-0")).isEmpty();
     }
 }
