@@ -23,23 +23,25 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A released public type has to stay forever. The lab and the applications are no libraries, so they must not gain any. */
+/** A released public type has to stay forever. So each new one must be listed as intended. */
 @Tag("integration")
 class PublicTypesTest {
+    private static final String INTENDED = "lab/compatibility/release/src/test/snapshots/new-public-types.txt";
     /** The benchmarks' adapters to other products are in no release. */
     private static final Set<String> SKIPPED_FOLDERS = Set.of("internal", "target", "src/test", "lab/bench/peers",
             "lab/bench/locks");
 
     @Test
-    void theLabAndTheApplicationsHaveNoNewPublicType() throws Exception {
+    void everyNewPublicTypeIsIntended() throws Exception {
         Set<String> released = publicTypes(Release.LATEST.build().home());
         Set<String> current = publicTypes(Build.current().home());
         assertThat(current).contains("dev.highlander.app.Main");
 
         current.removeAll(released);
 
-        assertThat(current).as("new public types; make them package-private, or move them to a package named internal")
-                .isEmpty();
+        assertThat(current).as("new public types; make them package-private, move them to a package named internal, or list them in %s", INTENDED)
+                .containsExactlyInAnyOrderElementsOf(Files.readAllLines(Build.current().home().resolve(INTENDED)).stream()
+                        .filter(line -> !line.isBlank() && !line.startsWith("#")).toList());
     }
 
     @Test
@@ -57,7 +59,7 @@ class PublicTypesTest {
 
     private static Set<String> publicTypes(Path home) throws IOException {
         List<Path> sources = new ArrayList<>();
-        for (String folder : List.of("lab", "product/app", "cluster/app")) {
+        for (String folder : List.of("libraries", "product", "cluster", "lab", "deploy")) {
             addSources(home.resolve(folder), sources);
         }
         Set<String> types = new TreeSet<>();
