@@ -14,6 +14,7 @@ spec:
   schedule: "* * * * *"          # each minute
   timeZone: Europe/Berlin        # the cluster's if left out
   script:
+    strict: true
     commands:
       - date '+%T tidying up'
       - sleep 5

@@ -11,6 +11,7 @@ workloads:
     - name: heartbeat
       image: busybox:1.36
       script:
+        strict: true
         commands:
           - echo "the heart begins to beat on $(uname -n)"
           - while true; do date '+%T beat'; sleep 5; done
@@ -21,6 +22,7 @@ workloads:
     - name: now-and-then
       image: busybox:1.36
       script:
+        strict: true
         commands:
           - n=$(( $(date +%s) % 120 + 180 ))
           - echo "working for $n seconds"

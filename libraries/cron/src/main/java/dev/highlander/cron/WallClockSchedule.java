@@ -1,5 +1,6 @@
 package dev.highlander.cron;
 
+import dev.highlander.cron.internal.CrontabSyntax;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -27,12 +28,12 @@ public final class WallClockSchedule {
     private final boolean followsElapsedTime;
 
     /**
-     * Parses a schedule.
+     * Parses a schedule, in which Sunday may be 0 or 7.
      *
      * @throws IllegalArgumentException as {@link CronSchedule#parse}
      */
     public WallClockSchedule(String expression, ZoneId zone) {
-        this.schedule = CronSchedule.parse(expression);
+        this.schedule = CronSchedule.parse(CrontabSyntax.forKubernetes(expression));
         this.zone = zone;
         this.followsElapsedTime = zone.getRules().isFixedOffset() || schedule instanceof IntervalSchedule
                 || matchesEveryHour(expression);

@@ -37,7 +37,7 @@ public record PodTemplate(
         @Field(doc = "Additional labels of the pods.", names = Format.LABEL_NAME, format = Format.LABEL_VALUE) Map<String, String> labels,
         @Field(doc = "Annotations of the pods.", names = Format.LABEL_NAME) Map<String, String> annotations,
         @Field(doc = "Labels that a node must have.", names = Format.LABEL_NAME, format = Format.LABEL_VALUE) Map<String, String> nodeSelector,
-        @Field(doc = "Whether the kubelet restarts a container that has exited.") Optional<RestartPolicy> restartPolicy,
+        @Field(doc = "Whether the kubelet restarts a container that has exited. The default is Never for a process. For a cron job it is OnFailure, which applies only to pods with init containers, an emptyDir or an ephemeral volume. Other kinds always restart.") Optional<RestartPolicy> restartPolicy,
         @Field(doc = "Ports of the main container.", max = 100, listKey = "name") List<Port> ports,
         @Field(doc = "Additional containers.", max = 20, listKey = "name") List<Sidecar> sidecars,
         @Field(doc = "The time between SIGTERM and SIGKILL.", byDefault = "30s", format = Format.DURATION, aliases = "gracePeriod") Duration terminationGracePeriod,

@@ -1,18 +1,31 @@
 package dev.highlander.resources;
 
+import dev.highlander.resources.internal.ShellCommands;
 import dev.highlander.resources.schema.Field;
 import dev.highlander.resources.schema.Format;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
- * Shell commands to run one after the other, stopping at the first that fails.
+ * Shell commands to run one after the other.
  *
  * @param commands one or more lines each
  * @param shell the interpreter, which must understand {@code -c} and {@code set -e}
  */
 public record Script(
-        @Field(doc = "Shell commands, run one after the other until one fails.", presence = Field.Presence.REQUIRED, format = Format.FILLED, max = 1000) List<String> commands,
-        @Field(doc = "The shell that runs them.", byDefault = "/bin/sh", format = Format.FILLED) String shell) {
+        @Field(doc = "Shell commands, run in order by one shell under `set -e`. Without `strict`, a failure before `&&` or a pipe does not end the script.", presence = Field.Presence.REQUIRED, format = Format.FILLED, max = 1000) List<String> commands,
+        @Field(doc = "The shell that runs them.", byDefault = "/bin/sh", format = Format.FILLED) String shell,
+        @Field(doc = "If true, the script fails at the first entry that fails, also inside a pipe, and each entry must be a complete command. False only turns off the warnings about hidden failures.") Optional<Boolean> strict) {
+
+    private static final String OR_REFUSE = "else echo \"highlander: $0 has no pipefail, which a strict script with a pipe needs; set script.shell to /bin/bash\" >&2; exit 2; ";
+    /** The status is tested in a command of its own, because {@code ||} after the group would turn {@code set -e} off inside it. */
+    private static final String STRICT_ENTRY = "{ :; %s\n}; hl_status=$?; [ $hl_status -eq 0 ] || exit $hl_status\n";
+
+    /** Without {@code strict}. */
+    public Script(List<String> commands, String shell) {
+        this(commands, shell, Optional.empty());
+    }
 
     /** The container's command. */
     public List<String> command() {
@@ -21,6 +34,12 @@ public record Script(
 
     /** The container's arguments: the whole script as one, with {@code set -e} so that it ends at the first failure. */
     public List<String> args() {
-        return List.of("-c", "set -e\n" + String.join("\n", commands) + "\n");
+        String text = String.join("\n", commands) + "\n";
+        if (strict.orElse(false)) {
+            text = "if (set -o pipefail) 2>/dev/null; then set -o pipefail; "
+                    + (new ShellCommands(text).hasPipe() ? OR_REFUSE : "") + "fi\n"
+                    + commands.stream().map(STRICT_ENTRY::formatted).collect(Collectors.joining());
+        }
+        return List.of("-c", "set -e\n" + text);
     }
 }

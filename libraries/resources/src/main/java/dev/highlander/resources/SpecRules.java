@@ -5,6 +5,7 @@ import dev.highlander.resources.document.NearestName;
 import dev.highlander.resources.document.Problem;
 import dev.highlander.resources.document.Problems;
 import dev.highlander.resources.document.Value;
+import dev.highlander.resources.internal.SpecWarnings;
 import dev.highlander.resources.placement.Toleration;
 import dev.highlander.resources.schema.Format;
 import io.fabric8.kubernetes.api.model.Container;
@@ -73,6 +74,10 @@ final class SpecRules {
                             "each run would replace the one before; set concurrencyPolicy to Forbid or Allow");
                 }
             }
+        }
+        if (fine) {
+            SpecWarnings.of(spec, field -> value.member(field).isPresent()).forEach(warning -> problems
+                    .add(Problem.warning(at(warning.field()), path + "." + warning.field(), warning.message())));
         }
         return fine;
     }
@@ -288,12 +293,13 @@ final class SpecRules {
 
     private void refuse(String field, String found, String expected) {
         fine = false;
-        String first = field.replaceFirst("[.\\[].*", "");
-        problems.add(Problem.error(at(first), path + "." + field, found, expected));
+        problems.add(Problem.error(at(field), path + "." + field, found, expected));
     }
 
+    /** Where the first field of a path is written. */
     private Location at(String field) {
-        Value.Member member = value instanceof Value.Mapping mapping ? mapping.members().get(field) : null;
+        String first = field.replaceFirst("[.\\[].*", "");
+        Value.Member member = value instanceof Value.Mapping mapping ? mapping.members().get(first) : null;
         return member == null ? value.at() : member.value().at();
     }
 }

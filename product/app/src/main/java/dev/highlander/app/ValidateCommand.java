@@ -1,5 +1,8 @@
 package dev.highlander.app;
 
+import dev.highlander.cron.WallClockSchedule;
+import dev.highlander.resources.CronJobSpec;
+import dev.highlander.resources.Workload;
 import dev.highlander.resources.config.ConfigReader;
 import dev.highlander.resources.config.LoadedConfig;
 import dev.highlander.resources.config.Truncation;
@@ -10,7 +13,13 @@ import dev.highlander.resources.document.Value;
 import dev.highlander.resources.document.YamlDocument;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.InstantSource;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
 import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -18,12 +27,18 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** Says what is wrong with a configuration file or a file of custom resources, all of it, or what it amounts to. */
-@Command(name = "validate", mixinStandardHelpOptions = true, description = "Checks a configuration file, or a file of custom resources, and reports every problem.", footer = {
+@Command(name = "validate", mixinStandardHelpOptions = true, description = "Checks a configuration file, or a file of custom resources, reports every problem, and prints the next three times of each cron job.", footer = {
     "", "Examples:", "  highlander validate examples/quickstart.yaml",
     "  highlander validate examples/process.yaml        custom resources, without a cluster",
     "  highlander validate config.yaml --tenant blue    as a controller of that tenant would read it", "",
     "Exit code 0 if it is valid, 2 if not."})
 final class ValidateCommand implements Runnable {
+    private static final int NEXT_TIMES = 3;
+    private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("EEE uuuu-MM-dd HH:mm:ss",
+            Locale.ENGLISH);
+
+    private final InstantSource clock = InstantSource.system();
+
     @Parameters(paramLabel = "FILE", description = "The configuration file, or manifests for kubectl apply.")
     Path file;
 
@@ -50,6 +65,7 @@ final class ValidateCommand implements Runnable {
                     .ifPresent(sign -> spec.commandLine().getErr().println(Problem.warning(sign.at(), "",
                             sign.expected() + ". Until then no workload is removed")));
             spec.commandLine().getOut().println(file + " can be used: " + loaded.config());
+            printNextTimes(loaded.config().workloads());
         }
     }
 
@@ -64,5 +80,28 @@ final class ValidateCommand implements Runnable {
                         ? " has no workload or ShardConfig"
                         : " can be used: " + String.join(", ", summary.checked()))
                 + (summary.skipped().isEmpty() ? "" : "; not checked: " + String.join(", ", summary.skipped())));
+        printNextTimes(summary.workloads());
+    }
+
+    private void printNextTimes(List<Workload> workloads) {
+        for (Workload workload : workloads) {
+            if (workload.spec().orElse(null) instanceof CronJobSpec cron) {
+                spec.commandLine().getOut().println(workload.key() + nextTimes(cron));
+            }
+        }
+    }
+
+    private String nextTimes(CronJobSpec cron) {
+        ZoneId zone = cron.timeZone().map(ZoneId::of).orElseGet(ZoneId::systemDefault);
+        WallClockSchedule schedule = new WallClockSchedule(cron.schedule(), zone);
+        List<String> times = Stream
+                .iterate(schedule.next(clock.instant()), Optional::isPresent, time -> time.flatMap(schedule::next))
+                .limit(NEXT_TIMES).map(time -> TIME.format(time.orElseThrow().atZone(zone))).toList();
+        if (times.isEmpty()) {
+            return " never runs";
+        }
+        return (cron.template().suspend() ? " is suspended, or it would run next on " : " runs next on ")
+                + String.join(", ", times)
+                + " (" + zone + (cron.timeZone().isEmpty() ? ", if that is the controller's time zone)" : ")");
     }
 }

@@ -2,6 +2,7 @@ package dev.highlander.resources.custom;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import dev.highlander.resources.Workload;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.WorkloadReader;
@@ -32,6 +33,7 @@ public final class Manifests {
     private final Map<String, Definition> definitions = new HashMap<>();
     private final List<String> checked = new ArrayList<>();
     private final List<String> skipped = new ArrayList<>();
+    private final List<Workload> workloads = new ArrayList<>();
 
     private record Definition(String apiVersion, JsonNode specSchema) {}
 
@@ -40,8 +42,14 @@ public final class Manifests {
      *
      * @param checked workloads and ShardConfigs
      * @param skipped objects of other kinds
+     * @param workloads the valid workloads
      */
-    public record Summary(List<String> checked, List<String> skipped) {}
+    public record Summary(List<String> checked, List<String> skipped, List<Workload> workloads) {
+        /** Without the workloads' specs. */
+        public Summary(List<String> checked, List<String> skipped) {
+            this(checked, skipped, List.of());
+        }
+    }
 
     private Manifests(Problems problems) {
         this.problems = problems;
@@ -69,7 +77,8 @@ public final class Manifests {
     public static Summary check(List<Value> documents, Problems problems) {
         Manifests manifests = new Manifests(problems);
         documents.forEach(manifests::object);
-        return new Summary(List.copyOf(manifests.checked), List.copyOf(manifests.skipped));
+        return new Summary(List.copyOf(manifests.checked), List.copyOf(manifests.skipped),
+                List.copyOf(manifests.workloads));
     }
 
     private void object(Value object) {
@@ -116,8 +125,10 @@ public final class Manifests {
         boolean valid;
         if (workload.isPresent()) {
             String namespace = metadata.member("namespace").map(Value::describe).orElse("default");
-            valid = WorkloadReader.fromManifest(new WorkloadKey(workload.get(), namespace, name), spec, problems)
-                    .isPresent();
+            Optional<Workload> read = WorkloadReader.fromManifest(new WorkloadKey(workload.get(), namespace, name),
+                    spec, problems);
+            read.ifPresent(workloads::add);
+            valid = read.isPresent();
         } else {
             metadata.member("name").ifPresent(written -> formatted(written, "metadata.name", Format.SUBDOMAIN));
             valid = ShardConfig.read(spec, problems).isPresent();

@@ -18,7 +18,16 @@ public record RunHistory(
         @Field(doc = "The last 100 ranges of a cron job's scheduled times whose runs all succeeded, each as FIRST/LAST ZONE SCHEDULE.") List<String> succeeded,
         @Field(doc = "Who ran the workload, oldest first. Only in a record whose name begins with timeline.") List<Period> timeline,
         @Field(doc = "From when on the timeline leaves nothing out.") String timelineSince,
-        @Field(doc = "The past times that a cron job has yet to run, and how those before them ended.") Backlog backlog) {
+        @Field(doc = "The past times that a cron job has yet to run, and how those before them ended.") Backlog backlog,
+        @Field(doc = "The failures of a process that count against maxRestarts.") Failures failures,
+        @Field(doc = "A cron job's last 100 runs, oldest first. Only in a record whose name begins with runs.") List<RecordedRun> runs) {
+
+    /** Without failures and runs. */
+    public RunHistory(Completion completion, Schedule schedule, LastRun lastRun, Exit lastExit, List<String> succeeded,
+            List<Period> timeline, String timelineSince, Backlog backlog) {
+        this(completion, schedule, lastRun, lastExit, succeeded, timeline, timelineSince, backlog, Failures.EMPTY,
+                List.of());
+    }
     /** Without a backlog. */
     public RunHistory(Completion completion, Schedule schedule, LastRun lastRun, Exit lastExit, List<String> succeeded,
             List<Period> timeline, String timelineSince) {
@@ -49,41 +58,81 @@ public record RunHistory(
         timeline = List.copyOf(requireNonNullElse(timeline, List.of()));
         timelineSince = requireNonNullElse(timelineSince, "");
         backlog = requireNonNullElse(backlog, Backlog.EMPTY);
+        failures = requireNonNullElse(failures, Failures.EMPTY);
+        runs = List.copyOf(requireNonNullElse(runs, List.of()));
     }
 
     /** A copy with another {@code completion}. */
     public RunHistory with(Completion other) {
-        return new RunHistory(other, schedule, lastRun, lastExit, succeeded, timeline, timelineSince, backlog);
+        return new RunHistory(other, schedule, lastRun, lastExit, succeeded, timeline, timelineSince, backlog, failures,
+                runs);
     }
 
     /** A copy with another {@code schedule}. */
     public RunHistory with(Schedule other) {
-        return new RunHistory(completion, other, lastRun, lastExit, succeeded, timeline, timelineSince, backlog);
+        return new RunHistory(completion, other, lastRun, lastExit, succeeded, timeline, timelineSince, backlog,
+                failures, runs);
     }
 
     /** A copy with another {@code lastRun}. */
     public RunHistory with(LastRun other) {
-        return new RunHistory(completion, schedule, other, lastExit, succeeded, timeline, timelineSince, backlog);
+        return new RunHistory(completion, schedule, other, lastExit, succeeded, timeline, timelineSince, backlog,
+                failures, runs);
     }
 
     /** A copy with another {@code lastExit}. */
     public RunHistory with(Exit other) {
-        return new RunHistory(completion, schedule, lastRun, other, succeeded, timeline, timelineSince, backlog);
+        return new RunHistory(completion, schedule, lastRun, other, succeeded, timeline, timelineSince, backlog,
+                failures, runs);
     }
 
     /** A copy with another {@code backlog}. */
     public RunHistory with(Backlog other) {
-        return new RunHistory(completion, schedule, lastRun, lastExit, succeeded, timeline, timelineSince, other);
+        return new RunHistory(completion, schedule, lastRun, lastExit, succeeded, timeline, timelineSince, other,
+                failures, runs);
     }
 
     /** A copy with other {@code succeeded} ranges. */
     public RunHistory withSucceeded(List<String> ranges) {
-        return new RunHistory(completion, schedule, lastRun, lastExit, ranges, timeline, timelineSince, backlog);
+        return new RunHistory(completion, schedule, lastRun, lastExit, ranges, timeline, timelineSince, backlog,
+                failures, runs);
     }
 
     /** A copy with another timeline. */
     public RunHistory withTimeline(List<Period> periods, String since) {
-        return new RunHistory(completion, schedule, lastRun, lastExit, succeeded, periods, since, backlog);
+        return new RunHistory(completion, schedule, lastRun, lastExit, succeeded, periods, since, backlog, failures,
+                runs);
+    }
+
+    /** A copy with other {@code failures}. */
+    public RunHistory with(Failures other) {
+        return new RunHistory(completion, schedule, lastRun, lastExit, succeeded, timeline, timelineSince, backlog,
+                other, runs);
+    }
+
+    /** A copy with other {@code runs}. */
+    public RunHistory withRuns(List<RecordedRun> others) {
+        return new RunHistory(completion, schedule, lastRun, lastExit, succeeded, timeline, timelineSince, backlog,
+                failures, others);
+    }
+
+    /** The consecutive failures of all pods of a process. */
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT)
+    @JsonIgnoreProperties(ignoreUnknown = true)
+    public record Failures(
+            @Field(doc = "The spec that failed.") String fingerprint,
+            @Field(doc = "How many pods have failed in a row.") int count,
+            @Field(doc = "When the last one failed.") String time,
+            @Field(doc = "The uids of the last pods that were counted, oldest first.") List<String> pods) {
+        /** Nothing is recorded. */
+        public static final Failures EMPTY = new Failures("", 0, "", List.of());
+
+        /** Stored objects omit empty fields. */
+        public Failures {
+            fingerprint = requireNonNullElse(fingerprint, "");
+            time = requireNonNullElse(time, "");
+            pods = List.copyOf(requireNonNullElse(pods, List.of()));
+        }
     }
 
     /** The completion of a process. */
@@ -154,11 +203,16 @@ public record RunHistory(
     @JsonInclude(JsonInclude.Include.NON_EMPTY)
     @JsonIgnoreProperties(ignoreUnknown = true)
     public record Exit(
-            @Field(doc = "The uid of the pod and the start time of the container.") String id,
+            @Field(doc = "Identifies the attempt.") String id,
             @Field(doc = "The name of the pod.") String pod,
             @Field(doc = "The exit code.") int exitCode,
             @Field(doc = "When it exited.") String time,
-            @Field(doc = "Its last log lines, with timestamps.") String log) {
+            @Field(doc = "Its last log lines, with timestamps.") String log,
+            @Field(doc = "Why the attempt failed.") String message) {
+        /** Without a message. */
+        public Exit(String id, String pod, int exitCode, String time, String log) {
+            this(id, pod, exitCode, time, log, "");
+        }
 
         /** Nothing is recorded. */
         public static final Exit EMPTY = new Exit("", "", 0, "", "");
@@ -169,6 +223,7 @@ public record RunHistory(
             pod = requireNonNullElse(pod, "");
             time = requireNonNullElse(time, "");
             log = requireNonNullElse(log, "");
+            message = requireNonNullElse(message, "");
         }
     }
 

@@ -1,6 +1,6 @@
 package dev.highlander.resources.schema;
 
-import dev.highlander.cron.CronSchedule;
+import dev.highlander.cron.internal.CrontabSyntax;
 import java.time.ZoneId;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -53,7 +53,7 @@ public enum Format {
     /** Five fields of cron, one of its macros, or an interval. */
     CRON("^(@(yearly|annually|monthly|weekly|daily|midnight|hourly)|@every ([0-9.]+(ns|us|µs|ms|s|m|h))+|[^\\s]+([ \\t]+[^\\s]+){4})$",
             256,
-            "expected a cron schedule of five fields such as `*/5 * * * *`, or `@hourly`", Format::isSchedule),
+            "expected a cron schedule of five fields such as `*/5 * * * *`, or `@hourly`", CrontabSyntax::isValid),
     /** A time zone of the IANA database. */
     TIME_ZONE("^[A-Za-z0-9_+-]+(/[A-Za-z0-9_+-]+)*$", 64, "expected a time zone such as `Europe/Berlin` or `Etc/UTC`",
             text -> ZoneId.getAvailableZoneIds().contains(text)),
@@ -110,13 +110,8 @@ public enum Format {
         return longest;
     }
 
-    /** As the API server reads it that will take the cron job. */
-    private static boolean isSchedule(String text) {
-        try {
-            CronSchedule.parse(text);
-            return true;
-        } catch (IllegalArgumentException ignored) {
-            return false;
-        }
+    /** Why a text is not of this format. */
+    String explain(String rejected) {
+        return this == CRON && rejected.length() <= longest ? CrontabSyntax.explain(rejected) : expected;
     }
 }

@@ -28,7 +28,10 @@ final class Scalars {
             Optional<String> hint = kind instanceof Shape.Kind.Choice choice
                     ? NearestName.hint(scalar.text(), choice.names())
                     : Optional.empty();
-            problems.add(Problem.error(scalar.at(), path, scalar.describe(), expected(field, kind)).hinting(hint));
+            String expected = kind instanceof Shape.Kind.Text
+                    ? field.field().format().explain(scalar.text())
+                    : expected(field, kind);
+            problems.add(Problem.error(scalar.at(), path, scalar.describe(), expected).hinting(hint));
         }
         return read;
     }

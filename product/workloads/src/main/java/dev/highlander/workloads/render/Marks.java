@@ -45,6 +45,8 @@ public final class Marks {
     public static final String PROGRAM = "highlander.plexobject.io/program";
     /** Annotation: a digest of the pod template that an object was rendered with. */
     public static final String TEMPLATE = "highlander.plexobject.io/template";
+    /** Annotation of CronJobs: the version of what the controller adds to the Job template. It tells an upgrade from somebody's edit. */
+    public static final String SAFEGUARDS = "highlander.plexobject.io/safeguards";
     /** Annotation of guarded pods: the settings of the guard whose change replaces them. */
     public static final String GUARD = "highlander.plexobject.io/guard";
     /** Annotation of CronJobs: {@code true} if the workload is suspended. The CronJob itself always is, because the leader starts its Jobs. */
@@ -59,6 +61,8 @@ public final class Marks {
     public static final String CONFIG_DIGEST = "highlander.plexobject.io/config-digest";
     /** Annotation of Jobs: {@link #PENDING}, then the time at which the leader let the Job start. */
     public static final String ADMITTED = "highlander.plexobject.io/admitted";
+    /** Annotation of Jobs: when an operator asked to stop the run. */
+    public static final String STOP_REQUESTED = "highlander.plexobject.io/stop-requested";
     /** Value of {@link #ADMITTED}. */
     public static final String PENDING = "pending";
     /** Scheduling gate of a service's pods, which the leader removes when the pod may start. */

@@ -1,5 +1,6 @@
 package dev.highlander.workloads.render;
 
+import dev.highlander.cron.internal.CrontabSyntax;
 import dev.highlander.resources.CatchUpPolicy;
 import dev.highlander.resources.CronJobSpec;
 import dev.highlander.resources.PersistentSpec;
@@ -34,7 +35,7 @@ final class PodOwners {
         spec.catchUpPolicy().filter(CatchUpPolicy.All::equals)
                 .ifPresent(policy -> PodTemplates.annotate(metadata, Marks.CATCH_UP, policy.name()));
         return new CronJobBuilder().withMetadata(metadata).withNewSpec()
-                .withSchedule(spec.schedule()).withTimeZone(spec.timeZone().orElse(null))
+                .withSchedule(CrontabSyntax.forKubernetes(spec.schedule())).withTimeZone(spec.timeZone().orElse(null))
                 .withConcurrencyPolicy(spec.concurrencyPolicy().name()).withSuspend(spec.template().suspend())
                 .withStartingDeadlineSeconds(spec.limits().startingDeadlineSeconds().orElse(null))
                 .withSuccessfulJobsHistoryLimit(spec.limits().successfulJobsHistoryLimit().orElse(null))

@@ -1,9 +1,12 @@
 package dev.highlander.workloads.render;
 
+import dev.highlander.resources.CronJobSpec;
+import dev.highlander.resources.RestartPolicy;
 import dev.highlander.resources.ServiceSpec;
 import dev.highlander.resources.Sidecar;
 import dev.highlander.resources.UpdateStrategy;
 import dev.highlander.resources.WorkloadSpec;
+import dev.highlander.resources.internal.Retries;
 import io.fabric8.kubernetes.api.model.AffinityBuilder;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.HasMetadata;
@@ -40,6 +43,9 @@ public record Safeguards(String program, String template, boolean modernCluster)
         if (modernCluster && spec instanceof ServiceSpec service
                 && !service.updateStrategy().equals(Optional.of(UpdateStrategy.RollingUpdate))) {
             addSchedulingGate(pod.getSpec());
+        }
+        if (spec instanceof CronJobSpec cron && !Retries.areInPlace(cron)) {
+            pod.getSpec().setRestartPolicy(RestartPolicy.Never.name());
         }
         if (main instanceof CronJob cron) {
             takeOverScheduling(cron);
@@ -83,6 +89,7 @@ public record Safeguards(String program, String template, boolean modernCluster)
     /** Every Job of the template begins suspended, also one from {@code kubectl create job --from}, until the leader admits it. */
     private void takeOverScheduling(CronJob cron) {
         PodTemplates.annotate(cron.getMetadata(), Marks.SUSPENDED, String.valueOf(cron.getSpec().getSuspend()));
+        PodTemplates.annotate(cron.getMetadata(), Marks.SAFEGUARDS, "2");
         cron.getSpec().setSuspend(true);
         var job = cron.getSpec().getJobTemplate();
         job.getSpec().setSuspend(true);

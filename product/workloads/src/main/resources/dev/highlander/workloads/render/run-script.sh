@@ -28,7 +28,7 @@ hl_collect() {
 hl_stop() {
   trap : TERM INT QUIT
   [ -n "$!" ] || exit 143
-  { hl_collect $!; kill -"$1" $hl_pids; kill -CONT $hl_pids; } 2>/dev/null
+  { hl_collect ${hl_script:-$!}; kill -"$1" $hl_pids; kill -CONT $hl_pids; } 2>/dev/null
   wait $!
   for hl_pid in $hl_pids; do
     while hl_read "$hl_pid" && [ "$hl_state" != Z ]; do sleep 0.1 2>/dev/null || sleep 1; done
@@ -37,8 +37,20 @@ hl_stop() {
 }
 
 for hl_signal in TERM INT QUIT; do trap "hl_stop $hl_signal" $hl_signal; done
-for hl_signal in HUP USR1 USR2 WINCH; do trap "kill -$hl_signal \$!; hl_again=1" $hl_signal; done
+for hl_signal in HUP USR1 USR2 WINCH; do trap "kill -$hl_signal \${hl_script:-\$!}; hl_again=1" $hl_signal; done
 exec 9<&0
-"$0" -c "trap 'exit 143' TERM; $2" <&9 9<&- &
+hl_text="trap 'exit 143' TERM INT QUIT; $2"
+# A shell starts a background command with SIGINT and SIGQUIT ignored, and every program inherits that. GNU env can undo it.
+# Busybox cannot, but leaves the signals alone in a process substitution, whose process id and exit code then come through its pipe.
+if env --default-signal=INT,QUIT "$0" -c : 2>/dev/null; then
+  env --default-signal=INT,QUIT "$0" -c "$hl_text" <&9 9<&- &
+elif (eval ': < <(:)') 2>/dev/null; then
+  exec 7>&1
+  eval 'exec 8< <("$0" -c "echo \${$}; exec >&7 7>&-; $hl_text" <&9 9<&-; echo $?)'
+  read -r hl_script <&8
+  { read -r hl_code <&8; exit "${hl_code:-137}"; } &
+else
+  "$0" -c "$hl_text" <&9 9<&- &
+fi
 while hl_again=; wait $!; hl_code=$?; [ -n "$hl_again" ] && [ $hl_code -gt 128 ]; do :; done
 exit $hl_code

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Scripts under real shells, started and stopped as a kubelet does it. */
@@ -76,15 +77,68 @@ class ScriptRunnerTest {
         assertThat(folder.resolve("pid")).content().matches("[0-9]+ \\$\\$\n");
     }
 
+    @ParameterizedTest
+    @CsvSource({"INT, true", "QUIT, true", "INT, false", "QUIT, false"})
+    void aProgramCanCatchTheStopSignalOfItsImage(String signal, boolean gnuEnv) throws Exception {
+        // Every image with dash has GNU env.
+        if (!gnuEnv && !shell.equals("dash")) {
+            Files.createSymbolicLink(folder.resolve("env"), Path.of("/bin/false"));
+        }
+        Files.writeString(folder.resolve("program"), PROGRAM.replace("TERM", signal));
+        Process container = start("echo starting", "/bin/sh program", ": >went-on");
+        await().atMost(Duration.ofMinutes(1)).until(() -> Files.exists(folder.resolve("started")));
+
+        assertThat(new ProcessBuilder("sh", "-c", "kill -" + signal + " " + container.pid()).start().waitFor())
+                .isZero();
+
+        assertThat(container.waitFor()).isEqualTo(143);
+        assertThat(folder.resolve("clean")).exists();
+        assertThat(folder.resolve("went-on")).doesNotExist();
+        assertThat(folder.resolve("log")).content().startsWith("starting\n");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"(exit 7) && true", "(exit 7) && true # comment", "(exit 7)\ntrue", "(exit 7) | cat",
+        "x=\"$( (exit 7) | cat)\""})
+    void aStrictScriptEndsAtTheEntryThatFails(String entry) throws Exception {
+        boolean refused = entry.contains("|") && start("set -o pipefail").waitFor() != 0;
+
+        assertThat(start(Optional.of(true), ": >began", entry, ": >went-on").waitFor()).isEqualTo(refused ? 2 : 7);
+
+        assertThat(folder.resolve("went-on")).doesNotExist();
+        assertThat(Files.exists(folder.resolve("began"))).isEqualTo(!refused);
+        assertThat(Files.readString(folder.resolve("log")).contains("set script.shell to /bin/bash"))
+                .isEqualTo(refused);
+    }
+
+    @Test
+    void theEntriesOfAStrictScriptShareOneShell() throws Exception {
+        assertThat(start(Optional.of(true), "# only a comment", "x='a|b'", "true &", "wait $!", "false || true",
+                "case c in b|c) y=100%;; esac", "cat >out <<END\n$x | $y\nEND").waitFor()).isZero();
+        assertThat(folder.resolve("out")).hasContent("a|b | 100%");
+    }
+
+    @Test
+    void withoutStrictAFailedTestBeforeAndDoesNotEndTheScript() throws Exception {
+        assertThat(start("[ -f absent ] && rm absent", "true").waitFor()).isZero();
+    }
+
     private String name() {
         return shell.equals("busybox") ? "sh" : shell;
     }
 
     private Process start(String... commands) throws IOException {
-        Script script = new Script(List.of(commands), folder.resolve(name()).toString());
+        return start(Optional.empty(), commands);
+    }
+
+    private Process start(Optional<Boolean> strict, String... commands) throws IOException {
+        Script script = new Script(List.of(commands), folder.resolve(name()).toString(), strict);
         Container main = new ContainerBuilder().withCommand(script.shell()).build();
         ScriptRunner.applyTo(main, script);
-        return new ProcessBuilder(Stream.concat(main.getCommand().stream(), main.getArgs().stream())
+        // The JVM blocks SIGQUIT, and the build may have been started in the background.
+        List<String> runtime = List.of("env", "--default-signal=INT,QUIT",
+                "PATH=" + folder + ":" + System.getenv("PATH"));
+        return new ProcessBuilder(Stream.of(runtime, main.getCommand(), main.getArgs()).flatMap(List::stream)
                 .map(word -> word.replace("$$", "$")).toList())
                 .directory(folder.toFile()).redirectErrorStream(true).redirectOutput(folder.resolve("log").toFile())
                 .start();

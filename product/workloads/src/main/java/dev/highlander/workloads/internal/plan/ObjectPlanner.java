@@ -4,6 +4,7 @@ import dev.highlander.resources.custom.Phase;
 import dev.highlander.workloads.cron.CronState;
 import dev.highlander.workloads.internal.desired.Rendering;
 import dev.highlander.workloads.internal.pod.KeptGuard;
+import dev.highlander.workloads.internal.pod.KeptScriptRunner;
 import dev.highlander.workloads.internal.reason.Reason;
 import dev.highlander.workloads.internal.snapshot.Scope;
 import dev.highlander.workloads.internal.snapshot.Snapshot;
@@ -21,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Plans the Deployment, StatefulSet, CronJob and Service of a workload. An object matches the spec if its fingerprint does and nobody has edited a
@@ -48,6 +50,7 @@ public final class ObjectPlanner {
                     ? TemplateUpgrade.choose(main.get(), snapshot.observed().pods(), desired, rendering::plain)
                     : rendering.suspended().objects();
             KeptGuard.keepImage(main.get(), desired.getFirst().object());
+            KeptScriptRunner.keep(main.get(), desired.getFirst().object());
         }
         Plan plan = diff(snapshot.scope(), desired, snapshot.observed().objects(), snapshot.ownerUid(),
                 snapshot.tracked().writtenVersions());
@@ -106,8 +109,8 @@ public final class ObjectPlanner {
         MarkedObject marked = new MarkedObject(object);
         String fingerprint = marked.annotation(Marks.FINGERPRINT);
         boolean sameSpec = fingerprint.equals(wanted.fingerprint())
-                && marked.annotation(Marks.TEMPLATE)
-                        .equals(new MarkedObject(wanted.object()).annotation(Marks.TEMPLATE));
+                && Stream.of(Marks.TEMPLATE, Marks.SAFEGUARDS).allMatch(
+                        name -> marked.annotation(name).equals(new MarkedObject(wanted.object()).annotation(name)));
         if (sameSpec && writtenByUs) {
             return Optional.empty();
         }

@@ -104,7 +104,7 @@ public final class KeptGuard {
     }
 
     /** A CronJob's template is for future runs: changing it replaces no pod. */
-    private static boolean hasTemplate(HasMetadata present, String template) {
+    static boolean hasTemplate(HasMetadata present, String template) {
         return (present instanceof Deployment || present instanceof StatefulSet)
                 && new MarkedObject(present).annotation(Marks.TEMPLATE).equals(template);
     }

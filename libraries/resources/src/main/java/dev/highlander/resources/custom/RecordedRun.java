@@ -1,0 +1,43 @@
+package dev.highlander.resources.custom;
+
+import static java.util.Objects.requireNonNullElse;
+
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import dev.highlander.resources.schema.Field;
+import java.util.List;
+
+/** The attempts of a cron job for one scheduled time, or for one manual request. Times are RFC 3339 in UTC, or empty. */
+@JsonInclude(JsonInclude.Include.NON_EMPTY)
+@JsonIgnoreProperties(ignoreUnknown = true)
+public record RecordedRun(
+        @Field(doc = "The name of its first Job.") String name,
+        @Field(doc = "Its scheduled time; empty for a manual run.") String scheduledAt,
+        @Field(doc = "When it started.") String startedAt,
+        @Field(doc = "When it ended.") String finishedAt,
+        @Field(doc = "Its outcome.") RunResult result,
+        @Field(doc = "Why it did not succeed.") String message,
+        @Field(doc = "How many attempts it made.") int attemptCount,
+        @Field(doc = "Its last attempts, oldest first, as far as they were observed and there is room.") List<Attempt> attempts) {
+
+    /** Stored objects omit empty fields. */
+    public RecordedRun {
+        name = requireNonNullElse(name, "");
+        scheduledAt = requireNonNullElse(scheduledAt, "");
+        startedAt = requireNonNullElse(startedAt, "");
+        finishedAt = requireNonNullElse(finishedAt, "");
+        message = requireNonNullElse(message, "");
+        result = requireNonNullElse(result, RunResult.Running);
+        attempts = List.copyOf(requireNonNullElse(attempts, List.of()));
+    }
+
+    /** A copy with another outcome. */
+    public RecordedRun with(RunResult outcome, String text, String endedAt) {
+        return new RecordedRun(name, scheduledAt, startedAt, endedAt, outcome, text, attemptCount, attempts);
+    }
+
+    /** A copy with other details of its attempts. */
+    public RecordedRun withAttempts(List<Attempt> others) {
+        return new RecordedRun(name, scheduledAt, startedAt, finishedAt, result, message, attemptCount, others);
+    }
+}

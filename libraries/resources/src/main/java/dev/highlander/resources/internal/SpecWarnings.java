@@ -1,0 +1,164 @@
+package dev.highlander.resources.internal;
+
+import dev.highlander.cron.internal.CrontabSyntax;
+import dev.highlander.resources.CronJobSpec;
+import dev.highlander.resources.Guard;
+import dev.highlander.resources.PersistentSpec;
+import dev.highlander.resources.PodTemplate;
+import dev.highlander.resources.ProcessSpec;
+import dev.highlander.resources.ResourceAmounts;
+import dev.highlander.resources.RestartPolicy;
+import dev.highlander.resources.ServiceSpec;
+import dev.highlander.resources.WorkloadSpec;
+import dev.highlander.resources.schema.Format;
+import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.PodTemplateSpec;
+import io.fabric8.kubernetes.api.model.Quantity;
+import java.math.BigDecimal;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/** Finds the settings of a valid spec that cannot work, or have no effect. {@code validate} and {@code describe} show them. */
+public final class SpecWarnings {
+    /** Container runtimes refuse a lower limit, or kill the container while it starts. */
+    private static final BigDecimal LEAST_MEMORY = BigDecimal.valueOf(4 << 20);
+    private static final BigDecimal ONE_PAGE = BigDecimal.valueOf(1 << 12);
+    private static final BigDecimal TOO_MANY_CORES = BigDecimal.valueOf(100);
+    private static final int DEFAULT_MAX_RESTARTS = 5;
+
+    /** A warning about the field with this path below the spec. */
+    public record Warning(String field, String message) {
+        @Override
+        public String toString() {
+            return field + ": " + message;
+        }
+    }
+
+    private final List<Warning> warnings = new ArrayList<>();
+
+    private SpecWarnings() {}
+
+    /** {@code written} tells whether a field that has its default value was written by the user. */
+    public static List<Warning> of(WorkloadSpec spec, Predicate<String> written) {
+        SpecWarnings found = new SpecWarnings();
+        found.checkPod(spec.template());
+        switch (spec) {
+            case ProcessSpec process -> found.checkProcess(process, written.test("maxRestarts"));
+            case CronJobSpec cron -> found.checkCronJob(cron);
+            case ServiceSpec service -> found.checkHealth(service.healthCheckPath(), service.healthCheckPort());
+            case PersistentSpec set -> found.checkPersistent(set);
+        }
+        return List.copyOf(found.warnings);
+    }
+
+    private void checkPod(PodTemplate pod) {
+        pod.script().map(ScriptWarnings::of).ifPresent(warnings::addAll);
+        checkAmounts("resources", pod.resources());
+        pod.guard().flatMap(Guard::resources).ifPresent(amounts -> checkAmounts("guard.resources", amounts));
+        for (int i = 0; i < pod.sidecars().size(); i++) {
+            checkAmounts("sidecars[" + i + "].resources", pod.sidecars().get(i).resources());
+        }
+        pod.template().map(PodTemplateSpec::getSpec).ifPresent(spec -> {
+            checkContainers("template.spec.initContainers", spec.getInitContainers());
+            checkContainers("template.spec.containers", spec.getContainers());
+        });
+    }
+
+    private void checkProcess(ProcessSpec process, boolean limitIsWritten) {
+        checkNoService(process.template());
+        int limit = process.maxRestarts();
+        if (limit < 0) {
+            return;
+        }
+        if (process.restartPolicy() == RestartPolicy.Never) {
+            process.template().guard().filter(guard -> guard.standbys() > limit)
+                    .ifPresent(guard -> warn("guard.standbys",
+                            "a standby starts the program again after a failure, so `maxRestarts: " + limit
+                                    + "` allows only " + limit + " of " + guard.standbys()
+                                    + "; raise `maxRestarts`, or set it to -1"));
+        } else if (limitIsWritten || limit != DEFAULT_MAX_RESTARTS) {
+            warn("maxRestarts", "`" + limit + "` has no effect with `restartPolicy: " + process.restartPolicy()
+                    + "`, which restarts the program in its pod without a limit; set `restartPolicy: Never`");
+        }
+    }
+
+    private void checkCronJob(CronJobSpec cron) {
+        checkNoService(cron.template());
+        CrontabSyntax.warnings(cron.schedule()).forEach(message -> warn("schedule", message));
+        if (cron.timeZone().isPresent() && cron.schedule().startsWith("@every")) {
+            warn("timeZone", "has no effect on `" + cron.schedule() + "`, which counts elapsed time; remove it");
+        }
+        if (cron.template().restartOnChange().orElse(false)) {
+            warn("restartOnChange", "has no effect on a cron job, as each run reads the current ConfigMaps; remove it");
+        }
+        if (Retries.areInPlace(cron)) {
+            warn("backoffLimit",
+                    "the pod has init containers, an emptyDir or an ephemeral volume, so retries restart in place, and Kubernetes stops the last retry as it starts;"
+                            + " set `restartPolicy: Never` to give each attempt a new pod");
+        }
+    }
+
+    private void checkPersistent(PersistentSpec set) {
+        checkHealth(set.healthCheckPath(), set.healthCheckPort());
+        for (int i = 0; i < set.persistentVolumes().size(); i++) {
+            checkBytes("persistentVolumes[" + i + "].size", set.persistentVolumes().get(i).size(), ONE_PAGE);
+        }
+    }
+
+    private void checkHealth(Optional<String> path, Optional<Integer> port) {
+        if (path.isEmpty() && port.isPresent()) {
+            warn("healthCheckPort",
+                    "`" + port.get() + "` has no effect without `healthCheckPath`; add a path such as `/healthz`");
+        }
+    }
+
+    private void checkNoService(PodTemplate pod) {
+        for (int i = 0; i < pod.ports().size(); i++) {
+            if (pod.ports().get(i).servicePort().isPresent()) {
+                warn("ports[" + i + "].servicePort",
+                        "has no effect, because only services and persistent sets get a Service; remove it, or declare a service");
+            }
+        }
+    }
+
+    private void checkContainers(String field, List<Container> containers) {
+        for (int i = 0; i < containers.size(); i++) {
+            String path = field + "[" + i + "].resources.limits.memory";
+            Optional.ofNullable(containers.get(i).getResources()).map(resources -> resources.getLimits().get("memory"))
+                    .map(Quantity::toString).filter(Format.QUANTITY::accepts)
+                    .ifPresent(limit -> checkBytes(path, limit, LEAST_MEMORY));
+        }
+    }
+
+    private void checkAmounts(String field, ResourceAmounts amounts) {
+        amounts.memoryRequest().ifPresent(amount -> checkBytes(field + ".memoryRequest", amount, ONE_PAGE));
+        amounts.memoryLimit().ifPresent(amount -> checkBytes(field + ".memoryLimit", amount, LEAST_MEMORY));
+        amounts.cpuRequest().ifPresent(amount -> checkCores(field + ".cpuRequest", amount));
+        amounts.cpuLimit().ifPresent(amount -> checkCores(field + ".cpuLimit", amount));
+    }
+
+    private void checkBytes(String field, String amount, BigDecimal least) {
+        Quantity quantity = new Quantity(amount);
+        BigDecimal bytes = quantity.getNumericalAmount();
+        if (bytes.signum() > 0 && bytes.compareTo(least) < 0) {
+            warn(field,
+                    "`" + amount + "` is only " + bytes.stripTrailingZeros().toPlainString()
+                            + " bytes, which is too little; write an amount such as `"
+                            + quantity.getAmount() + (amount.contains("M") ? "Gi`" : "Mi`"));
+        }
+    }
+
+    private void checkCores(String field, String amount) {
+        Quantity quantity = new Quantity(amount);
+        if (!amount.endsWith("m") && quantity.getNumericalAmount().compareTo(TOO_MANY_CORES) >= 0) {
+            warn(field, "`" + amount + "` counts whole cores; for thousandths of a core, write `" + quantity.getAmount()
+                    + "m`");
+        }
+    }
+
+    private void warn(String field, String message) {
+        warnings.add(new Warning(field, message));
+    }
+}

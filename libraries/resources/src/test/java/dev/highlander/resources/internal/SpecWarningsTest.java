@@ -1,0 +1,100 @@
+package dev.highlander.resources.internal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.highlander.resources.Script;
+import dev.highlander.resources.WorkloadKind;
+import dev.highlander.resources.WorkloadReader;
+import dev.highlander.resources.document.Problems;
+import dev.highlander.resources.document.Value;
+import dev.highlander.resources.document.YamlDocument;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class SpecWarningsTest {
+    /** A slash between spaces separates entries, and a tilde is a line break. */
+    @ParameterizedTest
+    @CsvSource(delimiterString = "=>", quoteCharacter = '^', textBlock = """
+            dump && pack / prune                       =>       => [0]: if the command before `&&`
+            dump && pack / prune                       => true  =>
+            dump && pack / prune                       => false =>
+            dump && pack~prune                         => true  => line of its own
+            true / dump && pack                        =>       =>
+            a && b || exit 1 / [ -f x ] && rm x / c    =>       =>
+            if a && b | c; then d; fi / e              =>       =>
+            true / dump | pack                         =>       => [1]: a pipe
+            x="$(dump | pack)"                         =>       => a pipe
+            x=`dump | pack`                            =>       => a pipe
+            (a; b) | pack                              =>       => a pipe
+            cat <<E | psql~a~E                         =>       => a pipe
+            set -o pipefail / dump | pack              =>       =>
+            a 'b|c' "d&&e" f\\|g $((1|2)) 2>&1 # h | i =>       =>
+            cat <<'E'~a | b &~E / c                    =>       =>
+            case $a in b|c) d;; (e|f) g;; esac         =>       =>
+            upload &                                   =>       => killed when the script ends
+            upload & / wait                            => true  => plain `wait`
+            upload & / wait $!                         =>       =>
+            ^#!/bin/bash~a^                            => false => `#!` line has no effect
+            while true; do / a / done                  => true  => [0]: this entry is incomplete
+            while true; do / a / done                  =>       =>
+            """)
+    void aScriptIsWarnedOfWhereItCanHideAFailure(String entries, @Nullable Boolean strict, @Nullable String warning) {
+        var found = ScriptWarnings.of(new Script(List.of(entries.replace('~', '\n').split(" / ", -1)), "/bin/sh",
+                Optional.ofNullable(strict)));
+        assertOnly(found, warning);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '^', textBlock = """
+            PROCESS    | resources: {memoryLimit: 512m}                       | memoryLimit: `512m` is only 0.512 bytes
+            PROCESS    | resources: {memoryRequest: '512'}                    | `512Mi`
+            PROCESS    | resources: {cpuRequest: '500'}                       | `500m`
+            PROCESS    | resources: {cpuLimit: '2', memoryLimit: 16Mi}        |
+            PROCESS    | template: {spec: {containers: [{name: main, resources: {limits: {memory: 64m}}}]}} | limits.memory
+            PROCESS    | restartPolicy: OnFailure, maxRestarts: 5             | maxRestarts: `5` has no effect
+            PROCESS    | restartPolicy: OnFailure                             |
+            PROCESS    | maxRestarts: 0, guard: {standbys: 1}                 | allows only 0 of 1
+            CRON_JOB   | schedule: '0 0 31 4 *'                               | never runs
+            CRON_JOB   | schedule: '0 0 * * 7'                                |
+            CRON_JOB   | schedule: '@daily', restartOnChange: true            | has no effect
+            CRON_JOB   | schedule: '@daily', template: {spec: {volumes: [{name: v, emptyDir: {}}]}} | restart in place
+            CRON_JOB   | schedule: '@daily', backoffLimit: 0, template: {spec: {volumes: [{name: v, emptyDir: {}}]}} |
+            SERVICE    | healthCheckPort: 80                                  | without `healthCheckPath`
+            PERSISTENT | persistentVolumes: [{name: v, mountPath: /v, size: 500m}] | `500Mi`
+            """)
+    void aSettingThatCannotWorkIsAcceptedWithAWarning(WorkloadKind kind, String fields, @Nullable String warning) {
+        Problems problems = new Problems();
+        Value entry = YamlDocument.readAll("file", "{name: a, image: b, " + fields + "}", problems).getFirst();
+
+        assertThat(WorkloadReader.fromConfig(kind, entry, "entry", "default", problems)).isPresent();
+        assertOnly(problems.list(), warning);
+    }
+
+    @Test
+    void anyTextIsSplitIntoCommandsWithinIt() {
+        List<String> tokens = List.of("$(", "${", "((", ")", "}", "`", "'", "\"", "\\", "<<", "\n", " ", "a", "|", "&",
+                ";", "#", "case a in ", "esac", "\0");
+        Random random = new Random(1);
+        Stream<String> scripts = Stream
+                .generate(() -> random.ints(12, 0, tokens.size()).mapToObj(tokens::get).collect(Collectors.joining()));
+        Stream.concat(scripts.limit(5000), tokens.stream().map(token -> token.repeat(20_000)))
+                .forEach(script -> assertThat(new ShellCommands(script).lists().stream().flatMap(List::stream))
+                        .as("%s", script)
+                        .allMatch(command -> script.startsWith(command.operator(), command.offset())));
+    }
+
+    private static void assertOnly(List<?> warnings, @Nullable String expected) {
+        if (expected == null) {
+            assertThat(warnings).isEmpty();
+        } else {
+            assertThat(warnings).singleElement().asString().contains(expected);
+        }
+    }
+}
