@@ -89,7 +89,7 @@ spec:
                     id:
                       type: string
                       maxLength: 65536
-                      description: The uid of the pod and the start time of the container.
+                      description: Identifies the attempt.
                     pod:
                       type: string
                       maxLength: 65536
@@ -106,6 +106,10 @@ spec:
                       type: string
                       maxLength: 65536
                       description: Its last log lines, with timestamps.
+                    message:
+                      type: string
+                      maxLength: 65536
+                      description: Why the attempt failed.
                   description: The last exit of the main container whose log was saved.
                 succeeded:
                   type: array
@@ -274,5 +278,134 @@ spec:
                           description: Times that were past startingDeadlineSeconds.
                       description: How many times have ended since the backlog was last empty.
                   description: The past times that a cron job has yet to run, and how those before them ended.
+                failures:
+                  type: object
+                  properties:
+                    fingerprint:
+                      type: string
+                      maxLength: 65536
+                      description: The spec that failed.
+                    count:
+                      type: integer
+                      format: int32
+                      description: How many pods have failed in a row.
+                    time:
+                      type: string
+                      maxLength: 65536
+                      description: When the last one failed.
+                    pods:
+                      type: array
+                      items:
+                        type: string
+                        maxLength: 65536
+                      description: The uids of the last pods that were counted, oldest first.
+                  description: The failures of a process that count against maxRestarts.
+                runs:
+                  type: array
+                  items:
+                    type: object
+                    properties:
+                      name:
+                        type: string
+                        maxLength: 65536
+                        description: The name of its first Job.
+                      scheduledAt:
+                        type: string
+                        maxLength: 65536
+                        description: Its scheduled time; empty for a manual run.
+                      startedAt:
+                        type: string
+                        maxLength: 65536
+                        description: When it started.
+                      finishedAt:
+                        type: string
+                        maxLength: 65536
+                        description: When it ended.
+                      result:
+                        type: string
+                        enum:
+                          - Waiting
+                          - Running
+                          - Succeeded
+                          - Failed
+                          - TimedOut
+                          - Interrupted
+                          - Stopped
+                        description: Its outcome.
+                      message:
+                        type: string
+                        maxLength: 65536
+                        description: Why it did not succeed.
+                      attemptCount:
+                        type: integer
+                        format: int32
+                        description: How many attempts it made.
+                      attempts:
+                        type: array
+                        items:
+                          type: object
+                          properties:
+                            id:
+                              type: string
+                              maxLength: 65536
+                              description: The uid of its pod, and the number of restarts in that pod before it.
+                            pod:
+                              type: string
+                              maxLength: 65536
+                              description: The name of its pod.
+                            container:
+                              type: string
+                              maxLength: 65536
+                              description: The main container, or the init container beyond which it did not get.
+                            startedAt:
+                              type: string
+                              maxLength: 65536
+                              description: When it started.
+                            finishedAt:
+                              type: string
+                              maxLength: 65536
+                              description: When it ended, if that is known.
+                            result:
+                              type: string
+                              enum:
+                                - Waiting
+                                - Running
+                                - Succeeded
+                                - Failed
+                                - TimedOut
+                                - Interrupted
+                                - Stopped
+                              description: Its outcome.
+                            cause:
+                              type: string
+                              enum:
+                                - None
+                                - ExitCode
+                                - Signal
+                                - OOMKilled
+                                - Probe
+                                - InitContainer
+                                - StartFailed
+                                - Deadline
+                                - StopRequested
+                                - PodDeleted
+                                - Evicted
+                                - LeaseLost
+                                - NodeLost
+                              description: Why it did not succeed, in one word.
+                            exitCode:
+                              type: integer
+                              format: int32
+                              description: The exit code; -1 if there is none.
+                            message:
+                              type: string
+                              maxLength: 65536
+                              description: Why it did not succeed.
+                            output:
+                              type: string
+                              maxLength: 65536
+                              description: Its last log lines with timestamps, if they are kept.
+                        description: Its last attempts, oldest first, as far as they were observed and there is room.
+                  description: A cron job's last 100 runs, oldest first. Only in a record whose name begins with runs.
       subresources:
         status: {}

@@ -65,13 +65,18 @@ spec:
                         type: string
                         maxLength: 65536
                         minLength: 1
-                      description: Shell commands, run one after the other until one fails.
+                      description: Shell commands, run in order by one shell under `set -e`. Without `strict`, a failure before
+                        `&&` or a pipe does not end the script.
                     shell:
                       type: string
                       maxLength: 65536
                       minLength: 1
                       description: The shell that runs them.
                       default: /bin/sh
+                    strict:
+                      type: boolean
+                      description: If true, the script fails at the first entry that fails, also inside a pipe, and each entry
+                        must be a complete command. False only turns off the warnings about hidden failures.
                   description: What the main container runs, as shell commands.
                 command:
                   type: array
@@ -198,7 +203,9 @@ spec:
                   enum:
                     - OnFailure
                     - Never
-                  description: Whether the kubelet restarts a container that has exited.
+                  description: Whether the kubelet restarts a container that has exited. The default is Never for a process.
+                    For a cron job it is OnFailure, which applies only to pods with init containers, an emptyDir or an ephemeral
+                    volume. Other kinds always restart.
                 ports:
                   type: array
                   maxItems: 100
@@ -3622,12 +3629,13 @@ spec:
                   type: integer
                   format: int64
                   minimum: 1
-                  description: A run is stopped and fails after this many seconds; no deadline by default.
+                  description: A run times out after this many seconds, including its retries; no deadline by default.
                 backoffLimit:
                   type: integer
                   format: int32
                   minimum: 0
-                  description: How often a failed or interrupted run is retried; 6 by default.
+                  description: How often a failed or interrupted attempt is retried; 6 by default. With 0, the program starts
+                    once.
                 successfulJobsHistoryLimit:
                   type: integer
                   format: int32

@@ -63,13 +63,18 @@ spec:
                         type: string
                         maxLength: 65536
                         minLength: 1
-                      description: Shell commands, run one after the other until one fails.
+                      description: Shell commands, run in order by one shell under `set -e`. Without `strict`, a failure before
+                        `&&` or a pipe does not end the script.
                     shell:
                       type: string
                       maxLength: 65536
                       minLength: 1
                       description: The shell that runs them.
                       default: /bin/sh
+                    strict:
+                      type: boolean
+                      description: If true, the script fails at the first entry that fails, also inside a pipe, and each entry
+                        must be a complete command. False only turns off the warnings about hidden failures.
                   description: What the main container runs, as shell commands.
                 command:
                   type: array
@@ -197,7 +202,9 @@ spec:
                     - Always
                     - OnFailure
                     - Never
-                  description: Whether the kubelet restarts a container that has exited.
+                  description: Whether the kubelet restarts a container that has exited. The default is Never for a process.
+                    For a cron job it is OnFailure, which applies only to pods with init containers, an emptyDir or an ephemeral
+                    volume. Other kinds always restart.
                 ports:
                   type: array
                   maxItems: 100
@@ -3598,8 +3605,8 @@ spec:
                   format: int32
                   minimum: -1
                   maximum: 1000000
-                  description: How many consecutive times a failed pod is replaced; -1 for no limit. Ten minutes without a
-                    failure reset the count.
+                  description: How many consecutive times a failed pod is replaced, also by a standby; -1 for no limit. Ten
+                    minutes without a failure reset the count. Restarts in place do not count.
                   default: 5
                 nodeLossPolicy:
                   type: string

@@ -86,12 +86,27 @@ groups:
             {{ with printf "k8_highlander_workload_unhealthy{instance=%q,type=%q,namespace=%q,name=%q}" $labels.instance $labels.type $labels.namespace $labels.name | query -}}
             The reason is {{ . | first | label "reason" }}. {{ end }}`kubectl describe` of its custom resource, or the console, says why.
       - alert: HighlanderWorkloadCrashing
-        expr: increase(k8_highlander_workload_errors_total{error_type="process-failed"}[15m]) > 3
+        # The back-off grows to five minutes, so a shorter window would miss an old crash loop. The second one ends the alert sooner.
+        expr: >-
+          increase(k8_highlander_workload_errors_total{error_type="process-failed"}[1h]) > 3
+          and increase(k8_highlander_workload_errors_total{error_type="process-failed"}[15m]) > 0
         labels:
           severity: warning
         annotations:
           summary: "{{ $labels.type }} {{ $labels.name }} fails again and again"
           description: "`highlander logs {{ $labels.name }} --previous` shows its exit code and last lines."
+      - alert: HighlanderCronJobOverdue
+        # A run is allowed twice the duration of the last success, and two hours for retries.
+        expr: >-
+          max by (job, tenant, namespace, name) (
+          (time() - k8_highlander_cronjob_success_due_timestamp_seconds
+          - (2 * k8_highlander_cronjob_last_success_duration_seconds or 0 * k8_highlander_cronjob_success_due_timestamp_seconds))
+          and on (job, instance) k8_highlander_is_leader == 1) > 7200
+        labels:
+          severity: warning
+        annotations:
+          summary: "Cron job {{ $labels.namespace }}/{{ $labels.name }} has had no success for too long"
+          description: "Its runs fail or hang, or it was left suspended. `highlander runs {{ $labels.name }}` lists them."
       - alert: HighlanderCronRunLost
         expr: >-
           increase(k8_highlander_workload_errors_total{error_type=~"missed-schedule|run-failed"}[10m]) > 0

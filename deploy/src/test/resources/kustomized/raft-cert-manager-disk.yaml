@@ -1,5 +1,5 @@
 # Rendered by `kubectl kustomize` from files with this digest; with -Dhighlander.deploy=write the test does it anew.
-# a211e3d4aade441d9a16174f2288add0ed87ceea3197af3c0a994c659d407c74
+# 956e826b86c67c643bf2eef802192fdc7d1a098c07b4ec873bfe3a394b16878c
 apiVersion: v1
 kind: Namespace
 metadata:

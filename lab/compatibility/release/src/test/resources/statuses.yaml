@@ -26,7 +26,7 @@ reasons:
     Accepted: ["the spec is valid, and this controller manages it"]
     Adopting: ["a new leader takes over the running pod, without a restart"]
     BackfillFailed: ["a time of a cron job's backfill or catching up did not succeed", "`highlander describe NAME` lists them. Backfill them again, or dismiss them with `highlander run NAME --cancel`"]
-    BackOff: ["a failed process waits up to a minute for its next pod", "read `highlander logs NAME --previous`"]
+    BackOff: ["a failed process waits up to five minutes for its next pod", "read `highlander logs NAME --previous`"]
     ClaimReplaced: ["a claim that was never bound is replaced by one with the new storage class or size"]
     ClockSkew: ["the leader's clock is behind the API server's, so no cron run starts until it has caught up", "set the clock, or `highlander step-down`"]
     ConfigChanged: ["a process is replaced because its ConfigMap has changed"]
@@ -107,6 +107,7 @@ events:
     `highlander events` and `kubectl get events` show them. A workload that gets a problem also has one Warning with that [reason](#reasons-of-a-workload).
   rows:
     AnnotationIgnored: ["Warning: an annotation for [Reloader](../controller/workloads.md#restarting-when-a-configmap-changes) does not do here what it does there", "change it as the message says"]
+    AttemptFailed: ["Warning: a start of the program has failed, with its [cause](../controller/runs.md#outcomes)", "read `highlander logs NAME --previous`"]
     ClockSkew: ["Warning: a clock that was ahead had moved a cron schedule, which goes back to the present", "check the times that ran early: they may run again"]
     Completed: ["a cron run's main container has succeeded, and its sidecars are stopped"]
     ConfigurationFollowed: ["a controller has loaded its changed config file"]

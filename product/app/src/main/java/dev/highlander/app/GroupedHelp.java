@@ -11,9 +11,9 @@ final class GroupedHelp implements IHelpSectionRenderer {
     private static final List<Group> GROUPS = List.of(
             new Group("Try it", List.of("up", "demo")),
             new Group("Guard workloads", List.of("doctor", "inject", "uninject", "drill", "lock")),
-            new Group("Inspect", List.of("status", "workloads", "describe", "logs", "events", "pods")),
+            new Group("Inspect", List.of("status", "workloads", "describe", "runs", "logs", "events", "pods")),
             new Group("Operate workloads",
-                    List.of("switchover", "restart", "run", "suspend", "resume", "pause", "unpause")),
+                    List.of("switchover", "restart", "run", "stop", "suspend", "resume", "pause", "unpause")),
             new Group("Run controllers",
                     List.of("controller", "validate", "leader", "history", "step-down", "epoch", "raft", "shards")),
             new Group("Run the embedded cluster",

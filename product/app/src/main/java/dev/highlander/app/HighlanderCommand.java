@@ -15,6 +15,7 @@ import dev.highlander.app.operate.LogsCommand;
 import dev.highlander.app.operate.OrderCommand;
 import dev.highlander.app.operate.PauseCommand;
 import dev.highlander.app.operate.PodsCommand;
+import dev.highlander.app.operate.RunsCommand;
 import dev.highlander.app.operate.StatusCommand;
 import dev.highlander.app.operate.StepDownCommand;
 import dev.highlander.app.operate.SwitchoverCommand;
@@ -61,6 +62,7 @@ final class HighlanderCommand implements Runnable {
             StatusCommand.class, WorkloadsCommand.class, DescribeCommand.class, EventsCommand.class, PodsCommand.class,
             LeaderCommand.class, HistoryCommand.class,
             OrderCommand.Suspend.class, OrderCommand.Resume.class, OrderCommand.Restart.class, OrderCommand.Run.class,
+            OrderCommand.Stop.class, RunsCommand.class,
             PauseCommand.Pause.class, PauseCommand.Unpause.class,
             SwitchoverCommand.class, DrillCommand.class, LockCommand.class, InjectCommand.class, UninjectCommand.class,
             LogsCommand.class, StepDownCommand.class,

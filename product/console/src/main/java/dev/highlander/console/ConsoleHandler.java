@@ -104,6 +104,9 @@ final class ConsoleHandler extends Handler.Abstract {
             stream(Objects.requireNonNull(streams.get(path)), request, response, callback);
         } else if (request.getMethod().equals("GET") && WorkloadRoutes.isLog(path)) {
             log(request, response, callback, path);
+        } else if (WorkloadRoutes.isRuns(path)) {
+            Fields query = Request.extractQueryParameters(request);
+            aside(request, response, callback, () -> send(request, response, callback, workloads.runs(path, query)));
         } else if (WorkloadRoutes.isTimeline(path)) {
             Fields query = Request.extractQueryParameters(request);
             aside(request, response, callback,

@@ -47,10 +47,11 @@ final class WorkloadRoutes {
     private static final String NAME = "([a-z0-9][-a-z0-9.]*(?:/[a-z0-9][-a-z0-9.]*)?)";
     private static final Pattern ORDER = Pattern
             .compile("/api/workloads/" + NAME
-                    + "/(suspend|resume|restart|run|backfill|cancel|switchover|pause|unpause)");
+                    + "/(suspend|resume|restart|run|stop|backfill|cancel|switchover|pause|unpause)");
     private static final Set<String> TENANT_ORDERS = Set.of("/api/pause", "/api/unpause");
     private static final Pattern DETAIL = Pattern.compile("/api/workloads/" + NAME + "/detail");
     private static final Pattern LOG = Pattern.compile("/api/logs/" + NAME);
+    private static final Pattern RUNS = Pattern.compile("/api/runs/" + NAME);
     private static final Pattern TIMELINE = Pattern.compile("/api/timeline/" + NAME);
     private static final Pattern OUTAGE = Pattern.compile("/api/expected-outage/" + NAME);
     private static final Pattern TEXT = Pattern.compile("[a-z0-9][-a-z0-9.]{0,252}");
@@ -96,6 +97,10 @@ final class WorkloadRoutes {
         return LOG.matcher(path).matches();
     }
 
+    static boolean isRuns(String path) {
+        return RUNS.matcher(path).matches();
+    }
+
     static boolean isTimeline(String path) {
         return TIMELINE.matcher(path).matches();
     }
@@ -135,6 +140,11 @@ final class WorkloadRoutes {
         return show(OUTAGE, path, query, workload -> Answer.success(control.expectedOutage(workload.fullName())));
     }
 
+    Answer runs(String path, Fields query) {
+        return show(RUNS, path, query,
+                workload -> Answer.success(control.runs(workload.fullName(), text(query, "run"))));
+    }
+
     Answer nodeLoss(Fields query) {
         return Answer.success(control.nodeLoss(Objects.requireNonNullElse(query.getValue("node"), "")));
     }
@@ -144,6 +154,8 @@ final class WorkloadRoutes {
             return answer.apply(status(pattern, path, query));
         } catch (Unanswerable e) {
             return e.answer();
+        } catch (RefusedException e) {
+            return Answer.error(409, String.valueOf(e.getMessage()));
         } catch (RuntimeException e) {
             log.error("event=detail-failed path=\"{}\"", path, e);
             return Answer.error(500, "the workload could not be read; the controller's log says why");
@@ -177,7 +189,17 @@ final class WorkloadRoutes {
     private Map<String, Object> orderWorkload(String path, Fields query) {
         String order = order(path).toUpperCase(Locale.ROOT);
         WorkloadControl.Name name = order.equals("UNPAUSE") ? findOrPaused(path, query) : find(ORDER, path, query);
+        Map<String, Object> done = new LinkedHashMap<>();
         String said = switch (order) {
+            case "RUN" -> {
+                WorkloadControl.StartedRun run = control.startRun(name);
+                done.put("run", run.name());
+                yield run.message();
+            }
+            case "STOP" ->
+                control.stop(name, text(query, "run")) + (source.controller().leadership().currentLeader().isEmpty()
+                        ? ". No controller leads, and it runs on until one does"
+                        : "");
             case "SWITCHOVER" -> control.switchover(name, text(query, "to"));
             case "BACKFILL" -> control.backfill(name, requiredTime(query, "from"), requiredTime(query, "to"),
                     flag(query, "force"));
@@ -186,7 +208,6 @@ final class WorkloadRoutes {
             default -> control.carryOut(WorkloadControl.Order.valueOf(order), name);
         };
         log.info("event=order order={} workload=\"{}\" said=\"{}\"", order, name, said);
-        Map<String, Object> done = new LinkedHashMap<>();
         done.put("type", name.kind().type());
         done.put("namespace", name.namespace());
         done.put("name", name.name());
@@ -212,7 +233,7 @@ final class WorkloadRoutes {
     Optional<Answer> log(String path, Fields query, Response response, Callback callback) {
         WorkloadControl.Log found;
         try {
-            found = control.log(find(LOG, path, query), part(query));
+            found = openLog(find(LOG, path, query), query);
         } catch (Unanswerable e) {
             return Optional.of(e.answer());
         } catch (RefusedException e) {
@@ -235,6 +256,16 @@ final class WorkloadRoutes {
         }
         callback.succeeded();
         return Optional.empty();
+    }
+
+    private WorkloadControl.Log openLog(WorkloadControl.Name workload, Fields query) {
+        WorkloadControl.LogPart part = part(query);
+        Optional<String> run = text(query, "run");
+        Optional<Integer> attempt = number(query, "attempt");
+        if (run.isEmpty() ? attempt.isPresent() : part.previous() || part.pod().isPresent()) {
+            throw new Unanswerable(400, "choose a log either by run and attempt, or by pod and previous");
+        }
+        return run.isEmpty() ? control.log(workload, part) : control.runLog(workload, run.get(), attempt, part);
     }
 
     /** Says where or of which kind there is one of that name, if there is. */

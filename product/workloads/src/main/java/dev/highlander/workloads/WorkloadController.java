@@ -5,6 +5,7 @@ import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.resources.Workload;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
+import dev.highlander.resources.custom.RecordedRun;
 import dev.highlander.resources.custom.WorkloadResource;
 import dev.highlander.workloads.guard.internal.ImageConfig;
 import dev.highlander.workloads.internal.ControllerContext;
@@ -331,9 +332,14 @@ public final class WorkloadController implements AutoCloseable {
                 context.settings.identity().tenant(), context.clock);
     }
 
+    /** A cron job's runs with their kept output, the newest first. Waits for the API server. */
+    public List<RecordedRun> runs(WorkloadKey key) {
+        return context.runs.list(key).reversed();
+    }
+
     /** The logs of workloads. */
     public WorkloadLogs logs() {
-        return new WorkloadLogs(context.client, context::podsOf, context.records, context.holders);
+        return new WorkloadLogs(context.client, context::podsOf, context.records, context.runs, context.holders);
     }
 
     /** How many workloads failed their last reconciliation; zero on a standby. */

@@ -1,6 +1,8 @@
 package dev.highlander.workloads;
 
 import dev.highlander.resources.WorkloadKey;
+import dev.highlander.resources.custom.Attempt;
+import dev.highlander.resources.custom.RunResult;
 import java.time.Duration;
 import java.util.OptionalLong;
 
@@ -19,8 +21,8 @@ public interface WorkloadListener {
     default void failed(WorkloadKey key, String type) {}
 
     /**
-     * A workload itself has failed, however well the controller does: {@code process-failed} each time its process ended and is to be
-     * started again, {@code restart-limit} when that is given up, {@code run-failed} and {@code missed-schedule} for a cron job, {@code readiness-timeout} when it is not ready in time, {@code refused} when it cannot be run as it is written, or not here.
+     * A workload itself has failed, however well the controller does: {@code process-failed} for each attempt that
+     * failed, {@code restart-limit} when a process is given up, {@code run-failed} and {@code missed-schedule} for a cron job, {@code readiness-timeout} when it is not ready in time, {@code refused} when it cannot be run as it is written, or not here.
      */
     default void broke(WorkloadKey key, String type) {}
 
@@ -53,6 +55,12 @@ public interface WorkloadListener {
     * @param gap since the old holder's release or last renewal
     */
     default void failedOver(WorkloadKey key, String cause, Duration gap) {}
+
+    /** An attempt of any kind of workload has ended, also one that is restarted in its pod. */
+    default void attemptEnded(WorkloadKey key, Attempt attempt) {}
+
+    /** A run of a cron job has ended; the duration includes its retries. */
+    default void runEnded(WorkloadKey key, RunResult result, Duration duration) {}
 
     /** A turn succeeded after one or more that failed. */
     default void recovered(WorkloadKey key) {}

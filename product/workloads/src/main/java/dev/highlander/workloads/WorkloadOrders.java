@@ -3,6 +3,7 @@ package dev.highlander.workloads;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.guard.lease.LeaseRecord;
+import dev.highlander.reconcile.ApiRequests;
 import dev.highlander.resources.ConcurrencyPolicy;
 import dev.highlander.resources.CronJobSpec;
 import dev.highlander.resources.Workload;
@@ -31,6 +32,7 @@ import dev.highlander.workloads.internal.observe.SnapshotReader;
 import dev.highlander.workloads.internal.plan.Planner;
 import dev.highlander.workloads.internal.snapshot.Scope;
 import dev.highlander.workloads.render.MarkedObject;
+import dev.highlander.workloads.render.Marks;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
@@ -221,13 +223,46 @@ public final class WorkloadOrders {
 
     /** Starts a run of a cron job now. */
     public String run(WorkloadKey key) {
+        return key + " runs now, as job " + startRun(key);
+    }
+
+    /** The same, but it returns the run's name. After a run that is being stopped, the new one waits for its end. */
+    public String startRun(WorkloadKey key) {
         CronState state = runs(key, records.history(key));
         String policy = state.cron().getSpec().getConcurrencyPolicy();
-        if (!ConcurrencyPolicy.Allow.name().equals(policy) && !state.unfinished().isEmpty()) {
-            throw new OrderRefusedException(key + " still runs: job " + state.unfinished().getFirst().name()
+        List<Run> active = state.unfinished().stream().filter(run -> !run.isStopRequested()).toList();
+        if (!ConcurrencyPolicy.Allow.name().equals(policy) && !active.isEmpty()) {
+            throw new OrderRefusedException(key + " still runs: job " + active.getFirst().name()
                     + " has not ended, and concurrencyPolicy is " + policy);
         }
-        return key + " runs now, as job " + client.resource(Run.manual(state.cron())).create().getMetadata().getName();
+        return client.resource(Run.manual(state.cron())).create().getMetadata().getName();
+    }
+
+    /** Has the leader stop the active runs of a cron job, or the named one. A stopped run is not retried, and is no failure. */
+    public String stop(WorkloadKey key, Optional<String> name) {
+        if (key.kind() != WorkloadKind.CRON_JOB) {
+            throw new OrderRefusedException(
+                    key + " is no cron job, so it has no run to stop; stop its program with `highlander suspend "
+                            + key.name() + "`");
+        }
+        List<Run> active = runs(key, records.history(key)).runs().stream()
+                .filter(run -> !run.recorded().result().hasEnded()
+                        && name.map(run.recorded().name()::equals).orElse(true))
+                .toList();
+        if (active.isEmpty()) {
+            throw new OrderRefusedException(key + " has no active run" + name.map(" called "::concat).orElse("")
+                    + "; `highlander runs " + key.name() + "` lists its runs");
+        }
+        ObjectNode patch = JsonNodeFactory.instance.objectNode();
+        patch.withObject("/metadata/annotations").put(Marks.STOP_REQUESTED, clock.instant().toString());
+        for (Run run : active) {
+            byte[] _ = new ApiRequests(client).patch(ObjectName.of(run.job()).path() + "?fieldManager=" + FIELD_MANAGER,
+                    patch.toString());
+        }
+        return key + " is stopping "
+                + active.stream().map(run -> "run " + run.recorded().name()).distinct()
+                        .collect(Collectors.joining(", "))
+                + ": its program gets the stop signal and its grace period, and is not retried";
     }
 
     /**

@@ -5,9 +5,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
+import dev.highlander.resources.custom.Attempt;
 import dev.highlander.resources.custom.Phase;
+import dev.highlander.resources.custom.RecordedRun;
+import dev.highlander.resources.custom.RunHistory;
+import dev.highlander.resources.custom.RunResult;
 import dev.highlander.resources.custom.WorkloadRecord;
+import dev.highlander.workloads.render.Marks;
 import io.fabric8.kubernetes.api.model.Event;
+import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
@@ -16,6 +22,7 @@ import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -27,6 +34,7 @@ import org.junit.jupiter.api.Timeout;
 @Tag("integration")
 class CronRunsTest {
     private static final Duration MINUTE = Duration.ofMinutes(1);
+    private static final WorkloadKey KEY = new WorkloadKey(WorkloadKind.CRON_JOB, "default", "c");
 
     @AutoClose
     private final WorkloadCluster cluster = new WorkloadCluster();
@@ -287,6 +295,103 @@ class CronRunsTest {
         cluster.pass(MINUTE);
         cluster.evictForStorage(running());
         cluster.until("it runs again", () -> runs().size() == 2);
+    }
+
+    @Test
+    void interruptedAttemptsCountAgainstTheLimitAcrossJobsAndLeaders() {
+        start("schedule: '1 12 * * *', backoffLimit: 2");
+        cluster.pass(MINUTE);
+        cluster.kubelet.exit(running(), 3);
+        cluster.until("the failure is stored", () -> !cluster.history("runs.").runs().isEmpty());
+        cluster.pass(MINUTE);
+        cluster.client.resource(running()).delete();
+        cluster.until("a second Job repeats it", () -> runs().size() == 3);
+        cluster.stopLeader();
+        cluster.pass(MINUTE);
+        cluster.kubelet.exit(runs().getLast(), 4);
+        cluster.lead();
+
+        RecordedRun run = stored(RunResult.Failed);
+        assertThat(run.attempts()).map(Attempt::result).containsExactly(RunResult.Failed, RunResult.Interrupted,
+                RunResult.Failed);
+        assertThat(run.attemptCount()).isEqualTo(3);
+        assertThat(run.message()).isEqualTo("main exited with code 4");
+        assertThat(run.attempts().getLast().output()).as("this node serves no logs")
+                .contains("the output is unavailable");
+        assertThat(runs()).hasSize(3);
+    }
+
+    @Test
+    void theNextRunWaitsUntilAStoppedOneHasEnded() {
+        start("schedule: '1 12 * * *'");
+        cluster.pass(MINUTE);
+        running();
+        cluster.kubelet.slowToStop(true);
+        cluster.leader().orders().stop(KEY, Optional.empty());
+        cluster.leader().orders().run(KEY);
+        cluster.until("it is told to stop", () -> cluster.all(Pod.class).getFirst().isMarkedForDeletion());
+        cluster.pass(MINUTE);
+        cluster.idle();
+        assertThat(runs()).hasSize(1);
+
+        cluster.kubelet.slowToStop(false);
+        assertThat(stored(RunResult.Stopped).attemptCount()).isOne();
+        assertThat(cluster.history("cronjob.").lastRun()).as("neither a success nor a failure")
+                .isEqualTo(RunHistory.LastRun.EMPTY);
+        complete(2);
+        assertThat(cluster.history("cronjob.").succeeded()).isEmpty();
+    }
+
+    @Test
+    void aRunThatExitsWithZeroAtItsDeadlineHasTimedOutAlsoForTheNextLeader() {
+        start("schedule: '1 12 * * *', activeDeadlineSeconds: 30");
+        cluster.pass(MINUTE);
+        running();
+        cluster.pass(MINUTE);
+        stored(RunResult.TimedOut);
+        cluster.stopLeader();
+        cluster.lead();
+        cluster.until("it says why", () -> cluster.status("c").lastError().contains("activeDeadlineSeconds (30)"));
+        assertThat(cluster.leader().runs(KEY)).map(RecordedRun::result).containsExactly(RunResult.TimedOut);
+    }
+
+    @Test
+    void theHistoryIsInNoCacheAndGoesWithItsWorkload() {
+        start("schedule: '1 12 * * *'");
+        cluster.pass(MINUTE);
+        running();
+        cluster.all(Job.class).forEach(job -> cluster.client.resource(job).delete());
+        assertThat(stored(RunResult.Interrupted).message()).contains("its Job was deleted");
+        assertThat(cluster.leader().context().cache.records()).allMatch(record -> record.getSpec().runs().isEmpty());
+
+        cluster.delete(WorkloadKind.CRON_JOB, "c");
+        cluster.until("no record is left", () -> cluster.all(WorkloadRecord.class).isEmpty());
+    }
+
+    @Test
+    void aHistoryThatCannotBeWrittenDelaysNoRunAndCatchesUp() {
+        start("schedule: '* * * * *', successfulJobsHistoryLimit: 0");
+        WorkloadRecord obstacle = new WorkloadRecord();
+        obstacle.setMetadata(new ObjectMetaBuilder().withNamespace("default").withName("runs.cronjob.c.default")
+                .addToAnnotations(Marks.EPOCH, "99").build());
+        cluster.client.resource(obstacle).create();
+        for (int number = 1; number <= 2; number++) {
+            cluster.pass(MINUTE);
+            complete(number);
+        }
+        assertThat(cluster.history("runs.").runs()).isEmpty();
+
+        cluster.client.resource(obstacle).delete();
+        cluster.pass(Duration.ofSeconds(31));
+        cluster.until("both are stored", () -> cluster.history("runs.").runs().stream()
+                .filter(run -> run.result() == RunResult.Succeeded).count() == 2);
+    }
+
+    /** Waits until the history has exactly one run, with this result. */
+    private RecordedRun stored(RunResult result) {
+        cluster.until("the run is stored as " + result, () -> cluster.history("runs.").runs().stream()
+                .map(RecordedRun::result).toList().equals(List.of(result)));
+        return cluster.history("runs.").runs().getFirst();
     }
 
     /** Waits for the run of that number, lets it succeed, and waits until that is recorded. */

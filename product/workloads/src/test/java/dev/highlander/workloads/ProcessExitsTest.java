@@ -127,6 +127,24 @@ class ProcessExitsTest {
         cluster.until("it is deleted", () -> cluster.timelines().isEmpty());
     }
 
+    @Test
+    void theCountOfFailuresOutlivesPodsAndLeadersButNotARestart() {
+        cluster.kubelet.exit(start("maxRestarts: 1"), 7);
+        cluster.until("it runs again", () -> cluster.kubelet.started("p").size() == 2);
+        cluster.stopLeader();
+        cluster.client.resource(cluster.kubelet.running("p").getFirst()).delete();
+        cluster.until("the pod is gone", () -> cluster.all(Pod.class).isEmpty());
+        cluster.lead();
+        cluster.until("it runs again", () -> cluster.kubelet.started("p").size() == 3);
+        cluster.kubelet.exit(cluster.kubelet.running("p").getFirst(), 7);
+        cluster.until("it is given up", () -> cluster.status("p").phase() == Phase.Failed);
+        assertThat(cluster.status("p").lastError()).contains("code 7", "failed 2 times", "`maxRestarts: -1`");
+
+        cluster.leader().orders().restart(new WorkloadKey(WorkloadKind.PROCESS, "default", "p"));
+        cluster.until("it starts afresh",
+                () -> cluster.status("p").healthy() && cluster.status("p").failuresInRow() == 0);
+    }
+
     private Pod start(String more) {
         write(more);
         cluster.lead();

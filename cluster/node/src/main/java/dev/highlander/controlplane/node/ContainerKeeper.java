@@ -92,6 +92,7 @@ final class ContainerKeeper {
         ContainerProbes probes = work.probes.get(container.getName());
         if (probes != null) {
             probes.close();
+            probes.fatalFailure().ifPresent(failure -> work.fatalProbes.put(probes.attempt(), failure));
         }
         boolean begun = stops.begin(stop.attempt(), runtime.virtual() ? null : container, stop.grace(),
                 (reason, message) -> reports.warn(pod, container, reason, message));

@@ -32,6 +32,8 @@ final class PodWork {
     final Map<String, Limits> limits = new HashMap<>();
     /** The termination messages that were read, so that a log is read once. */
     final Map<Attempt, String> terminationMessages = new HashMap<>();
+    /** The probe failures for which containers are being killed. They go into the termination message, because an event can be late or dropped. */
+    final Map<Attempt, String> fatalProbes = new HashMap<>();
     /** Why host ports could not be opened at the last attempt. */
     List<String> hostPortFailures = List.of();
     /** Runs whose back-off was told. */

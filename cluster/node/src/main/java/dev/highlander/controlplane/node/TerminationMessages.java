@@ -22,6 +22,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -85,7 +86,9 @@ record TerminationMessages(ContainerRuntime runtime) {
             Map<Attempt, String> known, PodWork work) {
         String written = known.containsKey(exited.attempt())
                 ? known.get(exited.attempt())
-                : read(exited, container, limit);
+                : Stream.concat(Stream.ofNullable(work.fatalProbes.remove(exited.attempt())),
+                        Stream.of(read(exited, container, limit))).filter(text -> !text.isEmpty())
+                        .collect(Collectors.joining("; "));
         work.terminationMessages.put(exited.attempt(), written);
         String message = exited.message().isEmpty() || written.isEmpty()
                 ? exited.message() + written

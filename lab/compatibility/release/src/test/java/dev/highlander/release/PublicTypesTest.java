@@ -39,9 +39,12 @@ class PublicTypesTest {
 
         current.removeAll(released);
 
-        assertThat(current).as("new public types; make them package-private, move them to a package named internal, or list them in %s", INTENDED)
-                .containsExactlyInAnyOrderElementsOf(Files.readAllLines(Build.current().home().resolve(INTENDED)).stream()
-                        .filter(line -> !line.isBlank() && !line.startsWith("#")).toList());
+        assertThat(current).as(
+                "new public types; make them package-private, move them to a package named internal, or list them in %s",
+                INTENDED)
+                .containsExactlyInAnyOrderElementsOf(
+                        Files.readAllLines(Build.current().home().resolve(INTENDED)).stream()
+                                .filter(line -> !line.isBlank() && !line.startsWith("#")).toList());
     }
 
     @Test

@@ -81,11 +81,52 @@ public final class ControllerOrders implements WorkloadControl {
 
     @Override
     public Log log(Name workload, LogPart part) {
-        return refusing(() -> {
-            WorkloadLogs.Log log = workloads.logs().open(key(workload), new WorkloadLogs.Part(part.pod(),
-                    part.container(), part.previous(), part.tail(), part.last(), part.since(), part.timestamps()));
-            return new Log(log.pod(), log.pods(), log.text(), log.role());
-        });
+        return refusing(() -> view(workloads.logs().open(key(workload), part(part))));
+    }
+
+    @Override
+    public Log runLog(Name workload, String run, Optional<Integer> attempt, LogPart part) {
+        return refusing(() -> view(workloads.logs().open(cronJob(workload), run, attempt, part(part))));
+    }
+
+    @Override
+    public StartedRun startRun(Name workload) {
+        String run = refusing(() -> workloads.orders().startRun(key(workload)));
+        return new StartedRun(run, key(workload) + " runs now, as job " + run);
+    }
+
+    @Override
+    public String stop(Name workload, Optional<String> run) {
+        return refusing(() -> workloads.orders().stop(key(workload), run));
+    }
+
+    @Override
+    public List<Object> runs(Name workload, Optional<String> name) {
+        return refusing(() -> workloads.runs(cronJob(workload))).stream()
+                .filter(run -> name.map(run.name()::equals).orElse(true))
+                .<Object>map(run -> run
+                        .withAttempts(run.attempts().stream().map(attempt -> attempt.withOutput("")).toList()))
+                .toList();
+    }
+
+    private WorkloadKey cronJob(Name workload) {
+        WorkloadKey key = key(workload);
+        if (key.kind() != WorkloadKind.CRON_JOB
+                || workloads.reports(key.name()).stream().noneMatch(report -> report.key().equals(key))) {
+            throw new RefusedException(
+                    key + " has no history of runs, which only declared cron jobs have; `highlander describe "
+                            + key.name() + "` shows its starts and exits");
+        }
+        return key;
+    }
+
+    private static WorkloadLogs.Part part(LogPart part) {
+        return new WorkloadLogs.Part(part.pod(), part.container(), part.previous(), part.tail(), part.last(),
+                part.since(), part.timestamps());
+    }
+
+    private static Log view(WorkloadLogs.Log log) {
+        return new Log(log.pod(), log.pods(), log.text(), log.role());
     }
 
     /** What the cluster refuses is told in its own words; that it does not answer is a fault. */

@@ -18,8 +18,10 @@ import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.WorkloadSpec;
 import dev.highlander.resources.custom.Condition;
 import dev.highlander.resources.custom.Phase;
+import dev.highlander.resources.custom.RecordedRun;
 import dev.highlander.resources.custom.RunHistory;
 import dev.highlander.resources.custom.WorkloadStatus;
+import dev.highlander.resources.internal.SpecWarnings;
 import dev.highlander.resources.schema.RecordWriter;
 import dev.highlander.workloads.WorkloadInspection;
 import dev.highlander.workloads.WorkloadReport;
@@ -89,7 +91,9 @@ public final class WorkloadDetails {
                 events.apply(concerning(seen)), seen.cron().map(WorkloadDetails::cron),
                 Timelines.of(seen.holders(), cluster, guarded,
                         !guarded && seen.spec().filter(WorkloadDetails::isConcurrent).isPresent(), stale),
-                lastExit(seen.lastExit()));
+                lastExit(seen.lastExit()),
+                seen.spec().stream().flatMap(spec -> SpecWarnings.of(spec, _ -> false).stream())
+                        .map(SpecWarnings.Warning::toString).toList());
     }
 
     /** A workload's status in the console's terms. */
@@ -245,15 +249,22 @@ public final class WorkloadDetails {
         return new WorkloadDetail.Cron(state.cron().getSpec().getSchedule(),
                 requireNonNullElse(state.cron().getSpec().getTimeZone(), state.defaultZone().getId()), suspended,
                 state.nextTime().filter(_ -> !suspended),
-                state.runs().reversed().stream().map(Run::summary).map(run -> new WorkloadDetail.Run(run.job(),
-                        run.scheduledAt(), run.startedAt(), run.finishedAt(), run.result(), run.failure())).toList(),
+                state.runs().reversed().stream().map(WorkloadDetails::run).toList(),
                 BacklogViews.of(state.history().backlog(), suspended));
+    }
+
+    private static WorkloadDetail.Run run(Run run) {
+        Run.Summary job = run.summary();
+        RecordedRun recorded = run.recorded();
+        return new WorkloadDetail.Run(job.job(), job.scheduledAt(), job.startedAt(), job.finishedAt(), job.result(),
+                job.failure(), recorded.result().name(), recorded.attemptCount());
     }
 
     private static Optional<WorkloadDetail.Exit> lastExit(RunHistory.Exit exit) {
         return Optional.of(exit).filter(saved -> !saved.id().isEmpty())
                 .map(saved -> new WorkloadDetail.Exit(saved.pod(), saved.exitCode(), Timestamps.parse(saved.time()),
-                        saved.log().lines().map(line -> line.substring(line.indexOf(' ') + 1)).toList()));
+                        saved.log().lines().map(line -> line.substring(line.indexOf(' ') + 1)).toList(),
+                        saved.message()));
     }
 
     /** Events outlive their objects, so these are told by name. */

@@ -2,6 +2,8 @@ package dev.highlander.app.controller;
 
 import dev.highlander.console.metrics.HighlanderMetrics;
 import dev.highlander.resources.WorkloadKey;
+import dev.highlander.resources.custom.Attempt;
+import dev.highlander.resources.custom.RunResult;
 import dev.highlander.workloads.WorkloadListener;
 import java.time.Duration;
 import java.util.OptionalLong;
@@ -61,6 +63,17 @@ final class WorkloadMetrics implements WorkloadListener {
     @Override
     public void failedOver(WorkloadKey key, String cause, Duration gap) {
         metrics.guardFailedOver(key.kind().type(), key.name(), key.namespace(), cause);
+    }
+
+    @Override
+    public void attemptEnded(WorkloadKey key, Attempt attempt) {
+        metrics.attemptEnded(key.kind().type(), key.name(), key.namespace(), attempt.result().name(),
+                attempt.cause().name());
+    }
+
+    @Override
+    public void runEnded(WorkloadKey key, RunResult result, Duration duration) {
+        metrics.runEnded(key.name(), key.namespace(), result.name(), duration);
     }
 
     @Override

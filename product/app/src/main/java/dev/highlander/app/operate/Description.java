@@ -65,6 +65,7 @@ final class Description {
             field("API outage", protection(detail.path("details")));
         }
         guard(detail.path("details"));
+        detail.path("warnings").forEach(warning -> field("Warning", warning.asText()));
         field("Times in", ZoneId.systemDefault().getId());
         if (detail.hasNonNull("lastExit")) {
             lastExit(detail.path("lastExit"));
@@ -158,7 +159,8 @@ final class Description {
 
     private void lastExit(JsonNode exit) {
         field("Last exit", "code " + text(exit, "exitCode") + " of pod " + text(exit, "pod") + " at "
-                + time(exit, "at", "an unknown time"));
+                + time(exit, "at", "an unknown time")
+                + (exit.path("message").asText().isEmpty() ? "" : ": " + text(exit, "message")));
         JsonNode log = exit.path("log");
         for (int i = Math.max(0, log.size() - LOG_LINES); i < log.size(); i++) {
             out.println("  | " + Printable.line(COLOURS.matcher(log.path(i).asText()).replaceAll("")));
@@ -171,9 +173,10 @@ final class Description {
         if (cron.hasNonNull("backlog")) {
             backlog(cron.path("backlog"));
         }
-        section("Runs", List.of("JOB", "RESULT", "SCHEDULED", "STARTED", "FINISHED", "MESSAGE"),
+        section("Runs", List.of("JOB", "RESULT", "ATTEMPTS", "SCHEDULED", "STARTED", "FINISHED", "MESSAGE"),
                 reversed(cron.path("runs")),
-                run -> List.of(text(run, "job"), text(run, "result"), time(run, "scheduledAt", "manual"),
+                run -> List.of(text(run, "job"), text(run, run.has("outcome") ? "outcome" : "result"),
+                        text(run, "attempts"), time(run, "scheduledAt", "manual"),
                         time(run, "startedAt", "-"), time(run, "finishedAt", "-"), run.path("message").asText()));
     }
 

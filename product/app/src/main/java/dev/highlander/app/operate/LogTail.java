@@ -1,57 +1,96 @@
 package dev.highlander.app.operate;
 
+import dev.highlander.app.lifecycle.Printable;
+import dev.highlander.workloads.report.Timestamps;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.io.PrintWriter;
+import java.io.Reader;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
- * Knows which lines of a log are new, when it is read again from the second on in which the last line was written.
- *
- * <p>Lines carry their times, and come in their order. Several may have the same.
+ * Prints a log that is read again and again, from the second of its last line on, so that each line appears once. Lines carry their times. Several may
+ * have the same, and those of standard output and standard error may be slightly out of order.
  */
 final class LogTail {
-    private String last = "";
-    /** How many lines of the time {@link #last} were seen before this reading, and in it. */
-    private int seen;
-    private int met;
+    private static final Pattern COLOUR_OR_RETURN = Pattern.compile("\\e\\[[0-9;:]*[mK]|\\r");
+    private static final int LONGEST_LINE = 1 << 20;
 
-    /** From when on the log is to be read; nothing before the first line. */
+    private final PrintWriter out;
+    private final boolean timestamps;
+    private Instant second = Instant.EPOCH;
+    /** The lines of that second that were printed, and how often. */
+    private final Map<String, Integer> printed = new HashMap<>();
+
+    LogTail(PrintWriter out, boolean timestamps) {
+        this.out = out;
+        this.timestamps = timestamps;
+    }
+
+    /** Prints a whole log. */
+    static void printAll(InputStream log, PrintWriter out) throws IOException {
+        readLines(log, line -> out.print(withColours(line)));
+    }
+
+    /** From when on the log is to be read; empty before the first line. */
     Optional<String> from() {
-        return last.isEmpty() ? Optional.empty() : Optional.of(last);
+        return Optional.of(second).filter(Instant.EPOCH::isBefore).map(Instant::toString);
     }
 
-    /** A reading begins. */
-    void begin() {
-        met = 0;
+    /** Prints the lines that no earlier reading has had. */
+    void printNew(InputStream log) throws IOException {
+        Instant from = second;
+        Map<String, Integer> repeats = new HashMap<>(printed);
+        readLines(log, text -> {
+            String line = text.endsWith("\n") ? text.substring(0, text.length() - 1) : text;
+            int space = line.indexOf(' ');
+            Optional<Instant> exact = Timestamps.parse(line.substring(0, Math.max(0, space)));
+            Instant time = exact.orElse(second).truncatedTo(ChronoUnit.SECONDS);
+            if (time.isBefore(from) || (repeats.containsKey(line) && repeats.merge(line, -1, Integer::sum) >= 0)) {
+                return;
+            }
+            if (time.isAfter(second)) {
+                second = time;
+                printed.clear();
+            }
+            printed.merge(line, 1, Integer::sum);
+            out.println(withColours(timestamps || exact.isEmpty() ? line : line.substring(space + 1)));
+        });
+        out.flush();
     }
 
-    /** Whether a line was not there at the last reading. */
-    boolean isNew(String line) {
-        String time = time(line);
-        int order = time.compareTo(last);
-        if (order < 0) {
-            return false;
+    /** Keeps colours and progress bars, and escapes whatever else could steer a terminal. */
+    private static String withColours(String text) {
+        String[] parts = COLOUR_OR_RETURN.splitWithDelimiters(text, -1);
+        return IntStream.range(0, parts.length).mapToObj(i -> i % 2 == 0 ? Printable.text(parts[i]) : parts[i])
+                .collect(Collectors.joining());
+    }
+
+    /** Only a line feed ends a line: the text after a carriage return has no timestamp. */
+    private static void readLines(InputStream log, Consumer<String> lines) throws IOException {
+        try (Reader text = new BufferedReader(new InputStreamReader(log, StandardCharsets.UTF_8))) {
+            StringBuilder line = new StringBuilder();
+            for (int c = text.read(); c >= 0; c = text.read()) {
+                line.append((char) c);
+                if (c == '\n' || line.length() >= LONGEST_LINE) {
+                    lines.accept(line.toString());
+                    line.setLength(0);
+                }
+            }
+            if (!line.isEmpty()) {
+                lines.accept(line.toString());
+            }
         }
-        if (order > 0) {
-            last = time;
-            seen = 1;
-            met = 1;
-            return true;
-        }
-        met++;
-        if (met <= seen) {
-            return false;
-        }
-        seen = met;
-        return true;
-    }
-
-    /** The line as its writer wrote it. */
-    static String text(String line) {
-        int blank = line.indexOf(' ');
-        return blank < 0 ? "" : line.substring(blank + 1);
-    }
-
-    private static String time(String line) {
-        int blank = line.indexOf(' ');
-        return blank < 0 ? line : line.substring(0, blank);
     }
 }

@@ -2,14 +2,10 @@ package dev.highlander.app.operate;
 
 import dev.highlander.app.UserError;
 import dev.highlander.resources.schema.Spans;
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InputStreamReader;
-import java.io.Reader;
 import java.net.http.HttpHeaders;
 import java.net.http.HttpResponse;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -21,10 +17,12 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Prints what a workload writes. */
-@Command(name = "logs", mixinStandardHelpOptions = true, description = {"Prints what a workload's pod has written.",
+@Command(name = "logs", mixinStandardHelpOptions = true, description = {
+    "Prints the output of a workload's current or last attempt.",
     "With -f it follows into the next pod, and across a failover of the controller."}, footer = {"", "Examples:",
         "  highlander logs heartbeat", "  highlander logs -f --tail 20 heartbeat",
         "  highlander logs --since 10m api --pod api-7d9c5b6f4-x2k8p",
+        "  highlander logs backup --run backup-29979480 --attempt 1",
         "  highlander logs --previous now-and-then     of the container before this one", "",
         "Exit code 0, 1 if there is no log, 2 for a usage error or an unreachable controller."})
 public final class LogsCommand extends ConsoleCommand {
@@ -48,8 +46,17 @@ public final class LogsCommand extends ConsoleCommand {
     @Nullable
     String since;
 
-    @Option(names = {"-p", "--previous"}, description = "The log of the container before this one, which has ended.")
+    @Option(names = {"-p",
+        "--previous"}, description = "The log of the container before this one, which has ended. For a cron job, its last failed attempt.")
     boolean previous;
+
+    @Option(names = "--run", paramLabel = "RUN", description = "Of this run of a cron job, as `runs` lists it. Default: the last.")
+    @Nullable
+    String run;
+
+    @Option(names = "--attempt", paramLabel = "NUMBER", description = "Of this attempt of the --run, counted from 1. Default: the last.")
+    @Nullable
+    Integer attempt;
 
     @Option(names = "--pod", paramLabel = "NAME", description = "Of which pod, where there are several. Default: the holder of the guard's lease, or else the newest.")
     @Nullable
@@ -69,6 +76,8 @@ public final class LogsCommand extends ConsoleCommand {
             throw new UserError("--previous is of a container that has ended, so there is nothing to --follow");
         }
         Map<String, String> query = choice.query(name);
+        put(query, "run", run);
+        put(query, "attempt", attempt == null ? null : attempt.toString());
         put(query, "pod", pod);
         put(query, "container", container);
         Map<String, String> first = new LinkedHashMap<>(query);
@@ -94,15 +103,13 @@ public final class LogsCommand extends ConsoleCommand {
     private void print(ConsoleClient console, Map<String, String> query) throws IOException, InterruptedException {
         HttpResponse<InputStream> answer = console.text("api/logs/" + name, query);
         tellWhich(answer);
-        try (Reader text = new InputStreamReader(answer.body(), StandardCharsets.UTF_8)) {
-            text.transferTo(out());
-        }
+        LogTail.printAll(answer.body(), rawOut());
     }
 
     /** Reads the log again and again from where it has come to; so no connection has to last, and any pod may come next. */
     private void follow(ConsoleClient console, Map<String, String> first, Map<String, String> query)
             throws IOException, InterruptedException {
-        LogTail tail = new LogTail();
+        LogTail tail = new LogTail(rawOut(), timestamps);
         String from = "";
         boolean waiting = false;
         while (true) {
@@ -116,7 +123,7 @@ public final class LogsCommand extends ConsoleCommand {
                     tellWhich(answer);
                     from = writer;
                 }
-                read(answer, tail);
+                tail.printNew(answer.body());
                 waiting = false;
             } catch (IOException | UserError | ConsoleClient.RefusedException e) {
                 if (!isPassing(e, !from.isEmpty())) {
@@ -137,19 +144,6 @@ public final class LogsCommand extends ConsoleCommand {
         return failure instanceof ConsoleClient.RefusedException refused
                 ? refused.code() == CONFLICT || refused.code() >= 500
                 : begun;
-    }
-
-    private void read(HttpResponse<InputStream> answer, LogTail tail) throws IOException {
-        tail.begin();
-        try (BufferedReader lines = new BufferedReader(
-                new InputStreamReader(answer.body(), StandardCharsets.UTF_8))) {
-            for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-                if (tail.isNew(line)) {
-                    rawOut().println(timestamps ? line : LogTail.text(line));
-                }
-            }
-        }
-        out().flush();
     }
 
     private void tellWhich(HttpResponse<InputStream> answer) {

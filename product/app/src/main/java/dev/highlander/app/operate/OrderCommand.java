@@ -1,5 +1,6 @@
 package dev.highlander.app.operate;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.highlander.app.UserError;
 import dev.highlander.workloads.report.Timestamps;
 import java.io.IOException;
@@ -30,6 +31,12 @@ public abstract class OrderCommand extends ConsoleCommand {
         return Map.of();
     }
 
+    /** Prints the response to the order for one workload, and returns the exit code. */
+    int report(ConsoleClient console, String name, JsonNode response) throws IOException, InterruptedException {
+        out().println(response.path("message").asText());
+        return ExitCode.OK;
+    }
+
     @Override
     final int ask(ConsoleClient console) throws IOException, InterruptedException {
         names.forEach(WorkloadChoice::checked);
@@ -38,8 +45,11 @@ public abstract class OrderCommand extends ConsoleCommand {
             Map<String, String> query = new LinkedHashMap<>(choice.query(name));
             query.putAll(parameters);
             try {
-                out().println(console.order("api/workloads/" + name + "/" + order(), order(), query)
-                        .path("message").asText());
+                int code = report(console, name,
+                        console.order("api/workloads/" + name + "/" + order(), order(), query));
+                if (code != ExitCode.OK) {
+                    return code;
+                }
             } catch (ConsoleClient.RefusedException e) {
                 if (e.code() == 404) {
                     throw WorkloadChoice.unknown(console, name, String.valueOf(e.getMessage()));
@@ -88,6 +98,27 @@ public abstract class OrderCommand extends ConsoleCommand {
         }
     }
 
+    /** {@code highlander stop}. */
+    @Command(name = "stop", mixinStandardHelpOptions = true, description = {"Stops the active runs of cron jobs.",
+        "A stopped run is not retried, and is no failure. The schedule goes on; to hold it, use suspend."}, footer = {
+            "", "Examples:", "  highlander stop nightly-report", "",
+            "Exit code 0 once it is stored, 1 if no run is active, 2 for a usage error or an unreachable controller."})
+    public static final class Stop extends OrderCommand {
+        @Option(names = "--run", paramLabel = "RUN", description = "Only this run, where several are active.")
+        @Nullable
+        String run;
+
+        @Override
+        String order() {
+            return "stop";
+        }
+
+        @Override
+        Map<String, String> parameters() {
+            return run == null ? Map.of() : Map.of("run", run);
+        }
+    }
+
     /** {@code highlander run}. */
     @Command(name = "run", mixinStandardHelpOptions = true, description = {
         "Starts a run of cron jobs now, or backfills past scheduled times.",
@@ -97,8 +128,9 @@ public abstract class OrderCommand extends ConsoleCommand {
             "Examples:", "  highlander run nightly-report",
             "  highlander run nightly-report --for 2027-03-01T02:00:00Z",
             "  highlander run nightly-report --from 2027-03-01T00:00:00+01:00 --to 2027-03-08T00:00:00+01:00",
-            "  highlander run nightly-report --cancel", "  highlander logs -f nightly-report", "",
-            "Exit code 0 once it is stored, 1 if that was refused, 2 for a usage error or an unreachable controller."})
+            "  highlander run nightly-report --cancel", "  highlander run nightly-report --wait", "",
+            "Exit code 0 once it is stored, 1 if that was refused, 2 for a usage error or an unreachable controller.",
+            "With --wait, 0 only if the run has succeeded, and 1 if it has ended otherwise."})
     public static final class Run extends OrderCommand {
         @Option(names = "--for", paramLabel = "TIME", description = "Backfill this scheduled time, in RFC 3339.")
         @Nullable
@@ -114,6 +146,23 @@ public abstract class OrderCommand extends ConsoleCommand {
         @Option(names = "--cancel", description = "Drop the times that wait for a backfill or to be caught up. If none waits or runs, dismiss those that failed.")
         boolean cancel;
 
+        @Option(names = "--wait", description = "Print the run's output until it ends, and exit with its result. Ctrl-C leaves it running. Several cron jobs run one by one, until one fails.")
+        boolean wait;
+
+        @Override
+        int report(ConsoleClient console, String name, JsonNode response) throws IOException, InterruptedException {
+            if (!wait) {
+                return super.report(console, name, response);
+            }
+            err().println(response.path("message").asText());
+            if (response.path("run").asText().isEmpty()) {
+                throw new UserError("the controller is too old for --wait; the run goes on, and `highlander logs -f "
+                        + name + "` follows it");
+            }
+            return new RunFollower(console, name, choice.query(name), response.path("run").asText(), rawOut(), err())
+                    .follow();
+        }
+
         @Override
         String order() {
             return cancel ? "cancel" : parameters().isEmpty() ? "run" : "backfill";
@@ -121,6 +170,10 @@ public abstract class OrderCommand extends ConsoleCommand {
 
         @Override
         Map<String, String> parameters() {
+            if (wait && (cancel || time != null || from != null || to != null)) {
+                throw new UserError(
+                        "--wait follows a run that starts now, so it takes no --for, --from, --to or --cancel; `highlander runs` shows a backfill's runs");
+            }
             if (cancel && (time != null || from != null || to != null || force)) {
                 throw new UserError(
                         "--cancel drops every time that waits, so it takes no --for, --from, --to or --force");

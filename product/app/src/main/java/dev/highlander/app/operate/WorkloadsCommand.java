@@ -114,7 +114,8 @@ public final class WorkloadsCommand extends ConsoleCommand {
     }
 
     private List<String> head() {
-        return output.form == OutputOptions.Form.wide ? Stream.concat(HEAD.stream(), WIDE.stream()).toList() : HEAD;
+        return Stream.concat(HEAD.stream(), output.form == OutputOptions.Form.wide ? WIDE.stream() : Stream.of("CAUSE"))
+                .toList();
     }
 
     private List<String> row(JsonNode workload) {
@@ -133,6 +134,8 @@ public final class WorkloadsCommand extends ConsoleCommand {
                     .forEach(text -> cells.add(text.isEmpty() ? "-" : text));
             cells.add(workload.path("origin").asText());
             cells.add(workload.path("lastError").asText().replace('\n', ' '));
+        } else {
+            cells.add(workload.path("healthy").asBoolean() ? "" : workload.path("lastError").asText());
         }
         return cells;
     }

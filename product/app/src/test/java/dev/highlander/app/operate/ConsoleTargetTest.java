@@ -7,7 +7,6 @@ import dev.highlander.app.UserError;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -59,18 +58,5 @@ class ConsoleTargetTest {
         "--client-key /k | give both --client-certificate and --client-key"})
     void aMistakeIsToldInALine(String line, String said) {
         assertThatThrownBy(() -> resolve(line)).isInstanceOf(UserError.class).hasMessageContaining(said);
-    }
-
-    @Test
-    void aLogThatIsReadAgainShowsEachLineOnce() {
-        LogTail tail = new LogTail();
-        tail.begin();
-        assertThat(List.of("1 a", "2 b", "2 c")).allMatch(tail::isNew);
-        assertThat(tail.from()).contains("2");
-        tail.begin();
-        assertThat(List.of("1 a", "2 b", "2 c", "2 d", "3 e").stream().filter(tail::isNew).map(LogTail::text))
-                .containsExactly("d", "e");
-        tail.begin();
-        assertThat(List.of("2 b", "2 c", "2 d", "3 e").stream().filter(tail::isNew)).isEmpty();
     }
 }

@@ -2,6 +2,7 @@ package dev.highlander.console.metrics;
 
 import io.prometheus.metrics.core.metrics.Counter;
 import io.prometheus.metrics.core.metrics.Histogram;
+import io.prometheus.metrics.core.metrics.Summary;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.time.Duration;
 import java.util.function.LongSupplier;
@@ -44,6 +45,14 @@ public final class HighlanderMetrics {
     private final Counter guardFailovers = counter("guard_failovers",
             "How often the lease of a guarded workload has changed hands, by cause: released, switchover, drill, expired, vanished, renewal-failed or crashed.",
             "type", "name", "namespace", "cause");
+    private final Counter attempts = counter("workload_attempts",
+            "Starts of a workload's program that have ended, by outcome and cause. Restarts in place count too.",
+            "type", "name", "namespace", "result", "cause");
+    private final Counter runs = counter("cronjob_runs", "Runs of a cron job that have ended, by outcome.", "name",
+            "namespace", "result");
+    private final Summary runTime = Summary.builder().name(PREFIX + "cronjob_run_duration_seconds")
+            .help("How long runs took, including their retries.").labelNames("name", "namespace", "result")
+            .register(registry);
     private final StoreMetrics store;
 
     /**
@@ -117,6 +126,17 @@ public final class HighlanderMetrics {
     /** Something went wrong with a workload. */
     public void error(String type, String name, String errorType) {
         errors.labelValues(type, name, errorType).inc();
+    }
+
+    /** An attempt of a workload's program has ended. */
+    public void attemptEnded(String type, String name, String namespace, String result, String cause) {
+        attempts.labelValues(type, name, namespace, result, cause).inc();
+    }
+
+    /** A run of a cron job has ended. */
+    public void runEnded(String name, String namespace, String result, Duration time) {
+        runs.labelValues(name, namespace, result).inc();
+        runTime.labelValues(name, namespace, result).observe(seconds(time));
     }
 
     /** A turn is tried again. */

@@ -38,6 +38,7 @@ public final class StateMetrics {
                 c -> c.state() == ControllerStatus.State.Normal ? 1 : 0);
         workloads(registry, source);
         new GuardMetrics(registry, () -> distinct(source.workloads())).register();
+        new CronMetrics(registry, () -> distinct(source.workloads())).register();
         pauses(registry, source);
         configuration(registry, source);
         raft(registry, source);

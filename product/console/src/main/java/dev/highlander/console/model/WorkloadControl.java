@@ -37,6 +37,48 @@ public interface WorkloadControl {
     String carryOut(Order order, Name workload);
 
     /**
+     * Starts a run of a cron job now.
+     *
+     * @throws RefusedException as {@link #carryOut}
+     */
+    default StartedRun startRun(Name workload) {
+        return new StartedRun("", carryOut(Order.RUN, workload));
+    }
+
+    /** The name of a run that was started, if it is known, and a sentence for the operator. */
+    record StartedRun(String name, String message) {}
+
+    /**
+     * Stops the active runs of a cron job, or the named one.
+     *
+     * @return what comes of it, in a sentence
+     * @throws RefusedException as {@link #carryOut}
+     */
+    default String stop(Name workload, Optional<String> run) {
+        throw new RefusedException("this controller cannot stop runs");
+    }
+
+    /**
+     * The runs of a cron job as JSON trees, the newest first.
+     *
+     * @param run only those of this name
+     * @throws RefusedException if it is no cron job
+     */
+    default List<Object> runs(Name workload, Optional<String> run) {
+        throw new RefusedException("this controller keeps no history of runs");
+    }
+
+    /**
+     * Opens the log of a run.
+     *
+     * @param attempt its number, from 1; the last if empty
+     * @throws RefusedException if there is none
+     */
+    default Log runLog(Name workload, String run, Optional<Integer> attempt, LogPart part) {
+        throw new RefusedException("this controller keeps no history of runs");
+    }
+
+    /**
      * Has a guarded workload hand over to a standby.
      *
      * @param successor the standby's pod; any if empty

@@ -17,9 +17,17 @@ import java.util.Optional;
  * @param events about it and its pods, the newest first
  * @param cron of a cron job only
  * @param lastExit the last exit of its main container whose log was saved
+ * @param warnings the settings in its spec that cannot work or have no effect
  */
 public record WorkloadDetail(Cause cause, boolean guarded, List<Condition> conditions, Map<String, Object> spec,
-        List<Pod> pods, List<EventView> events, Optional<Cron> cron, Timeline timeline, Optional<Exit> lastExit) {
+        List<Pod> pods, List<EventView> events, Optional<Cron> cron, Timeline timeline, Optional<Exit> lastExit,
+        List<String> warnings) {
+    /** Without warnings. */
+    public WorkloadDetail(Cause cause, boolean guarded, List<Condition> conditions, Map<String, Object> spec,
+            List<Pod> pods, List<EventView> events, Optional<Cron> cron, Timeline timeline, Optional<Exit> lastExit) {
+        this(cause, guarded, conditions, spec, pods, events, cron, timeline, lastExit, List.of());
+    }
+
     /** Without a saved exit. */
     public WorkloadDetail(Cause cause, boolean guarded, List<Condition> conditions, Map<String, Object> spec,
             List<Pod> pods, List<EventView> events, Optional<Cron> cron, Timeline timeline) {
@@ -32,6 +40,7 @@ public record WorkloadDetail(Cause cause, boolean guarded, List<Condition> condi
         spec = Collections.unmodifiableMap(new LinkedHashMap<>(spec));
         pods = List.copyOf(pods);
         events = List.copyOf(events);
+        warnings = List.copyOf(warnings);
     }
 
     /** What follows from the status alone. */
@@ -112,14 +121,26 @@ public record WorkloadDetail(Cause cause, boolean guarded, List<Condition> condi
      * A run of a cron job.
      *
      * @param scheduledAt absent for a manual run
-     * @param result {@code Waiting}, {@code Running}, {@code Succeeded} or {@code Failed}
+     * @param result {@code Waiting}, {@code Running}, {@code Succeeded}, {@code Stopped} or {@code Failed}
+     * @param outcome the same, but a failure may also be {@code TimedOut} or {@code Interrupted}
      * @param message why it failed; may be empty
      */
     public record Run(String job, Optional<Instant> scheduledAt, Optional<Instant> startedAt,
-            Optional<Instant> finishedAt, String result, String message) {}
+            Optional<Instant> finishedAt, String result, String message, String outcome, int attempts) {
+        /** Without a count of attempts. */
+        public Run(String job, Optional<Instant> scheduledAt, Optional<Instant> startedAt, Optional<Instant> finishedAt,
+                String result, String message) {
+            this(job, scheduledAt, startedAt, finishedAt, result, message, result, 0);
+        }
+    }
 
-    /** An exit of the main container, with its last log lines. */
-    public record Exit(String pod, int exitCode, Optional<Instant> at, List<String> log) {
+    /** An exit of the main container, with its cause and its last log lines. */
+    public record Exit(String pod, int exitCode, Optional<Instant> at, List<String> log, String message) {
+        /** Without a cause. */
+        public Exit(String pod, int exitCode, Optional<Instant> at, List<String> log) {
+            this(pod, exitCode, at, log, "");
+        }
+
         /** Copies the list. */
         public Exit {
             log = List.copyOf(log);

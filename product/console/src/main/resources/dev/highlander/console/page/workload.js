@@ -99,7 +99,7 @@ function status(w) {
       ? h('p', { class: 'cause care' }, `${PROTECTION[w.details.protection] ?? w.details.protection}: ${w.details.protectionMessage}`) : '',
     (w.details.warnings ?? []).filter((warning) => warning !== w.details.failoverMessage).map((warning) => h('p', { class: 'cause care' }, `Warning: ${warning}`)),
     w.details.verdict?.state === 'at-risk' ? h('p', { class: 'cause care' }, 'At risk if its node is lost: ', causeAndRemedy(w.details.verdict)) : '',
-    w.lastExit?.exitCode && !w.healthy ? lastExit(w.lastExit) : '',
+    (w.lastExit?.exitCode || w.lastExit?.message) && !w.healthy ? lastExit(w.lastExit) : '',
     h('dl', { class: 'facts' },
       fact('Last change', sinceText(w.lastTransition, 'ago')),
       fact('Restarts', String(w.restarts)),
@@ -121,9 +121,9 @@ function lastFailover(d) {
     { more: [sinceText(d.lastFailoverTime, 'ago'), `, ${d.lastFailoverCause}, gap ${duration(d.lastFailoverGapMillis)}`] });
 }
 
-function lastExit({ pod, exitCode, at, log }) {
+function lastExit({ pod, exitCode, at, log, message }) {
   return h('div', { class: 'exit' },
-    h('p', { class: 'note' }, `Last exit: ${pod} with code ${exitCode}`, at ? [', ', sinceText(at, 'ago')] : ''),
+    h('p', { class: 'note' }, `Last exit: ${pod}${message ? `: ${message}` : ` with code ${exitCode}`}`, at ? [', ', sinceText(at, 'ago')] : ''),
     log.length ? h('pre', { class: 'text', tabindex: 0, role: 'group', 'aria-label': 'Last log lines' }, plainLog(log.slice(-EXIT_LINES).join('\n'))) : '');
 }
 
@@ -144,7 +144,7 @@ function cron({ schedule, timeZone, suspended, next, runs, backlog }) {
     backlog.failures, { caption: 'Past times that failed', key: (failure) => failure.scheduledAt }) : '',
     table([
       { title: 'Job', cell: (run) => [h('span', { class: 'name' }, run.job), problem(run.message)] },
-      { title: 'Result', style: 'badge', cell: (run) => badge(RUN_TONES[run.result] ?? '', run.result) },
+      { title: 'Result', style: 'badge', cell: (run) => badge(RUN_TONES[run.result] ?? '', run.outcome) },
       { title: 'Scheduled', cell: (run) => (run.scheduledAt ? timestamp(run.scheduledAt) : 'manually') },
       { title: 'Started', cell: (run) => (run.startedAt ? timestamp(run.startedAt) : '–') },
       { title: 'Duration', style: 'num', cell: took }],

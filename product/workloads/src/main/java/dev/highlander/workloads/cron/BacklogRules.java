@@ -115,6 +115,9 @@ final class BacklogRules {
                     : Backlogs.fail(state.backlog(), started, started.job(), "its Job was deleted before it ended")));
         }
         return last.filter(Run::finished).map(run -> {
+            if (run.stopped()) {
+                return save(state, Backlogs.drop(state.backlog(), started));
+            }
             String error = CronHealth.failure(state, run);
             if (!error.isEmpty()) {
                 return save(state, Backlogs.fail(state.backlog(), started, run.name(), error));

@@ -22,6 +22,9 @@ public sealed interface CronAction {
     /** Mark a Job as succeeded and suspend it, which stops the sidecars that keep it open. */
     record Complete(Job job) implements CronAction {}
 
+    /** Suspend a Job that an operator has asked to stop, which ends its pods. */
+    record Stop(Job job) implements CronAction {}
+
     /** Delete a Job with its pods, or a pod. */
     record Delete(HasMetadata object, String cause) implements CronAction {}
 

@@ -4,14 +4,15 @@ import static java.util.Objects.requireNonNullElse;
 
 import dev.highlander.resources.ConcurrencyPolicy;
 import dev.highlander.resources.custom.Backlog;
-import dev.highlander.resources.custom.RunHistory;
 import dev.highlander.workloads.guard.Switchover;
 import dev.highlander.workloads.internal.reason.Reason;
 import dev.highlander.workloads.render.PodTemplates;
 import dev.highlander.workloads.report.Fault;
 import dev.highlander.workloads.report.PodFacts;
+import dev.highlander.workloads.report.Timestamps;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -27,7 +28,8 @@ public final class CronHealth {
      * @param warnings the latest warning event of a Job or pod
      */
     public static Optional<Fault> fault(CronState state, Function<HasMetadata, Optional<Fault>> warnings) {
-        return state.unfinished().stream().filter(run -> !run.held() && !run.deleting() && !run.hasSucceededPod())
+        return state.unfinished().stream()
+                .filter(run -> !run.held() && !run.deleting() && !run.isStopRequested() && !run.hasSucceededPod())
                 .flatMap(run -> notRunning(state, run, warnings).stream()).findFirst()
                 .or(() -> Optional.of(state.history().lastRun()).filter(last -> !last.error().isEmpty()
                         && state.backlog().failures().stream().noneMatch(failure -> failure.job().equals(last.job())))
@@ -38,13 +40,9 @@ public final class CronHealth {
 
     /** Why a finished run failed; empty if it succeeded. */
     static String failure(CronState state, Run run) {
-        if (state.wasInterrupted(run)) {
-            return "it was interrupted, and backoffLimit allows no further try";
-        }
-        RunHistory.Exit exit = state.history().lastExit();
-        return !run.succeeded() && exit.exitCode() != 0 && exit.pod().startsWith(run.name())
-                ? run.failure() + "; main exited with code " + exit.exitCode()
-                : run.failure();
+        return run.succeeded() && state.wasInterrupted(run)
+                ? "it was interrupted, and backoffLimit allows no further try"
+                : run.outcome().message();
     }
 
     private static Optional<Fault> notRunning(CronState state, Run run,
@@ -59,6 +57,9 @@ public final class CronHealth {
             return Optional.empty();
         }
         return pods.stream()
+                .sorted(Comparator
+                        .comparing((PodFacts pod) -> Timestamps.orEpoch(pod.pod().getMetadata().getCreationTimestamp()))
+                        .reversed())
                 .filter(pod -> !pod.ending() && !(pod.lastError().isEmpty() && Switchover.isAtGate(pod.pod())))
                 .flatMap(pod -> pod.lastError().isEmpty()
                         ? warnings.apply(pod.pod()).stream()

@@ -74,7 +74,7 @@ public final class CronRules {
         Instant recorded = state.plausible(state.history().lastRun().time());
         return state.runs().stream()
                 .filter(run -> run.finished() && !run.deleting() && state.started(run).isEmpty()
-                        && !state.plausible(run.finishedAt().toString()).isAfter(recorded)
+                        && (run.stopped() || !state.plausible(run.finishedAt().toString()).isAfter(recorded))
                         && !(state.wasInterrupted(run) && run.mayRetry()))
                 .findFirst().map(run -> new CronAction.Delete(run.job(), "the quota of Jobs has no room for the next"));
     }
@@ -141,14 +141,22 @@ public final class CronRules {
             return Optional.of(new CronAction.Delete(run.job(), "another Job repeats it"));
         }
         if (state.wasInterrupted(run) && run.mayRetry()) {
-            return Optional.of(new CronAction.Create(run.retry(state.cron(), run.attempt() + 1),
+            return Optional.of(new CronAction.Create(run.retry(state.cron()),
                     "Job " + run.name() + " was interrupted"));
         }
         if (run.finished()) {
             return Optional.empty();
         }
-        if (run.held() ? isHeldOnOldTemplate(state, run) : isStuckOnOldTemplate(state, run)) {
-            return Optional.of(new CronAction.Create(run.retry(state.cron(), run.attempt()),
+        if (run.isStopRequested()) {
+            // Only once the condition of the wait for admission is gone does the next one confirm that no more pods are created.
+            return Optional.<CronAction>of(new CronAction.Stop(run.job()))
+                    .filter(_ -> !run.isSuspended() && run.condition("Suspended").isEmpty());
+        }
+        if (!run.isSuspended() && run.outcome().hasUncountedSuccess(state.podsOf(run))) {
+            return Optional.of(new CronAction.Complete(run.job()));
+        }
+        if (run.held() ? isHeldOnOldTemplate(state, run) : isStuckOnOldTemplate(state, run) && run.mayRetry()) {
+            return Optional.of(new CronAction.Create(run.retry(state.cron()),
                     "Job " + run.name() + " was not running, and the spec has changed"));
         }
         return state.podsOf(run).stream().filter(PodFacts::keptAliveBySidecar).findFirst().filter(_ -> !run.held())
@@ -182,12 +190,13 @@ public final class CronRules {
 
     private static Optional<CronAction> recordResult(CronState state) {
         LastRun recorded = state.history().lastRun();
-        Optional<Run> newest = state.runs().reversed().stream().filter(run -> run.finished() && !run.deleting())
+        Optional<Run> newest = state.runs().reversed().stream()
+                .filter(run -> run.finished() && !run.stopped() && !run.deleting())
                 .max(Comparator.comparing(run -> state.plausible(run.finishedAt().toString())))
                 .filter(run -> !run.finishedAt().isBefore(state.plausible(recorded.time())))
                 .filter(run -> !run.name().equals(recorded.job())
                         || !run.finishedAt().toString().equals(recorded.time())
-                        || (state.wasInterrupted(run) && recorded.error().isEmpty()));
+                        || isCorrected(state, run, recorded));
         return newest.map(run -> {
             String error = CronHealth.failure(state, run);
             // Saved only together with a result: an outdated CRD drops the field, and a write of its own would be repeated for ever.
@@ -201,12 +210,19 @@ public final class CronRules {
         });
     }
 
+    /** A late report of a node, or an event, can change a result. The recorded cause stays if the attempts are no longer known. */
+    private static boolean isCorrected(CronState state, Run run, LastRun recorded) {
+        return (state.wasInterrupted(run) || !run.outcome().attempts().isEmpty())
+                && !CronHealth.failure(state, run).equals(recorded.error());
+    }
+
     /** A Job of the backlog lets every other go first, and is held by a suspension. */
     private static Optional<CronAction> admit(CronState state) {
         if (state.policy() != ConcurrencyPolicy.Allow && state.busy()) {
             return Optional.empty();
         }
-        return state.runs().stream().filter(run -> run.held() && !run.deleting() && !state.isRepeated(run))
+        return state.runs().stream()
+                .filter(run -> run.held() && !run.deleting() && !run.isStopRequested() && !state.isRepeated(run))
                 .filter(run -> !run.isOfBacklog() || !CronState.isSuspended(state.cron()))
                 .min(Comparator.comparing(Run::isBackfill)).map(run -> new CronAction.Admit(run.job()));
     }
@@ -260,8 +276,7 @@ public final class CronRules {
                 .filter(run -> !run.deleting() && !(run.isOfBacklog() && run.held()))
                 .toList();
         String scheduled = later(state, old.getLastScheduleTime(), lastScheduled(state));
-        String succeeded = later(state, old.getLastSuccessfulTime(), Timestamps.parse(state.history().lastRun().time())
-                .filter(_ -> state.history().lastRun().error().isEmpty()));
+        String succeeded = later(state, old.getLastSuccessfulTime(), state.lastSuccess());
         boolean same = old.getActive().stream().map(ObjectReference::getUid).collect(Collectors.toSet())
                 .equals(active.stream().map(Run::uid).collect(Collectors.toSet()))
                 && Objects.equals(scheduled, old.getLastScheduleTime())

@@ -16,12 +16,14 @@ import dev.highlander.workloads.report.PodFacts;
 import dev.highlander.workloads.report.Timestamps;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
+import io.fabric8.kubernetes.api.model.batch.v1.CronJobStatus;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * workload's spec is invalid or unknown to the leader.
  *
  * @param runs its Jobs
- * @param interrupted uids of Jobs whose pod exited with 0 because it was told to stop
+ * @param interrupted uids of Jobs whose pod exited with 0 because it was told to stop, beyond those whose attempts show that
  * @param defaultZone the time zone of a schedule that names none
  */
 public record CronState(CronJob cron, List<Run> runs, List<Pod> pods, RunHistory history, Set<String> interrupted,
@@ -62,6 +64,18 @@ public record CronState(CronJob cron, List<Run> runs, List<Pod> pods, RunHistory
     /** The runs that have neither succeeded nor failed. */
     public List<Run> unfinished() {
         return runs.stream().filter(run -> !run.finished()).toList();
+    }
+
+    /** When a run last succeeded. */
+    public Optional<Instant> lastSuccess() {
+        Stream<String> recorded = Stream.concat(
+                Optional.ofNullable(cron.getStatus()).map(CronJobStatus::getLastSuccessfulTime).stream(),
+                Stream.of(history.lastRun().time()).filter(_ -> history.lastRun().error().isEmpty()));
+        return Stream
+                .concat(recorded,
+                        runs.stream().filter(run -> run.succeeded() && !wasInterrupted(run))
+                                .map(run -> run.finishedAt().toString()))
+                .map(this::plausible).filter(Instant.EPOCH::isBefore).max(Comparator.naturalOrder());
     }
 
     /** The scheduled times that have succeeded, by the record and by the Jobs that are kept. */
@@ -185,6 +199,6 @@ public record CronState(CronJob cron, List<Run> runs, List<Pod> pods, RunHistory
 
     /** Whether the Job is complete only because its pod exited with 0 when it was told to stop. */
     boolean wasInterrupted(Run run) {
-        return run.succeeded() && interrupted.contains(run.uid());
+        return run.needsRepeat() || (interrupted.contains(run.uid()) && run.succeeded());
     }
 }

@@ -3,6 +3,12 @@ package dev.highlander.workloads.cron;
 import static java.util.Objects.requireNonNullElse;
 import static java.util.Objects.requireNonNullElseGet;
 
+import dev.highlander.resources.RestartPolicy;
+import dev.highlander.resources.custom.Attempt;
+import dev.highlander.resources.custom.RecordedRun;
+import dev.highlander.resources.custom.RunResult;
+import dev.highlander.resources.internal.Retries;
+import dev.highlander.workloads.internal.attempt.JobAttempts;
 import dev.highlander.workloads.render.MarkedObject;
 import dev.highlander.workloads.render.Marks;
 import dev.highlander.workloads.report.Timestamps;
@@ -13,10 +19,12 @@ import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.batch.v1.JobBuilder;
 import io.fabric8.kubernetes.api.model.batch.v1.JobCondition;
 import io.fabric8.kubernetes.api.model.batch.v1.JobStatus;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** A Job of a cron job. */
@@ -31,7 +39,10 @@ public record Run(Job job) {
     private static final String SCHEDULED_TIME_VARIABLE = "HIGHLANDER_SCHEDULED_TIME";
     private static final String ATTEMPT = "highlander.plexobject.io/attempt";
     private static final String SCHEDULED = "batch.kubernetes.io/cronjob-scheduled-timestamp";
-    private static final int DEFAULT_BACKOFF_LIMIT = 6;
+    /** Annotations of a Job that repeats another: the name and the start of its run, and the ids of the attempts that it has taken over. */
+    private static final String RUN = "highlander.plexobject.io/run";
+    private static final String RUN_STARTED = "highlander.plexobject.io/run-started";
+    private static final String INHERITED = "highlander.plexobject.io/inherited-attempts";
 
     /** The Job of a scheduled time. A whole minute gets the name that Kubernetes gives it, so that the two cannot both run it. */
     static Job scheduled(CronJob cron, Instant time) {
@@ -65,9 +76,13 @@ public record Run(Job job) {
         return create(cron, suffix, annotations);
     }
 
-    /** The Job that repeats this one with the present template. Its name follows from this one's uid, so there is only one. */
-    Job retry(CronJob cron, int attempt) {
-        Map<String, String> annotations = new TreeMap<>(Map.of(RETRY_OF, uid(), ATTEMPT, Integer.toString(attempt)));
+    /** The Job that repeats this one with the present template and the attempts that remain. Its name follows from this one's uid, so there is only one. */
+    Job retry(CronJob cron) {
+        int used = outcome().attemptCount();
+        Map<String, String> annotations = new TreeMap<>(Map.of(RETRY_OF, uid(), ATTEMPT, Integer.toString(used), RUN,
+                runName(), RUN_STARTED, runStartedAt().toString(),
+                JobAttempts.ANNOTATION, JobAttempts.toStore(job), INHERITED,
+                JobAttempts.of(job).stream().map(Attempt::id).collect(Collectors.joining(","))));
         scheduledTime().ifPresent(time -> annotations.put(SCHEDULED, time.toString()));
         if (isBackfill()) {
             annotations.put(BACKFILL, "true");
@@ -75,7 +90,12 @@ public record Run(Job job) {
         if (isOfBacklog()) {
             annotations.put(FIRST_JOB, firstJob());
         }
-        return create(cron, "r" + Integer.toHexString(uid().hashCode()), annotations);
+        Job retry = create(cron, "r" + Integer.toHexString(uid().hashCode()), annotations);
+        retry.getSpec().setBackoffLimit(Math.max(0, backoffLimit(retry) - used));
+        if (backoffLimit(retry) == 0) {
+            retry.getSpec().getTemplate().getSpec().setRestartPolicy(RestartPolicy.Never.name());
+        }
+        return retry;
     }
 
     /** The CronJob owns the Job without being its controller, or Kubernetes would warn of a Job that it did not create, and prune it. */
@@ -105,16 +125,52 @@ public record Run(Job job) {
     /**
      * How a run went, for people.
      *
-     * @param result {@code Waiting}, {@code Running}, {@code Succeeded} or {@code Failed}
+     * @param result {@code Waiting}, {@code Running}, {@code Succeeded}, {@code Stopped}, or {@code Failed} for every other outcome
      */
     public record Summary(String job, Optional<Instant> scheduledAt, Optional<Instant> startedAt,
             Optional<Instant> finishedAt, String result, String failure) {}
 
     /** How it went. */
     public Summary summary() {
+        RecordedRun run = recorded();
         return new Summary(name(), scheduledTime(), held() ? Optional.empty() : Optional.of(startedAt()),
-                recordedEnd(), finished() ? (succeeded() ? "Succeeded" : "Failed") : (held() ? "Waiting" : "Running"),
-                failure());
+                Timestamps.parse(run.finishedAt()),
+                (run.result().isFailure() ? RunResult.Failed : run.result()).name(), run.message());
+    }
+
+    /** Its run as the history has it, without output. A run goes on while another Job is about to repeat this one. */
+    public RecordedRun recorded() {
+        RunOutcome outcome = outcome();
+        RunResult result = needsRepeat() && mayRetry() ? RunResult.Running : outcome.result();
+        RecordedRun run = new RecordedRun(runName(), scheduledTime().map(Instant::toString).orElse(""),
+                runStartedAt().toString(), "", result, "", outcome.attemptCount(), outcome.attempts());
+        return result.hasEnded()
+                ? run.with(result, outcome.message(), outcome.end().orElseGet(this::finishedAt).toString())
+                : run;
+    }
+
+    /** How long its run took, including retries; zero until it has ended. */
+    public Duration duration() {
+        return Timestamps.parse(recorded().finishedAt()).map(end -> Duration.between(runStartedAt(), end))
+                .filter(Duration::isPositive).orElse(Duration.ZERO);
+    }
+
+    /** Whether an operator has asked to stop it. */
+    public boolean isStopRequested() {
+        return !annotation(Marks.STOP_REQUESTED).isEmpty();
+    }
+
+    RunOutcome outcome() {
+        return new RunOutcome(this);
+    }
+
+    boolean isSuspended() {
+        return Boolean.TRUE.equals(job.getSpec().getSuspend());
+    }
+
+    /** Whether an attempt is of a Job that this one repeats. */
+    boolean inherits(Attempt attempt) {
+        return annotation(INHERITED).contains(attempt.id());
     }
 
     String uid() {
@@ -172,16 +228,20 @@ public record Run(Job job) {
         boolean unmarked = annotation(Marks.ADMITTED).isEmpty() && job.getSpec().getTemplate().getMetadata() != null
                 && job.getSpec().getTemplate().getMetadata().getAnnotations().containsKey(Marks.PROGRAM);
         return (unmarked || annotation(Marks.ADMITTED).equals(Marks.PENDING))
-                && Boolean.TRUE.equals(job.getSpec().getSuspend());
+                && isSuspended();
     }
 
-    /** Whether it has succeeded or failed for good. */
+    /** Whether it starts no further attempt, and its last one has ended. */
     public boolean finished() {
-        return succeeded() || condition("Failed").isPresent();
+        return outcome().result().hasEnded();
     }
 
     boolean succeeded() {
-        return !annotation(COMPLETED).isEmpty() || condition("Complete").isPresent();
+        return outcome().result() == RunResult.Succeeded;
+    }
+
+    boolean stopped() {
+        return isStopRequested() && outcome().result() == RunResult.Stopped;
     }
 
     /** Whether a pod of it has succeeded, which the Job reports before it is complete. */
@@ -191,18 +251,18 @@ public record Run(Job job) {
                 && !status.getUncountedTerminatedPods().getSucceeded().isEmpty());
     }
 
-    /** Why it failed; empty if it has not. */
-    String failure() {
-        return condition("Failed").filter(_ -> !succeeded())
-                .map(failed -> requireNonNullElse(failed.getReason(), "Failed")).orElse("");
+    /** Whether its work is not done, although Kubernetes counts it as complete and so will not retry it. */
+    boolean needsRepeat() {
+        RunOutcome outcome = outcome();
+        return outcome.result().isFailure() && outcome.isWronglyComplete();
     }
 
-    int attempt() {
+    int earlierAttempts() {
         return annotation(ATTEMPT).matches("[0-9]{1,9}") ? Integer.parseInt(annotation(ATTEMPT)) : 0;
     }
 
     boolean mayRetry() {
-        return attempt() < requireNonNullElse(job.getSpec().getBackoffLimit(), DEFAULT_BACKOFF_LIMIT);
+        return !isStopRequested() && outcome().attemptCount() - earlierAttempts() <= backoffLimit(job);
     }
 
     Optional<Instant> scheduledTime() {
@@ -224,12 +284,25 @@ public record Run(Job job) {
     private Optional<Instant> recordedEnd() {
         return Timestamps.parse(annotation(COMPLETED))
                 .or(() -> condition("Complete").or(() -> condition("Failed"))
-                        .flatMap(end -> Timestamps.parse(end.getLastTransitionTime())));
+                        .flatMap(end -> Timestamps.parse(end.getLastTransitionTime())))
+                .or(() -> Timestamps.parse(annotation(Marks.STOP_REQUESTED)));
     }
 
-    private Optional<JobCondition> condition(String type) {
+    Optional<JobCondition> condition(String type) {
         return Stream.ofNullable(job.getStatus()).flatMap(status -> status.getConditions().stream())
                 .filter(condition -> type.equals(condition.getType()) && "True".equals(condition.getStatus()))
                 .findFirst();
+    }
+
+    private String runName() {
+        return annotation(RUN).isEmpty() ? name() : annotation(RUN);
+    }
+
+    private Instant runStartedAt() {
+        return Timestamps.parse(annotation(RUN_STARTED)).orElseGet(this::startedAt);
+    }
+
+    private static int backoffLimit(Job job) {
+        return requireNonNullElse(job.getSpec().getBackoffLimit(), Retries.DEFAULT_BACKOFF_LIMIT);
     }
 }

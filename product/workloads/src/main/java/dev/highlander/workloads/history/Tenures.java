@@ -3,10 +3,13 @@ package dev.highlander.workloads.history;
 import dev.highlander.guard.internal.witness.WitnessedLease;
 import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.guard.lease.LeaseRecord.Field;
+import dev.highlander.resources.custom.Attempt;
 import dev.highlander.resources.custom.RunHistory;
 import dev.highlander.resources.custom.RunHistory.Period;
+import dev.highlander.resources.custom.RunResult;
 import dev.highlander.workloads.history.Tenure.Predecessor;
 import dev.highlander.workloads.history.Tenure.State;
+import dev.highlander.workloads.internal.attempt.Attempts;
 import dev.highlander.workloads.report.PodFacts;
 import dev.highlander.workloads.report.Timestamps;
 import io.fabric8.kubernetes.api.model.ContainerState;
@@ -193,10 +196,12 @@ final class Tenures {
                 .findFirst().orElseGet(() -> start(pod, slot, started.get(), restarts));
         Optional<Instant> finished = exit == null ? Optional.empty() : time(exit.getFinishedAt());
         if (exit != null && finished.isPresent() && entry.tenure.to().isEmpty()) {
-            String reason = Objects.requireNonNullElse(exit.getReason(), "Exited");
-            boolean stopped = pod.interrupted() && pod.exit().filter(exit::equals).isPresent();
-            entry.tenure = entry.tenure.ended(finished, State.ENDED, stopped ? "Stopped" : reason,
-                    (stopped ? "the pod was deleted or evicted; " : "") + "exited with code " + exit.getExitCode());
+            Optional<Attempt> attempt = Attempts.of(pod.pod(), Optional.empty()).stream()
+                    .filter(each -> each.finishedAt().equals(exit.getFinishedAt())).findFirst();
+            boolean stopped = attempt.filter(each -> each.result() == RunResult.Interrupted).isPresent();
+            entry.tenure = entry.tenure.ended(finished, State.ENDED,
+                    stopped ? "Stopped" : Objects.requireNonNullElse(exit.getReason(), "Exited"),
+                    attempt.map(Attempt::message).orElse(""));
         }
     }
 

@@ -2,11 +2,14 @@ package dev.highlander.workloads.internal;
 
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.custom.Phase;
+import dev.highlander.resources.custom.RunHistory;
 import dev.highlander.resources.custom.WorkloadResource;
 import dev.highlander.workloads.internal.apply.ApiWriter;
+import dev.highlander.workloads.internal.apply.AttemptReporter;
 import dev.highlander.workloads.internal.apply.ExitRecorder;
 import dev.highlander.workloads.internal.apply.MetricsRecorder;
 import dev.highlander.workloads.internal.apply.RecordStore;
+import dev.highlander.workloads.internal.attempt.FailureCount;
 import dev.highlander.workloads.internal.cache.InformerCache;
 import dev.highlander.workloads.internal.desired.DesiredStates;
 import dev.highlander.workloads.internal.desired.Predecessors;
@@ -22,11 +25,13 @@ import org.slf4j.LoggerFactory;
 
 /** Keeps a declared workload's custom resource and its record in step with the leader's epoch, its pods and its removal. */
 record Bookkeeper(ApiWriter api, InformerCache cache, DesiredStates desired, RecordStore records, ExitRecorder exits,
+        AttemptReporter attempts,
         StatusWriter status, Predecessors predecessors, MetricsRecorder metrics, Consumer<WorkloadKey> forget) {
     private static final Logger log = LoggerFactory.getLogger(Bookkeeper.class);
 
     /** Takes note of a snapshot that was taken after that edit of the config file. */
     void observed(Snapshot snapshot, long edit) {
+        attempts.report(snapshot.subject(), snapshot.observed().pods(), snapshot.observed().jobs());
         predecessors.reconciled(snapshot.key(), snapshot.main(), edit);
         if (snapshot.main().isEmpty()) {
             metrics.absent(snapshot.key());
@@ -57,8 +62,9 @@ record Bookkeeper(ApiWriter api, InformerCache cache, DesiredStates desired, Rec
     Plan saveRecord(Snapshot snapshot, Plan plan) {
         WorkloadKey key = snapshot.key();
         if (!desired.removed(key)) {
+            RunHistory history = exits.withLastExit(snapshot.observed().pods(), snapshot.history());
             records.save(api, key, snapshot.record(),
-                    exits.withLastExit(snapshot.observed().pods(), snapshot.history()));
+                    startsAfresh(plan) ? history.with(FailureCount.reset(history.failures())) : history);
         } else if (records.record(key).filter(record -> Removal.mayPrecedeItsWorkload(snapshot, record))
                 .isPresent()) {
             records.fence(api, key);
@@ -86,5 +92,10 @@ record Bookkeeper(ApiWriter api, InformerCache cache, DesiredStates desired, Rec
         }
         predecessors.gone(key);
         forget.accept(key);
+    }
+
+    /** Earlier failures do not count after a suspension or a changed ConfigMap. A changed spec has a count of its own. */
+    private static boolean startsAfresh(Plan plan) {
+        return plan.is(Phase.Suspended) || plan.is(Reason.Suspending) || plan.is(Reason.ConfigChanged);
     }
 }

@@ -34,6 +34,7 @@ import dev.highlander.workloads.internal.outage.OutageEstimates;
 import dev.highlander.workloads.internal.outage.OutageFacts;
 import dev.highlander.workloads.internal.outage.OutageReader;
 import dev.highlander.workloads.internal.outage.Verdicts;
+import dev.highlander.workloads.internal.runs.RunStore;
 import dev.highlander.workloads.internal.snapshot.Tracker;
 import dev.highlander.workloads.internal.status.StatusCache;
 import dev.highlander.workloads.internal.storage.VolumeClassifier;
@@ -69,6 +70,7 @@ public final class ControllerContext implements AutoCloseable {
     public final RenderCache renderings;
     public final Predecessors predecessors;
     public final RecordStore records;
+    public final RunStore runs;
     public final TimelineRecords timelines;
     public final Tracker tracker;
     public final GuardCache guards;
@@ -117,6 +119,7 @@ public final class ControllerContext implements AutoCloseable {
         renderings = new RenderCache(settings.identity(), settings.guardImage(), settings.guard().byDefault(), memory);
         predecessors = new Predecessors(cache, desired, renderings);
         records = new RecordStore(cache, settings.identity().tenant(), listener::recorded);
+        runs = new RunStore(new ApiReader(client), cache, records);
         timelines = new TimelineRecords(cache, settings.identity().tenant());
         tracker = new Tracker(time, memory);
         guards = new GuardCache(clock, time, memory);

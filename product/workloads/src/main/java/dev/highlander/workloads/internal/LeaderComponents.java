@@ -9,6 +9,7 @@ import dev.highlander.workloads.KubernetesFence;
 import dev.highlander.workloads.WorkloadSettings;
 import dev.highlander.workloads.internal.apply.ApiReader;
 import dev.highlander.workloads.internal.apply.ApiWriter;
+import dev.highlander.workloads.internal.apply.AttemptReporter;
 import dev.highlander.workloads.internal.apply.EventRecorder;
 import dev.highlander.workloads.internal.apply.ExitRecorder;
 import dev.highlander.workloads.internal.apply.LeaderApi;
@@ -32,6 +33,7 @@ import dev.highlander.workloads.internal.provision.GuardProvisioner;
 import dev.highlander.workloads.internal.provision.ImageConfigs;
 import dev.highlander.workloads.internal.provision.PrePuller;
 import dev.highlander.workloads.internal.rollout.RolloutReconciler;
+import dev.highlander.workloads.internal.runs.RunRecorder;
 import dev.highlander.workloads.internal.service.ServiceSupervisor;
 import dev.highlander.workloads.internal.status.StatusWriter;
 import dev.highlander.workloads.internal.storage.VolumeClassifier;
@@ -42,7 +44,7 @@ import java.util.function.Consumer;
 
 /** Wires the components that exist only while a controller leads. */
 record LeaderComponents(WorkloadReconciler declared, RolloutReconciler rollouts, FailoverController failovers,
-        TimelineWriter timelines, LabelReconciler labels) {
+        TimelineWriter timelines, LabelReconciler labels, RunRecorder runs, AttemptReporter attempts) {
 
     /** {@code requeue} puts a workload into the term's queue. */
     static LeaderComponents of(ControllerContext context, Authority authority, Events events,
@@ -66,12 +68,16 @@ record LeaderComponents(WorkloadReconciler declared, RolloutReconciler rollouts,
             context.memory.forget(key);
             leader.memory().forget(key);
         };
-        return new LeaderComponents(declared(context, leader, failovers, placement, forget),
+        RunRecorder runs = new RunRecorder(leader, authority, context.runs, context.listener, context.clock,
+                context.time);
+        AttemptReporter attempts = new AttemptReporter(leader, context.cache.exits(), context.listener, context.clock.instant());
+        return new LeaderComponents(declared(context, leader, failovers, placement, runs, attempts, forget),
                 new RolloutReconciler(leader, context.injected), failovers,
                 new TimelineWriter(leader.api(), authority, context.cache, context.holders, context.timelines,
                         context.injected, context.desired, context.time),
                 new LabelReconciler(leader, authority, context.injected, context.guards, context.settings,
-                        context.registries, context.time));
+                        context.registries, context.time),
+                runs, attempts);
     }
 
     /** A key is both only while a workload changes from declared to injected, or back. */
@@ -84,7 +90,7 @@ record LeaderComponents(WorkloadReconciler declared, RolloutReconciler rollouts,
 
     private static WorkloadReconciler declared(ControllerContext context, LeaderApi leader,
             FailoverController failovers,
-            PodPlacement placement, Consumer<WorkloadKey> forget) {
+            PodPlacement placement, RunRecorder runs, AttemptReporter attempts, Consumer<WorkloadKey> forget) {
         WorkloadSettings settings = context.settings;
         StatusWriter status = new StatusWriter(leader, context.cache, context.statuses, context.metrics,
                 context.listener);
@@ -94,7 +100,8 @@ record LeaderComponents(WorkloadReconciler declared, RolloutReconciler rollouts,
                         new KubernetesFence(context.client, settings.namespace(), settings.identity().tenant()),
                         context.time),
                 new Bookkeeper(leader.api(), context.cache, context.desired, context.records,
-                        new ExitRecorder(context.client), status, context.predecessors, context.metrics, forget),
+                        new ExitRecorder(context.client), attempts, status, context.predecessors, context.metrics,
+                        forget),
                 new GuardProvisioner(leader, context.records,
                         new ImageConfigs(leader, context.records, context.registries, architectures, context.time),
                         context.guards, context.watchedLeases, context.time),
@@ -103,7 +110,8 @@ record LeaderComponents(WorkloadReconciler declared, RolloutReconciler rollouts,
                 new PlanExecutor(leader, context.pending, context.tracker, context.records, placement, context.metrics,
                         context.listener),
                 Map.of(WorkloadKind.CRON_JOB,
-                        new CronSupervisor(leader, context.cache, context.records, context.listener, context.clock),
+                        new CronSupervisor(leader, context.cache, context.records, runs, context.listener,
+                                context.clock),
                         WorkloadKind.SERVICE, new ServiceSupervisor(leader), WorkloadKind.PERSISTENT,
                         new PersistentSupervisor(leader)));
     }

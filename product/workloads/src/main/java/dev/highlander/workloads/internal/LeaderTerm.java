@@ -112,6 +112,7 @@ public final class LeaderTerm implements AutoCloseable {
         // The first two queues pass work to each other, so the first is looked at again.
         return !starter.isAlive() && Stream
                 .of(queue.metrics(), parts.failovers().queue().metrics(), queue.metrics(), parts.timelines().metrics(),
+                        parts.runs().queue().metrics(),
                         parts.labels().queue().metrics())
                 .allMatch(work -> work.ready() == 0 && work.inHand() == 0);
     }
@@ -129,6 +130,7 @@ public final class LeaderTerm implements AutoCloseable {
         parts.failovers().close();
         markers.close();
         parts.timelines().close();
+        parts.runs().close();
         parts.labels().close();
         oldLeases.close();
         events.close();
@@ -147,6 +149,7 @@ public final class LeaderTerm implements AutoCloseable {
             queue.start();
             context.injected.keys().forEach(queue::enqueue);
             enqueueAll();
+            parts.runs().queue().start();
             parts.timelines().start();
             parts.labels().queue().start();
         } catch (InterruptedException _) {
@@ -244,6 +247,8 @@ public final class LeaderTerm implements AutoCloseable {
         }
         EventSubject subject = new EventSubject(key, Optional.empty(),
                 context.injected.get(key).flatMap(InjectedWorkload::object));
+        parts.attempts().report(subject, context.podsOf(key).stream().map(context.cache.warnings()::explain).toList(),
+                List.of());
         parts.failovers().follow(key, new FailoverController.Handoff(subject, GuardStatus.NONE, _ -> true));
         return parts.rollouts().reconcile(key, parts.failovers().refresh(key));
     }

@@ -1,6 +1,7 @@
 package dev.highlander.workloads.process;
 
 import dev.highlander.resources.custom.WorkloadStatus;
+import dev.highlander.workloads.internal.attempt.FailureCount;
 import dev.highlander.workloads.internal.plan.Plan;
 import dev.highlander.workloads.internal.process.ProcessStatus;
 import dev.highlander.workloads.internal.reason.Cause;
@@ -22,6 +23,7 @@ public final class ProcessReport {
     public static WorkloadStatus status(Verdict verdict, Optional<Pod> observed, long generation,
             WorkloadStatus previous, Instant now) {
         return ProcessStatus.of(Plan.of(verdict.phase(), Cause.named(verdict.reason()), verdict.message()), observed,
-                pod -> new PodFacts(pod).lastError(), Optional.empty(), generation, previous, now);
+                observed.map(FailureCount::of).orElse(previous.failuresInRow()), pod -> new PodFacts(pod).lastError(),
+                Optional.empty(), generation, previous, now);
     }
 }

@@ -3,6 +3,7 @@ package dev.highlander.workloads.process;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.custom.Phase;
+import dev.highlander.workloads.internal.attempt.FailureCount;
 import dev.highlander.workloads.internal.plan.Action;
 import dev.highlander.workloads.internal.plan.Plan;
 import dev.highlander.workloads.internal.plan.Planner;
@@ -50,7 +51,7 @@ public final class ProcessRules {
         Supplier<Rendered> blank = () -> new Rendered(new PodBuilder().withNewMetadata().endMetadata().build(), "");
         return situation.wanted()
                 .map(wanted -> new PodPlanner(scope, wanted.spec(), wanted.ownerUid(), wanted.pod().fingerprint(),
-                        Optional.empty(), wanted::pod, blank)
+                        Optional.empty(), wanted::pod, blank, situation.pod().map(FailureCount::of).orElse(0))
                         .plan(situation.pod(),
                                 new Snapshot.PodTimers(situation.next(), situation.sinceFailure(),
                                         situation.sinceEnding()),

@@ -1,9 +1,9 @@
 package dev.highlander.workloads.report;
 
-import dev.highlander.guard.gate.Gate;
-import dev.highlander.guard.internal.pod.GuardedContainer;
-import dev.highlander.workloads.guard.GuardedPod;
-import dev.highlander.workloads.internal.pod.PodContainers;
+import dev.highlander.resources.custom.Attempt;
+import dev.highlander.resources.custom.RunResult;
+import dev.highlander.workloads.internal.attempt.Attempts;
+import dev.highlander.workloads.internal.attempt.Interruptions;
 import dev.highlander.workloads.render.MarkedObject;
 import dev.highlander.workloads.render.Marks;
 import io.fabric8.kubernetes.api.model.ContainerState;
@@ -15,15 +15,11 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** Null-safe accessors for a pod's status. */
 public record PodFacts(Pod pod) {
     private static final String MAIN = "main";
-    private static final Set<String> DISRUPTIONS = Set.of("Evicted", "Preempting", "Terminated", "Shutdown",
-            "NodeShutdown", "NodeLost");
 
     /** {@code Pending}, {@code Running}, {@code Succeeded}, {@code Failed} or {@code Unknown}. */
     public String phase() {
@@ -54,18 +50,12 @@ public record PodFacts(Pod pod) {
 
     /** Whether its main container has exited with 0 of its own accord. */
     public boolean completed() {
-        return exitedWithZero() && !restartPolicy().equals("Always") && !interrupted()
-                && blank(pod.getStatus().getReason());
+        return exitedWithZero() && hasResult(RunResult.Succeeded);
     }
 
     /** Whether it was stopped from outside: deleted, evicted, preempted, shut down with its node, or stopped by its guard. */
     public boolean interrupted() {
-        return ending()
-                || stoppedByGuard()
-                || (pod.getStatus() != null && (DISRUPTIONS.contains(String.valueOf(pod.getStatus().getReason()))
-                        || pod.getStatus().getConditions().stream()
-                                .anyMatch(condition -> "DisruptionTarget".equals(condition.getType())
-                                        && "True".equals(condition.getStatus()))));
+        return ending() || Interruptions.isDisrupted(pod) || hasResult(RunResult.Interrupted);
     }
 
     /** Whether its main container has finished while another regular container, which the kubelet does not stop, keeps the pod alive. */
@@ -134,19 +124,12 @@ public record PodFacts(Pod pod) {
 
     /** What went wrong last, for people; empty if nothing did. */
     public String lastError() {
-        Optional<String> end = lastEnd().filter(ended -> ended.getExitCode() != null && ended.getExitCode() != 0)
-                .map(ended -> {
-                    boolean killed = ended.getSignal() != null && ended.getSignal() != 0;
-                    String how = killed
-                            ? "was ended by signal " + ended.getSignal()
-                            : "exited with code " + ended.getExitCode();
-                    boolean telling = ended.getReason() != null && !ended.getReason().equals("Error");
-                    return "main " + how + (telling ? " (" + ended.getReason() + ")" : "")
-                            + (blank(ended.getMessage()) ? "" : ": " + ended.getMessage());
-                });
-        return end.or(() -> main().flatMap(status -> error(status.getState())).map(error -> "main " + error))
-                .or(this::otherContainerError)
-                .orElseGet(() -> phase().equals("Failed") ? podMessage() : unschedulable());
+        return Attempts.lastEnded(pod)
+                .filter(attempt -> attempt.result().isFailure() && attempt.cause() != Attempt.Cause.PodDeleted)
+                .filter(attempt -> attempt.cause() != Attempt.Cause.LeaseLost || attempt.container().equals(mainName()))
+                .map(Attempt::message)
+                .or(() -> main().flatMap(status -> Attempts.problem(status.getState())).map(error -> "main " + error))
+                .or(this::otherContainerError).orElseGet(this::unschedulable);
     }
 
     /** An annotation; empty if it is not there. */
@@ -186,32 +169,8 @@ public record PodFacts(Pod pod) {
                         .findFirst();
     }
 
-    /** A sidecar also loses the lease after the main container has ended by itself, so it decides nothing. */
-    private boolean stoppedByGuard() {
-        if (annotation(Marks.GUARD).isEmpty() || pod.getStatus() == null) {
-            return false;
-        }
-        return exit().filter(PodFacts::isByGate).isPresent()
-                || pod.getStatus().getInitContainerStatuses().stream()
-                        .anyMatch(status -> hasLostLease(status) && !isSidecar(status.getName()));
-    }
-
-    private boolean hasLostLease(ContainerStatus status) {
-        return Optional.ofNullable(status.getState()).map(ContainerState::getTerminated)
-                .filter(PodFacts::isByGate).isPresent()
-                && GuardedPod.isGuarded(pod.getSpec())
-                && PodContainers.of(pod.getMetadata(), pod.getSpec()).guarded().contains(status.getName());
-    }
-
-    private static boolean isByGate(ContainerStateTerminated exit) {
-        return Objects.equals(exit.getExitCode(), Gate.LEASE_LOST)
-                || Objects.equals(exit.getExitCode(), GuardedContainer.POD_OUTDATED);
-    }
-
-    private boolean isSidecar(String name) {
-        return pod.getSpec().getInitContainers().stream()
-                .anyMatch(
-                        container -> name.equals(container.getName()) && "Always".equals(container.getRestartPolicy()));
+    private boolean hasResult(RunResult result) {
+        return Attempts.current(pod).filter(attempt -> attempt.result() == result).isPresent();
     }
 
     private String restartPolicy() {
@@ -228,26 +187,11 @@ public record PodFacts(Pod pod) {
                 .flatMap(status -> Stream.concat(status.getInitContainerStatuses().stream(),
                         status.getContainerStatuses().stream()))
                 .filter(status -> !mainName().equals(status.getName()) && status.getState() != null && exit().isEmpty()
-                        && !hasLostLease(status))
-                .flatMap(status -> error(status.getState()).map(error -> "container " + status.getName() + " " + error)
+                        && !Attempts.isEndedByGate(pod, status))
+                .flatMap(status -> Attempts.problem(status.getState())
+                        .map(error -> "container " + status.getName() + " " + error)
                         .stream())
                 .findFirst();
-    }
-
-    private static Optional<String> error(ContainerState state) {
-        return Optional.ofNullable(state.getTerminated()).filter(exit -> !isZero(exit))
-                .map(exit -> "exited with code " + exit.getExitCode())
-                .or(() -> Optional.ofNullable(state.getWaiting())
-                        .filter(waiting -> !blank(waiting.getReason())
-                                && !Set.of("ContainerCreating", "PodInitializing").contains(waiting.getReason()))
-                        .map(waiting -> "waits: " + waiting.getReason()
-                                + (blank(waiting.getMessage()) ? "" : ": " + waiting.getMessage())));
-    }
-
-    private String podMessage() {
-        String reason = Objects.requireNonNullElse(pod.getStatus().getReason(), "");
-        String message = Objects.requireNonNullElse(pod.getStatus().getMessage(), "");
-        return "pod failed" + (reason.isEmpty() ? "" : ": " + reason) + (message.isEmpty() ? "" : ": " + message);
     }
 
     private String unschedulable() {
@@ -260,10 +204,6 @@ public record PodFacts(Pod pod) {
                 .findFirst()
                 .map(condition -> "cannot be scheduled: " + Objects.requireNonNullElse(condition.getMessage(), ""))
                 .orElse("");
-    }
-
-    private static boolean blank(@Nullable String text) {
-        return text == null || text.isBlank();
     }
 
 }

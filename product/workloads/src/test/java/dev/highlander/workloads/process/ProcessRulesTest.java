@@ -73,8 +73,8 @@ class ProcessRulesTest {
     @Test
     void aFailedPodIsReplacedAfterItsBackOff() {
         Pod failed = annotated(ended("Failed", 1, Duration.ofSeconds(1)), Marks.FAILURES, "2").build();
-        assertThat(decide(wanted(5), failed).step()).isEqualTo(new Step.Wait(Duration.ofSeconds(3)));
-        assertThat(decide(wanted(5), failed, Duration.ofSeconds(3)).step())
+        assertThat(decide(wanted(5), failed).step()).isEqualTo(new Step.Wait(Duration.ofSeconds(20)));
+        assertThat(decide(wanted(5), failed, Duration.ofSeconds(20)).step())
                 .isEqualTo(new Step.Retire(failed, Step.Cause.FAILED, new Counters(1, 3)));
     }
 

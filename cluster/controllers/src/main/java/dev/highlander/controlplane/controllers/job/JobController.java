@@ -22,6 +22,7 @@ import io.fabric8.kubernetes.api.model.batch.v1.JobBuilder;
 import io.fabric8.kubernetes.api.model.batch.v1.JobStatus;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +35,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class JobController implements ControlLoop {
     private static final int WORKERS = 16;
+    /** How long nodes get after a restart to report what happened meanwhile. */
+    private static final Duration NODE_REPORTS = Duration.ofSeconds(20);
     /** When events for what was written do not come, which nobody has seen yet. */
     private static final Outcome AWAIT_EVENTS = Outcome.again(PodWriter.PATIENCE);
 
@@ -45,6 +48,7 @@ public final class JobController implements ControlLoop {
     private final TrackingFinalizer finalizer;
     private final Expectations<NamespacedName> statuses;
     private final Pace pace;
+    private final Instant startedAt;
     /** Of jobs that are not over. */
     private final ConcurrentHashMap<NamespacedName, Remembered> memories = new ConcurrentHashMap<>();
     private final Controller<NamespacedName> controller;
@@ -54,6 +58,7 @@ public final class JobController implements ControlLoop {
     /** Wires the controller; nothing happens before {@link #start}. */
     public JobController(ClusterView view) {
         this.view = view;
+        this.startedAt = view.clock().instant();
         this.jobs = view.all(Job.class);
         this.events = view.events("job-controller");
         this.claims = new Claims(view.client(), List.of(JobMarks.TRACKING));
@@ -108,6 +113,9 @@ public final class JobController implements ControlLoop {
         List<Pod> own = claims.claim(job, selector(job), view.candidates(Pod.class, job));
         JobMemory memory = memory(name, job);
         JobPicture picture = new JobPicture(job, own, memory, view.clock().instant());
+        if (awaitsNodes(picture)) {
+            return Outcome.again(Duration.between(picture.now(), startedAt.plus(NODE_REPORTS)));
+        }
         JobPlan plan = JobPlan.of(picture);
         KubernetesClientException refusal = staff(picture, plan.staffing());
         if (refusal != null) {
@@ -126,6 +134,15 @@ public final class JobController implements ControlLoop {
         }
         pace.looked(name, own.size());
         return plan.again() == null ? Outcome.done() : Outcome.again(plan.again());
+    }
+
+    /** If a deadline passed while this controller was down, a pod that looks active may have ended in time. Deleting it now would lose its result and log. */
+    private boolean awaitsNodes(JobPicture picture) {
+        Duration left = JobEnding.timeLeft(picture);
+        return left != null && !left.isPositive() && !picture.active().isEmpty()
+                && picture.now().isBefore(startedAt.plus(NODE_REPORTS))
+                && picture.status().getStartTime() != null
+                && Instant.parse(picture.status().getStartTime()).plusSeconds(1).isBefore(startedAt);
     }
 
     /** Returns what the API server refused, or null. */

@@ -38,6 +38,8 @@ public final class ContainerProbes implements AutoCloseable {
     private final List<Thread> asking = new ArrayList<>();
     /** Guarded by this. */
     private boolean closed;
+    /** Guarded by this. */
+    private Optional<String> fatalFailure = Optional.empty();
 
     /**
      * Probes that do not run yet.
@@ -81,6 +83,11 @@ public final class ContainerProbes implements AutoCloseable {
         boolean started = startup == null || startup.verdict() == ProbeState.Verdict.SUCCESS;
         boolean ready = started && (readiness == null || readiness.verdict() == ProbeState.Verdict.SUCCESS);
         return new Health(started, ready, verdict("startup", startup).or(() -> verdict("liveness", liveness)));
+    }
+
+    /** The failure of a startup or liveness probe for which the container is to be killed. */
+    public synchronized Optional<String> fatalFailure() {
+        return fatalFailure;
     }
 
     @Override
@@ -161,6 +168,7 @@ public final class ContainerProbes implements AutoCloseable {
 
     private void apply(ProbeState.Kind kind, Probe probe, Answer answer) {
         boolean news;
+        String failure = kind.title() + " probe failed: " + answer.output();
         synchronized (this) {
             if (closed) {
                 return;
@@ -170,9 +178,13 @@ public final class ContainerProbes implements AutoCloseable {
                     (_, state) -> state.after(answer.success(), number(probe.getSuccessThreshold(), 1),
                             number(probe.getFailureThreshold(), 3)));
             news = !before.equals(health());
+            if (!answer.success() && kind != ProbeState.Kind.READINESS
+                    && verdict(kind.title(), states.get(kind)).isPresent()) {
+                fatalFailure = Optional.of(failure);
+            }
         }
         if (!answer.success()) {
-            events.accept("Unhealthy", kind.title() + " probe failed: " + answer.output());
+            events.accept("Unhealthy", failure);
         }
         if (news) {
             changed.run();

@@ -130,9 +130,6 @@ public final class PlanExecutor {
         }
         deleted(snapshot.key(), stop.object(), api.deleteWithPods(api.markStopping(stop.object())));
         metrics.stopping(snapshot.key());
-        if (stop.reason() == Action.StopReason.FAILED) {
-            listener.broke(snapshot.key(), "process-failed");
-        }
         event(snapshot, stop.object(), Reason.Stopping, "stopping", ": " + stop.reason().message());
     }
 

@@ -2,6 +2,7 @@ package dev.highlander.workloads.internal.apply;
 
 import static java.util.Objects.requireNonNullElse;
 
+import dev.highlander.cron.internal.CrontabSyntax;
 import dev.highlander.resources.CronJobSpec;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
@@ -12,6 +13,9 @@ import dev.highlander.resources.custom.RunHistory.Schedule;
 import dev.highlander.resources.custom.WorkloadRecord;
 import dev.highlander.workloads.KubernetesFence;
 import dev.highlander.workloads.guard.GuardSettings;
+import dev.highlander.workloads.internal.attempt.Attempts;
+import dev.highlander.workloads.internal.attempt.FailureCount;
+import dev.highlander.workloads.internal.attempt.PodEvents;
 import dev.highlander.workloads.internal.backlog.Backlogs;
 import dev.highlander.workloads.internal.cache.InformerCache;
 import dev.highlander.workloads.internal.cache.ObjectName;
@@ -107,8 +111,13 @@ public final class RecordStore {
         WorkloadKey key = scope.key();
         RunHistory stored = historyOf(record);
         if (key.kind() == WorkloadKind.PROCESS) {
-            return stored.with(
-                    completion(scope, stored.completion(), rendering.map(Rendering::fingerprint), work, objects, guard,
+            List<Pod> pods = objects.stream().filter(scope::owns).map(Pod.class::cast).toList();
+            RunHistory.Failures failures = rendering
+                    .map(it -> FailureCount.update(stored.failures(), pods, it.fingerprint(), now))
+                    .orElse(stored.failures());
+            return stored.with(failures)
+                    .with(completion(scope, stored.completion(), rendering.map(Rendering::fingerprint), work, objects,
+                            guard,
                             now));
         }
         return objects.stream().filter(object -> object instanceof CronJob && scope.owns(object)).findFirst()
@@ -122,7 +131,8 @@ public final class RecordStore {
 
     /** Recorded before the CronJob exists, so that the times between the workload's creation and the CronJob's are due. */
     private static Schedule firstSchedule(CronJobSpec spec, Instant since) {
-        return new Schedule(spec.template().suspend() ? "" : spec.schedule(), spec.timeZone().orElse(""),
+        return new Schedule(spec.template().suspend() ? "" : CrontabSyntax.forKubernetes(spec.schedule()),
+                spec.timeZone().orElse(""),
                 since.truncatedTo(ChronoUnit.SECONDS).toString(), "");
     }
 
@@ -143,12 +153,11 @@ public final class RecordStore {
                 .filter(PodFacts::completed).findFirst()
                 .map(pod -> pod.annotation(Marks.FINGERPRINT)).or(() -> cache.completedFingerprint(scope.key()))
                 .or(() -> guard.completion().map(GuardReport.Completion::fingerprint));
-        // The event of an eviction may arrive after the pod's exit has been recorded as a completion.
-        boolean evicted = pods.stream().filter(scope::owns).map(pod -> new PodFacts((Pod) pod))
-                .anyMatch(pod -> pod.exitedWithZero()
-                        && pod.annotation(Marks.GUARD).isEmpty()
-                        && cache.warnings().isEvicted(pod.pod().getMetadata().getUid()));
-        String completed = Stream.concat(seen.stream(), Stream.of(evicted ? "" : stored.fingerprint()))
+        // The event of an eviction or a failed probe may arrive after the pod's exit has been recorded as a completion.
+        boolean retracted = pods.stream().filter(scope::owns).map(pod -> new PodFacts((Pod) pod))
+                .anyMatch(pod -> pod.exitedWithZero() && pod.annotation(Marks.GUARD).isEmpty()
+                        && Attempts.current(pod.pod()).filter(PodEvents::explains).isPresent());
+        String completed = Stream.concat(seen.stream(), Stream.of(retracted ? "" : stored.fingerprint()))
                 .filter(known -> !known.isEmpty())
                 .filter(known -> desired.map(known::equals).orElse(true)
                         || (known.equals(stored.fingerprint()) && work.orElseThrow().digest().equals(stored.work()))

@@ -10,6 +10,8 @@ import dev.highlander.resources.custom.WorkloadResource;
 import dev.highlander.workloads.KubernetesFence;
 import dev.highlander.workloads.WorkloadSettings;
 import dev.highlander.workloads.history.HolderHistory;
+import dev.highlander.workloads.internal.attempt.Attempts;
+import dev.highlander.workloads.internal.attempt.JobAttempts;
 import dev.highlander.workloads.render.MarkedObject;
 import dev.highlander.workloads.render.Marks;
 import dev.highlander.workloads.render.Renderer;
@@ -33,11 +35,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -72,13 +72,15 @@ public final class InformerCache {
             Consumer<WorkloadKey> changed) {
         this.settings = settings;
         resourceWrites = new PendingWrites(this, memory);
-        exits = new PodExits(settings.identity().tenant());
+        CompletableFuture<Void> jobsKnown = new CompletableFuture<>();
+        exits = new PodExits(settings.identity().tenant(), pod -> jobsKnown.isDone() && !hasJob(pod));
         pods = follow(informers.watch(client, Pod.class).handler(exits).handler(history), changed);
         jobs = follow(informers.watch(client, Job.class)
                 .handler(new OnDelete<Job>(job -> exits.forgetJob(job.getMetadata().getUid()))), changed);
         records = follow(informers.watch(client, WorkloadRecord.class)
                 .handler(new OnDelete<WorkloadRecord>(record -> ownWorkload(record).forEach(exits::forget))), changed);
         CompletableFuture<Void> recordsKnown = informers.whenSynced();
+        var _ = recordsKnown.thenRun(() -> jobsKnown.complete(null));
         for (Class<? extends HasMetadata> type : List.of(Deployment.class, StatefulSet.class, CronJob.class,
                 Service.class)) {
             objects.put(type, follow(informers.watch(client, type), changed));
@@ -127,16 +129,18 @@ public final class InformerCache {
     /** The pod with the first pod name of a process, whichever tenant's it is. */
     public Optional<Pod> pod(WorkloadKey process) {
         return Optional.ofNullable(pods.get(process.namespace() + "/" + Renderer.podName(process.name())))
-                .map(warnings::withEviction);
+                .map(warnings::explain);
     }
 
     public List<Pod> podsOf(WorkloadKey workload) {
-        return ofApp(pods, workload).filter(pod -> ownWorkload(pod).contains(workload)).map(warnings::withEviction)
+        return ofApp(pods, workload).filter(pod -> ownWorkload(pod).contains(workload)).map(warnings::explain)
                 .toList();
     }
 
+    /** The Jobs of a cron job, {@link #withAttempts with their attempts}. */
     public List<Job> jobsOf(WorkloadKey workload) {
-        return ofApp(jobs, workload).filter(job -> ownWorkload(job).contains(workload)).toList();
+        return ofApp(jobs, workload).filter(job -> ownWorkload(job).contains(workload))
+                .map(job -> withAttempts(job, podsOf(workload))).toList();
     }
 
     public Optional<WorkloadRecord> record(String namespace, String name) {
@@ -163,18 +167,21 @@ public final class InformerCache {
 
     /** The fingerprint of a process's latest pod, if that completed; the pod may be gone. */
     public Optional<String> completedFingerprint(WorkloadKey process) {
-        return exits.completed(process).filter(pod -> !warnings.isEvicted(pod.uid()))
-                .map(PodExits.Completed::fingerprint);
+        return exits.completed(process).map(warnings::explain).map(PodFacts::new).filter(PodFacts::completed)
+                .map(pod -> pod.annotation(Marks.FINGERPRINT));
     }
 
-    /** The uids of the Jobs whose pod exited with 0 because it was told to stop, which Kubernetes counts as success. */
-    public Set<String> interrupted(List<Job> all, List<Pod> theirPods) {
-        return all.stream().map(job -> job.getMetadata().getUid()).filter(uid -> {
-            List<Pod> succeeded = theirPods.stream()
-                    .filter(pod -> pod.hasOwnerReferenceFor(uid) && new PodFacts(pod).exitedWithZero()).toList();
-            return exits.wasInterrupted(uid) || (!succeeded.isEmpty()
-                    && succeeded.stream().allMatch(pod -> warnings.isEvicted(pod.getMetadata().getUid())));
-        }).collect(Collectors.toSet());
+    /** A Job whose {@link JobAttempts} include those that the watch has shown, and those of its pods among {@code present}. */
+    public Job withAttempts(Job job, List<Pod> present) {
+        return JobAttempts.with(job, Stream.concat(exits.attempts(job, warnings::explain),
+                present.stream().filter(pod -> pod.hasOwnerReferenceFor(job.getMetadata().getUid()))
+                        .flatMap(pod -> Attempts.of(warnings.explain(pod), Optional.of(job)).stream())));
+    }
+
+    private boolean hasJob(Pod pod) {
+        return pod.getMetadata().getOwnerReferences().stream()
+                .flatMap(owner -> Stream.ofNullable(jobs.get(pod.getMetadata().getNamespace() + "/" + owner.getName())))
+                .anyMatch(job -> pod.hasOwnerReferenceFor(job.getMetadata().getUid()));
     }
 
     /** The highest epoch on the tenant's objects and records. */

@@ -1,47 +1,73 @@
 package dev.highlander.workloads.internal.cache;
 
+import static java.util.Objects.requireNonNullElse;
+
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
+import dev.highlander.resources.custom.Attempt;
+import dev.highlander.workloads.internal.attempt.Attempts;
 import dev.highlander.workloads.render.MarkedObject;
-import dev.highlander.workloads.render.Marks;
 import dev.highlander.workloads.report.PodFacts;
+import io.fabric8.kubernetes.api.model.OwnerReference;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.client.informers.ResourceEventHandler;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
+import java.util.SequencedMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * Remembers how pods ended, from watch events: a pod may be deleted before the reconciler looks at it. Standbys watch too, so what happens between two
- * leaders is not lost. Thread-safe.
+ * leaders is not lost. It keeps pods rather than outcomes, because the events that explain an exit may come later. Thread-safe.
  */
 public final class PodExits implements ResourceEventHandler<Pod> {
-    private final String tenant;
+    private static final int MAX_REMOVED = 1000;
+
+private final String tenant;
+    private final Predicate<Pod> jobIsGone;
     /** A process's latest pod, if that completed. */
-    private final Map<WorkloadKey, Completed> completed = new ConcurrentHashMap<>();
-    private final Set<String> interruptedJobs = ConcurrentHashMap.newKeySet();
+    private final Map<WorkloadKey, Pod> completed = new ConcurrentHashMap<>();
+    /** By the uid of a Job and the id of an attempt. The inner maps are never changed. */
+    private final Map<String, Map<String, Observation>> attempts = new ConcurrentHashMap<>();
 
-    record Completed(String uid, String fingerprint) {}
+    /** The last attempt of the pod that each workload of another kind lost last. Guarded by this. */
+private final SequencedMap<WorkloadKey, Attempt> ofRemovedPods = new LinkedHashMap<>();
 
-    PodExits(String tenant) {
+/** The version of a pod that shows an attempt, whether the attempt had ended by then, and whether the pod is gone. */
+    private record Observation(Pod pod, boolean ended, boolean removed) {}
+
+    PodExits(String tenant, Predicate<Pod> jobIsGone) {
         this.tenant = tenant;
+        this.jobIsGone = jobIsGone;
     }
 
-    Optional<Completed> completed(WorkloadKey process) {
+    Optional<Pod> completed(WorkloadKey process) {
         return Optional.ofNullable(completed.get(process));
     }
 
-    boolean wasInterrupted(String jobUid) {
-        return interruptedJobs.contains(jobUid);
+    /** The attempts of a Job's present and past pods. */
+    Stream<Attempt> attempts(Job job, UnaryOperator<Pod> explain) {
+        return attempts.getOrDefault(job.getMetadata().getUid(), Map.of()).entrySet().stream()
+                .flatMap(seen -> Attempts.of(explain.apply(seen.getValue().pod), Optional.of(job)).stream()
+                        .filter(attempt -> attempt.id().equals(seen.getKey()))
+                        .map(attempt -> seen.getValue().removed ? Attempts.afterRemoval(attempt) : attempt));
     }
 
-    public void forget(WorkloadKey process) {
+    public synchronized Optional<Attempt> ofRemovedPod(WorkloadKey key) {
+return Optional.ofNullable(ofRemovedPods.get(key));
+}
+
+public void forget(WorkloadKey process) {
         completed.remove(process);
     }
 
-    public void forgetJob(String uid) {
-        interruptedJobs.remove(uid);
+    void forgetJob(String uid) {
+        attempts.remove(uid);
     }
 
     @Override
@@ -49,30 +75,55 @@ public final class PodExits implements ResourceEventHandler<Pod> {
         PodFacts facts = new PodFacts(pod);
         workload(pod, WorkloadKind.PROCESS).ifPresent(key -> {
             if (facts.completed()) {
-                completed.put(key, new Completed(pod.getMetadata().getUid(), facts.annotation(Marks.FINGERPRINT)));
+                completed.put(key, pod);
             } else if (!facts.finished()) {
                 completed.remove(key);
             }
         });
+        observeAttempts(pod, false);
     }
 
     @Override
     public void onUpdate(Pod before, Pod after) {
         onAdd(after);
-        PodFacts facts = new PodFacts(after);
-        if (facts.exitedWithZero() && facts.interrupted() && !facts.phase().equals("Failed")
-                && !new PodFacts(before).exitedWithZero()
-                && workload(after, WorkloadKind.CRON_JOB).isPresent()) {
-            after.getMetadata().getOwnerReferences().forEach(job -> interruptedJobs.add(job.getUid()));
-        } else if (!facts.interrupted() && (facts.running() || facts.completed())) {
-            // The Job has started another pod by itself.
-            after.getMetadata().getOwnerReferences().forEach(job -> interruptedJobs.remove(job.getUid()));
-        }
     }
 
     @Override
     public void onDelete(Pod pod, boolean finalStateUnknown) {
-        // Its last state came with an update.
+        observeAttempts(pod, true);
+new MarkedObject(pod).workload().filter(key -> key.kind() != WorkloadKind.CRON_JOB && new MarkedObject(pod).isOf(tenant))
+.ifPresent(key -> Attempts.current(pod).map(Attempts::afterRemoval).ifPresent(attempt -> rememberRemoved(key, attempt)));
+}
+
+private synchronized void rememberRemoved(WorkloadKey key, Attempt attempt) {
+ofRemovedPods.putLast(key, attempt);
+if (ofRemovedPods.size() > MAX_REMOVED) {
+ofRemovedPods.pollFirstEntry();
+}
+    }
+
+    private void observeAttempts(Pod pod, boolean removed) {
+        if (workload(pod, WorkloadKind.CRON_JOB).isEmpty()) {
+            return;
+        }
+        for (OwnerReference job : pod.getMetadata().getOwnerReferences()) {
+            attempts.compute(job.getUid(), (_, known) -> updated(requireNonNullElse(known, Map.of()), pod, removed));
+            if (removed && jobIsGone.test(pod)) {
+                forgetJob(job.getUid());
+            }
+        }
+    }
+
+    private static Map<String, Observation> updated(Map<String, Observation> known, Pod pod, boolean removed) {
+        Map<String, Observation> next = new LinkedHashMap<>(known);
+        next.values()
+                .removeIf(seen -> !seen.ended && seen.pod.getMetadata().getUid().equals(pod.getMetadata().getUid()));
+        for (Attempt attempt : Attempts.of(pod, Optional.empty())) {
+            // A deletion does not change the outcome of an attempt that had ended.
+            next.merge(attempt.id(), new Observation(pod, attempt.result().hasEnded(), removed),
+                    (ended, later) -> pod.isMarkedForDeletion() || !later.ended ? ended : later);
+        }
+        return next;
     }
 
     private Optional<WorkloadKey> workload(Pod pod, WorkloadKind kind) {

@@ -1,10 +1,9 @@
 package dev.highlander.workloads.internal.cache;
 
-import static java.util.Objects.requireNonNullElse;
-
 import dev.highlander.reconcile.informer.Informer;
 import dev.highlander.reconcile.informer.Informers;
 import dev.highlander.resources.WorkloadKey;
+import dev.highlander.workloads.internal.attempt.PodEvents;
 import dev.highlander.workloads.report.Fault;
 import dev.highlander.workloads.report.PodFacts;
 import dev.highlander.workloads.report.Timestamps;
@@ -12,7 +11,6 @@ import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ObjectReference;
 import io.fabric8.kubernetes.api.model.Pod;
-import io.fabric8.kubernetes.api.model.PodBuilder;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -29,10 +27,7 @@ public final class WarningEvents {
     private static final String BY_SUBJECT = "subject";
     private static final Set<String> START_FAILURES = Set.of("FailedCreate", "FailedMount", "FailedAttachVolume",
             "FailedCreatePodSandBox");
-    private static final String PROBE_FAILED = "Unhealthy";
-    private static final String EVICTED = "Evicted";
-    private static final Set<Integer> KILLED = Set.of(137, 143);
-    private static final int LONGEST_MESSAGE = 300;
+
     /** Kept in case their objects have yet to reach the cache. */
     private static final int MAX_FOREIGN = 500;
     private static final int MAX_OWN = 10_000;
@@ -66,44 +61,27 @@ public final class WarningEvents {
                         object.getKind() + " " + object.getMetadata().getName() + ": " + event.getMessage()));
     }
 
-    /** What went wrong last in a pod, or an empty text. A failed probe takes the place of the exit code of the kill that it caused. */
+    /** What went wrong last in a pod, or why it is not ready, or an empty text. */
     public String lastError(Pod pod) {
-        PodFacts facts = new PodFacts(pod);
+        PodFacts facts = new PodFacts(explain(pod));
         String error = facts.lastError();
-        return facts.lastEnd().filter(end -> !facts.interrupted() && !"OOMKilled".equals(end.getReason())
-                && (KILLED.contains(requireNonNullElse(end.getExitCode(), 0))
-                        || requireNonNullElse(end.getSignal(), 0) != 0 || error.isEmpty()))
-                .flatMap(end -> probeFailure(pod, event -> !time(event).isBefore(Timestamps.orEpoch(end.getStartedAt()))
-                        && !Timestamps.orEpoch(event.getFirstTimestamp())
-                                .isAfter(Timestamps.orEpoch(end.getFinishedAt()))
-                        && (event.getMessage().startsWith("Liveness")
-                                || (event.getMessage().startsWith("Startup") && !error.isEmpty()))))
-                .map(message -> "main was killed: " + message)
-                .or(() -> error.isEmpty() && facts.running() && !facts.ready() && !facts.ending()
-                        ? probeFailure(pod, _ -> true)
-                        : Optional.empty())
-                .orElse(error);
+        return error.isEmpty() && facts.running() && !facts.ready() && !facts.ending()
+                ? eventsOf(pod).probeFailure().orElse("")
+                : error;
     }
 
-    /**
-     * A pod with the reason {@code Evicted} if an event says that it was. After an eviction for local storage the kubelet may report no reason, and
-     * the phase {@code Succeeded} if the program exits with 0 on SIGTERM.
-     */
-    public Pod withEviction(Pod pod) {
-        return new PodFacts(pod).finished() && isEvicted(pod.getMetadata().getUid())
-                ? new PodBuilder(pod).editStatus().withReason(EVICTED).endStatus().build()
-                : pod;
+    /** See {@link PodEvents#explained}. */
+    public Pod explain(Pod pod) {
+        return eventsOf(pod).explained();
     }
 
     public boolean isEvicted(String podUid) {
-        return latest(podUid, event -> event.getReason().equals(EVICTED)).isPresent();
+        return latest(podUid, event -> event.getReason().equals(PodEvents.EVICTED)).isPresent();
     }
 
-    private Optional<String> probeFailure(Pod pod, Predicate<Event> filter) {
-        return latest(pod.getMetadata().getUid(),
-                event -> event.getReason().equals(PROBE_FAILED) && event.getMessage() != null && filter.test(event))
-                .map(event -> event.getMessage().strip().replaceAll("\\s+", " "))
-                .map(text -> text.substring(0, Math.min(text.length(), LONGEST_MESSAGE)));
+    private PodEvents eventsOf(Pod pod) {
+        String uid = pod.getMetadata().getUid();
+        return new PodEvents(pod, uid == null ? List.of() : List.copyOf(informer.byIndex(BY_SUBJECT, uid)));
     }
 
     private Optional<Event> latest(@Nullable String uid, Predicate<Event> filter) {
@@ -119,6 +97,7 @@ public final class WarningEvents {
 
     private static boolean isRelevant(Event event) {
         String reason = String.valueOf(event.getReason());
-        return START_FAILURES.contains(reason) || reason.equals(PROBE_FAILED) || reason.equals(EVICTED);
+        return START_FAILURES.contains(reason) || reason.equals(PodEvents.UNHEALTHY)
+                || reason.equals(PodEvents.EVICTED);
     }
 }

@@ -19,6 +19,7 @@ import dev.highlander.workloads.internal.backlog.Backlogs;
 import dev.highlander.workloads.internal.cache.InformerCache;
 import dev.highlander.workloads.internal.plan.Plan;
 import dev.highlander.workloads.internal.reason.Reason;
+import dev.highlander.workloads.internal.runs.RunRecorder;
 import dev.highlander.workloads.internal.snapshot.Snapshot;
 import dev.highlander.workloads.render.Marks;
 import dev.highlander.workloads.report.Timestamps;
@@ -36,10 +37,11 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** Applies what {@link CronRules} decide. The cache only tells that there is work; every write rests on Jobs and pods read from the API server. */
 record CronScheduler(Snapshot snapshot, LeaderApi leader, InformerCache cache, RecordStore records,
-        QuotaRefusals refusals, WorkloadListener listener, InstantSource clock) {
+        RunRecorder recorder, QuotaRefusals refusals, WorkloadListener listener, InstantSource clock) {
     /** Timers follow the monotonic clock, so a step of the wall clock delays a run by at most this. */
     private static final Duration LONGEST_SLEEP = Duration.ofMinutes(1);
     /** No event tells that a run has become overdue or stuck. */
@@ -49,6 +51,7 @@ record CronScheduler(Snapshot snapshot, LeaderApi leader, InformerCache cache, R
 
     /** Does what is due. */
     Supervision run(CronState cached) {
+        recorder.observe(snapshot.scope(), snapshot.observed().jobs(), cached.pods());
         Instant cursor = Timestamps.orEpoch(cached.history().schedule().cursor());
         return cursor.isAfter(cached.now().plus(CronRules.MAX_CLOCK_SKEW))
                 ? rewind(cached, cursor)
@@ -90,9 +93,10 @@ record CronScheduler(Snapshot snapshot, LeaderApi leader, InformerCache cache, R
         CronJob cron = cached.cron();
         for (int i = 0; i < MAX_ACTIONS; i++) {
             Optional<WorkloadRecord> record = records.record(snapshot.key());
-            CronState state = new CronState(cron, jobs.stream().map(Run::new).toList(), pods,
+            CronState state = new CronState(cron,
+                    jobs.stream().map(job -> new Run(cache.withAttempts(job, pods))).toList(), pods,
                     records.cronHistory(snapshot.key(), record, cron),
-                    cache.interrupted(jobs, pods), clock.instant(), cached.defaultZone());
+                    Set.of(), clock.instant(), cached.defaultZone());
             CronAction action = CronRules.decide(state).orElse(null);
             if (action == null) {
                 return again(sleep(state));
@@ -111,7 +115,7 @@ record CronScheduler(Snapshot snapshot, LeaderApi leader, InformerCache cache, R
                 return makeRoom(state, record, e);
             }
             refusals.reset(snapshot.key());
-            if (action instanceof CronAction.Delete || action instanceof CronAction.Complete) {
+            if (removesPods(action)) {
                 break; // the pods have to be listed again
             } else if (result instanceof Job job) {
                 jobs.removeIf(old -> old.getMetadata().getUid().equals(job.getMetadata().getUid()));
@@ -121,6 +125,11 @@ record CronScheduler(Snapshot snapshot, LeaderApi leader, InformerCache cache, R
             }
         }
         return again(Plan.SOON);
+    }
+
+    private static boolean removesPods(CronAction action) {
+        return action instanceof CronAction.Delete || action instanceof CronAction.Complete
+                || action instanceof CronAction.Stop;
     }
 
     private boolean canStore(CronState state, RunHistory history) {
@@ -149,6 +158,10 @@ record CronScheduler(Snapshot snapshot, LeaderApi leader, InformerCache cache, R
 
     /** Returns the object that the action concerned. */
     private HasMetadata apply(CronState state, Optional<WorkloadRecord> record, CronAction action) {
+        if (removesPods(action)) {
+            recorder.observe(snapshot.scope(), state.runs().stream().map(Run::job).toList(), state.pods());
+            recorder.awaitOutput(snapshot.key());
+        }
         ApiWriter api = leader.api();
         return switch (action) {
             case CronAction.Save(RunHistory history) -> save(state, record, history);
@@ -161,7 +174,9 @@ record CronScheduler(Snapshot snapshot, LeaderApi leader, InformerCache cache, R
             case CronAction.Create(Job job, String cause) -> event(state, api.create(job), Reason.Created, cause);
             case CronAction.Admit(Job job) -> suspend(job, false, Marks.ADMITTED, state.now());
             case CronAction.Complete(Job job) -> event(state, suspend(job, true, Run.COMPLETED, state.now()),
-                    Reason.Completed, "suspended to stop its sidecars");
+                    Reason.Completed, "its main container has succeeded, so it is suspended to stop its sidecars");
+            case CronAction.Stop(Job job) -> event(state, suspend(job, true, Marks.STOP_REQUESTED, state.now()),
+                    Reason.Stopping, "stopped on request");
             case CronAction.Delete(HasMetadata object, String cause) ->
                 event(state, api.deleteWithPods(object).orElse(object), Reason.Deleted, cause);
             case CronAction.Publish(CronJobStatus status) ->
@@ -172,7 +187,10 @@ record CronScheduler(Snapshot snapshot, LeaderApi leader, InformerCache cache, R
 
     private CronJob save(CronState state, Optional<WorkloadRecord> record, RunHistory history) {
         records.save(leader.api(), snapshot.key(), record, history);
-        if (!history.lastRun().error().isEmpty() && !history.lastRun().equals(state.history().lastRun())) {
+        RunHistory.LastRun before = state.history().lastRun();
+        boolean counted = !before.error().isEmpty() && before.job().equals(history.lastRun().job())
+                && before.time().equals(history.lastRun().time());
+        if (!history.lastRun().error().isEmpty() && !counted) {
             listener.broke(snapshot.key(), "run-failed");
         }
         return state.cron();

@@ -3,7 +3,9 @@ package dev.highlander.workloads.internal.cron;
 import static java.util.Objects.requireNonNullElse;
 import static java.util.Objects.requireNonNullElseGet;
 
+import dev.highlander.cron.WallClockSchedule;
 import dev.highlander.resources.custom.Phase;
+import dev.highlander.resources.custom.RunResult;
 import dev.highlander.resources.custom.WorkloadStatus;
 import dev.highlander.workloads.cron.CronHealth;
 import dev.highlander.workloads.cron.CronState;
@@ -22,11 +24,13 @@ import dev.highlander.workloads.report.Timestamps;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJobStatus;
+import java.time.Instant;
 import java.time.ZoneId;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** The CronJob is planned like any object; its runs are the work of a {@link CronSupervisor}. */
 public final class CronStrategy implements KindStrategy {
@@ -37,7 +41,7 @@ public final class CronStrategy implements KindStrategy {
                 .filter(CronState::isScheduledByLeader)
                 .map(cron -> new CronState(cron, observed.jobs().stream().map(Run::new).toList(), observed.pods(),
                         snapshot.history(),
-                        observed.interruptedJobs(), snapshot.now(), ZoneId.systemDefault()));
+                        Set.of(), snapshot.now(), ZoneId.systemDefault()));
     }
 
     @Override
@@ -57,8 +61,7 @@ public final class CronStrategy implements KindStrategy {
     public Map<String, Object> details(Snapshot snapshot, Plan plan) {
         Map<String, Object> details = snapshot.main().map(cron -> details((CronJob) cron))
                 .orElseGet(LinkedHashMap::new);
-        state(snapshot).flatMap(CronState::nextTime)
-                .ifPresent(next -> details.put("nextScheduleTime", next.toString()));
+        state(snapshot).ifPresent(state -> addTimes(state, details));
         return details;
     }
 
@@ -89,5 +92,17 @@ public final class CronStrategy implements KindStrategy {
         details.put("schedule", cron.getSpec().getSchedule());
         details.put("suspend", CronState.isSuspended(cron));
         return details;
+    }
+
+    private static void addTimes(CronState state, Map<String, Object> details) {
+        state.nextTime().ifPresent(next -> details.put("nextScheduleTime", next.toString()));
+        Optional<Instant> success = state.lastSuccess();
+        success.ifPresent(time -> details.put("lastSuccessTime", time.toString()));
+        state.runs().reversed().stream().filter(run -> run.recorded().result() == RunResult.Succeeded).findFirst()
+                .ifPresent(run -> details.put("lastSuccessSeconds", run.duration().toSeconds()));
+        // Also while it is suspended, because a job that was left suspended makes no backups either.
+        success.or(() -> Timestamps.parse(state.cron().getMetadata().getCreationTimestamp()))
+                .flatMap(new WallClockSchedule(state.cron().getSpec().getSchedule(), state.zone())::next)
+                .ifPresent(due -> details.put("successDueTime", due.toString()));
     }
 }

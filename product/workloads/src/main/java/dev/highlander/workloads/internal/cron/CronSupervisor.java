@@ -10,6 +10,7 @@ import dev.highlander.workloads.internal.apply.Supervision;
 import dev.highlander.workloads.internal.apply.VersionCheck;
 import dev.highlander.workloads.internal.cache.InformerCache;
 import dev.highlander.workloads.internal.reason.Reason;
+import dev.highlander.workloads.internal.runs.RunRecorder;
 import dev.highlander.workloads.internal.snapshot.Snapshot;
 import dev.highlander.workloads.render.PodTemplates;
 import dev.highlander.workloads.report.Fault;
@@ -30,16 +31,19 @@ public final class CronSupervisor implements KindSupervisor {
     private final LeaderApi leader;
     private final InformerCache cache;
     private final RecordStore records;
+    private final RunRecorder recorder;
     private final WorkloadListener listener;
     private final InstantSource clock;
     private final VersionCheck admission;
     private final QuotaRefusals refusals;
 
-    public CronSupervisor(LeaderApi leader, InformerCache cache, RecordStore records, WorkloadListener listener,
+    public CronSupervisor(LeaderApi leader, InformerCache cache, RecordStore records, RunRecorder recorder,
+            WorkloadListener listener,
             InstantSource clock) {
         this.leader = leader;
         this.cache = cache;
         this.records = records;
+        this.recorder = recorder;
         this.listener = listener;
         this.clock = clock;
         this.admission = new VersionCheck(leader.memory());
@@ -49,7 +53,7 @@ public final class CronSupervisor implements KindSupervisor {
     @Override
     public Supervision supervise(Snapshot snapshot, HasMetadata main) {
         Supervision runs = CronStrategy.state(snapshot)
-                .map(new CronScheduler(snapshot, leader, cache, records, refusals, listener, clock)::run)
+                .map(new CronScheduler(snapshot, leader, cache, records, recorder, refusals, listener, clock)::run)
                 .orElse(Supervision.NONE);
         return new Supervision(
                 runs.fault().or(() -> admission.run(snapshot.key(), main, () -> dryRunPod(main, leader.api()))),

@@ -41,7 +41,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /** Takes snapshots from memory, without a request to the API server. Used by the leader and by standbys. Thread-safe. */
@@ -91,7 +90,7 @@ public final class SnapshotReader {
         List<Job> jobs = cache.jobsOf(key);
         boolean exists = objects.stream()
                 .anyMatch(object -> !(object instanceof Service || object instanceof Pod) && scope.owns(object));
-        Snapshot.Observed observed = new Snapshot.Observed(objects, pods, jobs, cache.interrupted(jobs, pods),
+        Snapshot.Observed observed = new Snapshot.Observed(objects, pods, jobs,
                 cache.warnings()::startFailure, cache.warnings()::lastError,
                 () -> predecessors.of(desired.valid().orElseThrow(), exists));
 
@@ -118,7 +117,7 @@ public final class SnapshotReader {
                     new DesiredState.Invalid("", Reason.ReconcileError, "cannot be reconciled: " + e), Optional.empty(),
                     resource,
                     desiredStates.clash(key),
-                    new Snapshot.Observed(List.of(), List.of(), List.of(), Set.of(), _ -> Optional.empty(), _ -> "",
+                    new Snapshot.Observed(List.of(), List.of(), List.of(), _ -> Optional.empty(), _ -> "",
                             () -> ""),
                     new Snapshot.Tracked(Map.of(), Duration.ZERO, Map.of(), guard(key), true),
                     Optional.empty(), RunHistory.EMPTY, Optional.empty(),

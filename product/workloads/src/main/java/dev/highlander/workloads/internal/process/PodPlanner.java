@@ -40,12 +40,12 @@ import java.util.function.Supplier;
  * @param configDigest see {@link Snapshot#configDigest}
  * @param plain renders the desired pod without safeguards, to compare it with a pod that has no fingerprint
  * @param create renders the pod to create
+ * @param failures how many pods of the process have failed in a row, under any of its pod names
  */
 public record PodPlanner(Scope scope, ProcessSpec spec, String ownerUid, String fingerprint,
-        Optional<String> configDigest, Supplier<Rendered> plain, Supplier<Rendered> create) {
-    /** A run of this length resets the count of failures, as in the kubelet. */
-    private static final Duration STABLE_RUN = Duration.ofMinutes(10);
-    private static final Backoff BACKOFF = new Backoff(Duration.ofSeconds(1), 2, Duration.ofMinutes(1), 0);
+        Optional<String> configDigest, Supplier<Rendered> plain, Supplier<Rendered> create, int failures) {
+    /** The kubelet's delays, from the second failure on. */
+    private static final Backoff BACKOFF = new Backoff(Duration.ofSeconds(10), 2, Duration.ofMinutes(5), 0);
     private static final Duration REJECTED_DELAY = Duration.ofSeconds(5);
     /** Beyond the grace period, for a node that is slow to report that a pod has ended. */
     public static final Duration SLOW_NODE = Duration.ofSeconds(10);
@@ -69,13 +69,6 @@ public record PodPlanner(Scope scope, ProcessSpec spec, String ownerUid, String 
         return (completed && !suspended && facts.finished() && !plan.is(Phase.Refused)
                 ? done.with(plan.actions()).requeue(plan.requeueAfter())
                 : plan).about(pod.filter(scope::owns));
-    }
-
-    /** The counters of the pod after one that failed. */
-    static Counters afterFailure(PodFacts pod) {
-        Counters before = Counters.of(pod.pod());
-        boolean stable = pod.lastRun().map(run -> run.compareTo(STABLE_RUN) >= 0).orElse(false);
-        return new Counters(before.restarts() + 1, stable ? 1 : before.failures() + 1);
     }
 
     private Plan missing(Counters counters, String predecessor) {
@@ -164,15 +157,15 @@ public record PodPlanner(Scope scope, ProcessSpec spec, String ownerUid, String 
     }
 
     private Plan failed(PodFacts pod, Duration finishedFor) {
-        Counters counters = afterFailure(pod);
+        Counters counters = new Counters(Counters.of(pod.pod()).restarts() + 1, failures);
         if (spec.maxRestarts() >= 0 && counters.failures() > spec.maxRestarts()) {
             return Plan.of(Phase.Failed, Reason.RestartLimitReached,
-                    "failed " + counters.failures() + " times in a row, and maxRestarts is "
-                            + spec.maxRestarts() + "; change the workload or delete its pod to try again");
+                    (failures == 1 ? "failed once" : "failed " + failures + " times in a row") + ", and maxRestarts is "
+                            + spec.maxRestarts()
+                            + "; run `highlander restart " + scope.key().name()
+                            + "` to try again, or set `maxRestarts: -1` to never give up");
         }
-        // The back-off runs from start to start.
-        Duration delay = BACKOFF.delay(counters.failures(), 0).minus(pod.lastRun().orElse(Duration.ZERO))
-                .minus(finishedFor);
+        Duration delay = failures <= 1 ? Duration.ZERO : BACKOFF.delay(failures - 1, 0).minus(finishedFor);
         return stopAfter(delay, delay.isPositive()
                 ? Plan.of(Phase.BackingOff, Reason.BackOff,
                         "next try after failure " + counters.failures() + " in a row")

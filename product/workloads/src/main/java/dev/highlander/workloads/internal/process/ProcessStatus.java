@@ -18,7 +18,8 @@ import java.util.function.Function;
 public final class ProcessStatus {
     private ProcessStatus() {}
 
-    public static WorkloadStatus of(Plan plan, Optional<Pod> pod, Function<Pod, String> errorOf, Optional<Fault> fault,
+    public static WorkloadStatus of(Plan plan, Optional<Pod> pod, int failures, Function<Pod, String> errorOf,
+            Optional<Fault> fault,
             long generation, WorkloadStatus previous, Instant now) {
         Phase phase = plan.phase().orElseThrow();
         Optional<PodFacts> facts = pod.filter(_ -> !plan.is(Reason.NameClash)).map(PodFacts::new);
@@ -27,25 +28,22 @@ public final class ProcessStatus {
         boolean healthy = (active && ready && phase == Phase.Running) || phase == Phase.Completed
                 || phase == Phase.Suspended;
         Finding finding = new Finding(phase, plan.reason().name(), plan.message(), active, ready, healthy,
-                error(phase, plan.message(), facts, errorOf, previous),
+                error(phase, plan.message(), facts, failures, errorOf, previous),
                 facts.flatMap(PodFacts::readySince));
 
-        Counters counters = facts.map(it -> Counters.of(it.pod()))
-                .orElse(new Counters(previous.restarts(), previous.failuresInRow()));
-        int failures = facts.filter(it -> (phase == Phase.BackingOff || phase == Phase.Failed) && it.finished())
-                .map(PodPlanner::afterFailure)
-                .orElse(counters).failures();
+        int replaced = facts.map(it -> Counters.of(it.pod()).restarts()).orElse(previous.restarts());
         return fault.filter(_ -> phase == Phase.Running).map(finding::with).orElse(finding)
                 .status(Figures.ofProcess(facts.map(it -> it.pod().getMetadata().getName()).orElse(""),
-                        counters.restarts() + facts.map(PodFacts::restartsInPlace).orElse(0), failures), generation,
+                        replaced + facts.map(PodFacts::restartsInPlace).orElse(0), failures), generation,
                         previous, now);
     }
 
     /** The error of a failed pod stays in the status of its replacements, until the count of failures is reset. */
-    private static String error(Phase phase, String message, Optional<PodFacts> pod, Function<Pod, String> errorOf,
+    private static String error(Phase phase, String message, Optional<PodFacts> pod, int failures,
+            Function<Pod, String> errorOf,
             WorkloadStatus previous) {
         Optional<String> own = pod.map(PodFacts::pod).map(errorOf).filter(text -> !text.isEmpty());
-        boolean followsFailure = pod.map(it -> Counters.of(it.pod()).failures() > 0).orElse(phase != Phase.Running)
+        boolean followsFailure = pod.map(_ -> failures > 0).orElse(phase != Phase.Running)
                 && previous.phase() != Phase.Refused;
         return switch (phase) {
             case Refused -> message;

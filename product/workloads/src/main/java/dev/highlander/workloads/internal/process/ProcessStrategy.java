@@ -4,11 +4,14 @@ import static java.util.Objects.requireNonNullElse;
 
 import dev.highlander.resources.Guard;
 import dev.highlander.resources.ProcessSpec;
+import dev.highlander.resources.RestartPolicy;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.custom.Phase;
+import dev.highlander.resources.custom.RunHistory;
 import dev.highlander.resources.custom.WorkloadStatus;
 import dev.highlander.workloads.guard.GuardedPod;
 import dev.highlander.workloads.guard.Switchover;
+import dev.highlander.workloads.internal.attempt.FailureCount;
 import dev.highlander.workloads.internal.desired.Rendering;
 import dev.highlander.workloads.internal.plan.Action;
 import dev.highlander.workloads.internal.plan.KindStrategy;
@@ -54,7 +57,10 @@ public final class ProcessStrategy implements KindStrategy {
     @Override
     public Plan plan(Snapshot snapshot) {
         String holder = snapshot.tracked().guard().status().holder();
-        List<Slot> slots = slots(snapshot).stream().sorted(Comparator.comparingInt(slot -> rank(slot, holder)))
+        List<Slot> slots = slots(snapshot).stream().sorted(Comparator.comparingInt((Slot slot) -> rank(slot, holder))
+                .thenComparing(slot -> slot.pod.filter(
+                        pod -> slot.plan.is(Phase.Failed) && FailureCount.isLast(snapshot.history().failures(), pod))
+                        .isEmpty()))
                 .toList();
         Plan plan = slots.getFirst().plan;
         List<Slot> others = slots.subList(1, slots.size());
@@ -79,7 +85,8 @@ public final class ProcessStrategy implements KindStrategy {
                 .flatMap(snapshot.observed().warning())
                 .map(cause -> plan.reporting(Phase.Pending, new Cause.Quoted(cause.reason()), cause.message()))
                 .orElse(plan);
-        return ProcessStatus.of(explained, pod, snapshot.observed().podError(), fault, snapshot.generation(),
+        return ProcessStatus.of(explained, pod, snapshot.history().failures().count(), snapshot.observed().podError(),
+                fault, snapshot.generation(),
                 snapshot.previous(), snapshot.now());
     }
 
@@ -110,8 +117,12 @@ public final class ProcessStrategy implements KindStrategy {
                 Duration.ZERO, Duration.ZERO);
         List<String> names = podNames(snapshot.key());
         List<Slot> slots = new ArrayList<>();
+        int creatable = completed ? replicas : creatablePods(snapshot, pods);
         for (String name : names) {
             Optional<Pod> pod = pods.stream().filter(one -> one.getMetadata().getName().equals(name)).findFirst();
+            if (pod.isEmpty() && creatable-- <= 0) {
+                continue;
+            }
             Optional<PodFacts> facts = pod.map(PodFacts::new);
             // Any pod may have been the holder. One that still waits for work which another has completed goes.
             boolean superfluous = completedBy.filter(other -> !other.equals(name)).isPresent()
@@ -128,6 +139,21 @@ public final class ProcessStrategy implements KindStrategy {
         return slots;
     }
 
+    /**
+     * A standby takes over after a failure without asking the controller. So a process never has more pods that can still start its program than
+     * {@code maxRestarts} leaves it starts. Deleting the pod that used up the limit allows one more start.
+     */
+    private static int creatablePods(Snapshot snapshot, List<Pod> pods) {
+        ProcessSpec spec = (ProcessSpec) snapshot.rendering().orElseThrow().spec();
+        if (spec.maxRestarts() < 0 || spec.restartPolicy() != RestartPolicy.Never) {
+            return Integer.MAX_VALUE;
+        }
+        RunHistory.Failures failures = snapshot.history().failures();
+        int starts = Math.max(spec.maxRestarts() + 1 - failures.count(),
+                pods.stream().anyMatch(pod -> FailureCount.isLast(failures, pod)) ? 0 : 1);
+        return starts - (int) pods.stream().filter(pod -> !FailureCount.isCounted(failures, pod)).count();
+    }
+
     private static PodPlanner planner(Snapshot snapshot, String podName, Optional<PodFacts> present) {
         Rendering rendering = snapshot.rendering().orElseThrow();
         // The pod that did the work stays, with its log, although the controller's settings have changed since.
@@ -140,7 +166,7 @@ public final class ProcessStrategy implements KindStrategy {
                     Rendered pod = rendering.objects().getFirst();
                     pod.object().getMetadata().setName(podName);
                     return pod;
-                });
+                }, snapshot.history().failures().count());
     }
 
     /** Two pods may exist at once only if both are guarded. */

@@ -18,7 +18,8 @@ public enum Reason implements Cause {
     VolumeResizeFailed,
     VolumeResizing, WaitingForLease, WorkloadPaused, WriteFailed,
     // Of events only.
-    AnnotationIgnored, Created, Deleted, DetachRequested, Drill, Failover, GuardLimited, GuardRemoved, HandedOver,
+    AnnotationIgnored, AttemptFailed, Created, Deleted, DetachRequested, Drill, Failover, GuardLimited, GuardRemoved,
+    HandedOver,
     HolderGone, MissedSchedule, NodeLost,
     PodLost,
     PodReplaced, RenewalFailed, Renewing, Replacing, Restored, Stopping, TokenOutdated, TokenReissued, Updated,

@@ -24,7 +24,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -49,12 +48,11 @@ public record Snapshot(Scope scope, DesiredState desired, Optional<Rendering> re
      *
      * @param objects what the controller manages itself, and anything of another workload's that has a desired name: the pods of a
      *            process, or a Deployment, StatefulSet, CronJob and Service
-     * @param interruptedJobs uids of Jobs whose pod exited with 0 because it was told to stop
      * @param warning the latest event that says why an object has no pod, or why a pod does not start
      * @param podError see {@link WarningEvents#lastError}
      * @param predecessor what must be gone before the workload starts pods, or an empty text; see {@link Predecessors}
      */
-    public record Observed(List<HasMetadata> objects, List<Pod> pods, List<Job> jobs, Set<String> interruptedJobs,
+    public record Observed(List<HasMetadata> objects, List<Pod> pods, List<Job> jobs,
             Function<HasMetadata, Optional<Fault>> warning, Function<Pod, String> podError,
             Supplier<String> predecessor) {}
 

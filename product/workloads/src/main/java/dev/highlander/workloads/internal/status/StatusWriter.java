@@ -59,7 +59,7 @@ public record StatusWriter(LeaderApi leader, InformerCache cache, StatusCache st
             listener.broke(snapshot.key(), alarm);
             status.condition(status.phase() == Phase.Refused ? Condition.ACCEPTED : Condition.HEALTHY)
                     .ifPresent(condition -> leader.events().warning(snapshot, Cause.named(condition.reason()),
-                            condition.message()));
+                            status.phase() == Phase.Failed ? status.lastError() : condition.message()));
         }
         snapshot.resource().filter(_ -> snapshot.shadowedBy().isEmpty()).ifPresent(resource -> store(resource, status));
     }
