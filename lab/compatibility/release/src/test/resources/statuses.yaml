@@ -87,6 +87,7 @@ reasons:
     VolumeInUse: ["its volume is not [moved](../guard/volumes.md#how-a-volume-moves), because another pod uses it on another node", "if that node is lost, make sure that it is off, then force-delete that pod; otherwise give both pods an affinity to each other"]
     VolumeResizeFailed: ["a claim cannot be expanded", "allow expansion in its StorageClass, or put the old `size` back"]
     VolumeResizing: ["a claim waits to be expanded", "if that lasts, read the claim's events"]
+    WaitingForGroup: ["a run waits for another of its [concurrencyGroup](../controller/workloads.md#jobs-that-exclude-each-other)", "if the run that the message names hangs, `highlander stop` it"]
     WaitingForLease: ["no pod holds the [guard's](../guard/guard.md#limits) lease, or its holder has stopped renewing it", "if that lasts, read `kubectl logs POD -c highlander-guard`"]
     WorkloadPaused: ["`Paused` is true for this workload"]
     WriteFailed: ["a write of the controller failed", "the message has the error; run `highlander doctor`"]

@@ -3,7 +3,10 @@ package dev.highlander.resources;
 import dev.highlander.resources.schema.Field;
 import dev.highlander.resources.schema.Format;
 import dev.highlander.resources.schema.Inline;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Optional;
+import java.util.UUID;
 
 /**
  * A job that runs by the clock, never twice at once.
@@ -16,10 +19,17 @@ public record CronJobSpec(@Inline PodTemplate template,
         @Field(doc = "Time zone of the schedule, such as Europe/Berlin; the controller's by default.", format = Format.TIME_ZONE) Optional<String> timeZone,
         @Field(doc = "What happens when a run is due while the previous one is still active.", byDefault = "Forbid") ConcurrencyPolicy concurrencyPolicy,
         @Inline RunLimits limits,
-        @Field(doc = "Which times run after an outage or a long run: the Latest, by default, or All of them in order.") Optional<CatchUpPolicy> catchUpPolicy)
+        @Field(doc = "Which times run after an outage or a long run: the Latest, by default, or All of them in order.") Optional<CatchUpPolicy> catchUpPolicy,
+        @Field(doc = "Cron jobs of one namespace and tenant that name the same group never run at once. It needs concurrencyPolicy Forbid.", format = Format.NAME) Optional<String> concurrencyGroup,
+        @Field(doc = "Delays each scheduled run by a fixed offset below this duration, which follows from the job's name. It must be shorter than the schedule's shortest interval.") Optional<Duration> jitter)
         implements
             WorkloadSpec {
-    /** With the default catch-up policy. */
+    /** Without a group or jitter. */
+public CronJobSpec(PodTemplate template, String schedule, Optional<String> timeZone, ConcurrencyPolicy concurrencyPolicy, RunLimits limits, Optional<CatchUpPolicy> catchUpPolicy) {
+this(template, schedule, timeZone, concurrencyPolicy, limits, catchUpPolicy, Optional.empty(), Optional.empty());
+}
+
+/** With the default catch-up policy. */
     public CronJobSpec(PodTemplate template, String schedule, Optional<String> timeZone,
             ConcurrencyPolicy concurrencyPolicy, RunLimits limits) {
         this(template, schedule, timeZone, concurrencyPolicy, limits, Optional.empty());
@@ -35,4 +45,10 @@ public record CronJobSpec(@Inline PodTemplate template,
     public RestartPolicy restartPolicy() {
         return template.effectiveRestartPolicy().orElse(RestartPolicy.OnFailure);
     }
+
+    /** The offset that {@code jitter} gives the cron job with this key, in whole seconds. It is the same in every controller and version. */
+public Duration delay(WorkloadKey key) {
+long hash = UUID.nameUUIDFromBytes((key.namespace() + "/" + key.name()).getBytes(StandardCharsets.UTF_8)).getLeastSignificantBits();
+return Duration.ofSeconds(Math.floorMod(hash, Math.max(1, jitter.orElse(Duration.ZERO).toSeconds())));
+}
 }

@@ -1,5 +1,6 @@
 package dev.highlander.resources;
 
+import dev.highlander.cron.internal.CrontabSyntax;
 import dev.highlander.resources.document.Location;
 import dev.highlander.resources.document.NearestName;
 import dev.highlander.resources.document.Problem;
@@ -8,6 +9,7 @@ import dev.highlander.resources.document.Value;
 import dev.highlander.resources.internal.SpecWarnings;
 import dev.highlander.resources.placement.Toleration;
 import dev.highlander.resources.schema.Format;
+import dev.highlander.resources.schema.Spans;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.Quantity;
@@ -67,13 +69,7 @@ final class SpecRules {
                 checkHealth(template, persistent.healthCheckPath(), persistent.healthCheckPort());
             case ProcessSpec ignored -> {
             }
-            case CronJobSpec cron -> {
-                if (cron.catchUpPolicy().equals(Optional.of(CatchUpPolicy.All))
-                        && cron.concurrencyPolicy() == ConcurrencyPolicy.Replace) {
-                    refuse("catchUpPolicy", "All",
-                            "each run would replace the one before; set concurrencyPolicy to Forbid or Allow");
-                }
-            }
+            case CronJobSpec cron -> checkRuns(cron);
         }
         if (fine) {
             SpecWarnings.of(spec, field -> value.member(field).isPresent()).forEach(warning -> problems
@@ -82,7 +78,18 @@ final class SpecRules {
         return fine;
     }
 
-    /** What merging relies on. The API server validates the rest when the object is written. */
+    private void checkRuns(CronJobSpec cron) {
+if (cron.catchUpPolicy().equals(Optional.of(CatchUpPolicy.All)) && cron.concurrencyPolicy() == ConcurrencyPolicy.Replace) {
+refuse("catchUpPolicy", "All", "each run would replace the one before; set concurrencyPolicy to Forbid or Allow");
+}
+if (cron.concurrencyGroup().isPresent() && cron.concurrencyPolicy() != ConcurrencyPolicy.Forbid) {
+refuse("concurrencyPolicy", cron.concurrencyPolicy().name(), "expected `Forbid` with a concurrencyGroup, whose runs wait for each other");
+}
+cron.jitter().ifPresent(jitter -> CrontabSyntax.shortestInterval(cron.schedule()).filter(interval -> jitter.compareTo(interval) >= 0)
+.ifPresent(interval -> refuse("jitter", Spans.format(jitter), "expected less than " + Spans.format(interval) + ", the shortest interval of the schedule")));
+}
+
+/** What merging relies on. The API server validates the rest when the object is written. */
     private void checkPodTemplate(PodTemplate template) {
         if (template.image().isEmpty() && template.mainContainer().map(Container::getImage).isEmpty()) {
             refuse("image", "nothing", "expected an image here, or in the main container of `template`");

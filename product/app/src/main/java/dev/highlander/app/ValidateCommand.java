@@ -13,6 +13,7 @@ import dev.highlander.resources.document.Value;
 import dev.highlander.resources.document.YamlDocument;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -86,17 +87,17 @@ final class ValidateCommand implements Runnable {
     private void printNextTimes(List<Workload> workloads) {
         for (Workload workload : workloads) {
             if (workload.spec().orElse(null) instanceof CronJobSpec cron) {
-                spec.commandLine().getOut().println(workload.key() + nextTimes(cron));
+                spec.commandLine().getOut().println(workload.key() + nextTimes(cron, cron.delay(workload.key())));
             }
         }
     }
 
-    private String nextTimes(CronJobSpec cron) {
+    private String nextTimes(CronJobSpec cron, Duration delay) {
         ZoneId zone = cron.timeZone().map(ZoneId::of).orElseGet(ZoneId::systemDefault);
         WallClockSchedule schedule = new WallClockSchedule(cron.schedule(), zone);
         List<String> times = Stream
                 .iterate(schedule.next(clock.instant()), Optional::isPresent, time -> time.flatMap(schedule::next))
-                .limit(NEXT_TIMES).map(time -> TIME.format(time.orElseThrow().atZone(zone))).toList();
+                .limit(NEXT_TIMES).map(time -> TIME.format(time.orElseThrow().plus(delay).atZone(zone))).toList();
         if (times.isEmpty()) {
             return " never runs";
         }

@@ -58,6 +58,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -119,6 +120,7 @@ final class WorkloadCluster implements AutoCloseable {
     /** Never loses its lease. A reconciliation during which the clock jumps is repeated: its timer would be late by the jump. */
     private final class Term implements Authority {
         private final long termEpoch = epoch;
+private Predicate<WorkloadKey> assigned = _ -> true;
 
         @Override
         public long epoch() {
@@ -133,7 +135,10 @@ final class WorkloadCluster implements AutoCloseable {
 
         @Override
         public Outcome turn(WorkloadKey workload, Supplier<Outcome> work) {
-            LockSupport.parkNanos(reconcileDelay.toNanos());
+            if (!assigned.test(workload)) {
+return Outcome.done();
+}
+LockSupport.parkNanos(reconcileDelay.toNanos());
             Instant began = clock.instant();
             Outcome outcome = work.get();
             return outcome instanceof Outcome.Again && !clock.instant().equals(began)
@@ -181,7 +186,15 @@ final class WorkloadCluster implements AutoCloseable {
         next.lead(new Term());
     }
 
-    /** Holds an election if a restore has raised the fence above the leader's epoch. Returns whether it has. */
+    /** Starts another controller that leads for one workload, with an epoch of its own, as a shard does. */
+void leadShard(String workload) {
+epoch++;
+Term term = new Term();
+term.assigned = key -> key.name().equals(workload);
+standby().lead(term);
+}
+
+/** Holds an election if a restore has raised the fence above the leader's epoch. Returns whether it has. */
     boolean reelectIfFenced() {
         boolean fenced = fence().current().value() > epoch;
         if (fenced) {

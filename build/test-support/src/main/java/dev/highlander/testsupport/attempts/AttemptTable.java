@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -114,6 +115,7 @@ public abstract class AttemptTable {
     }
 
     private final Path directory;
+private final Set<Row> started = new HashSet<>();
 
     /** Pods mount the directory from their node. */
     protected AttemptTable(Path directory) throws IOException {
@@ -133,9 +135,9 @@ public abstract class AttemptTable {
     /** The body of a response of the leader's console. */
     protected abstract String get(String path);
 
-    /** Starts the rows of one kind side by side, and returns a test for each. */
+    /** Starts the rows of one kind side by side, and returns a test for each. No row runs twice. */
     public final Stream<DynamicTest> rows(Kind kind, boolean guarded, Set<Ending> endings) {
-        List<Row> rows = endings.stream().map(ending -> new Row(kind, guarded, ending)).filter(Row::applies).toList();
+        List<Row> rows = endings.stream().map(ending -> new Row(kind, guarded, ending)).filter(Row::applies).filter(started::add).toList();
         rows.forEach(row -> create(manifest(row)));
         // The row with a deadline starts later and alone, so that its program has the time to start.
         rows.stream().filter(row -> row.ending != Ending.TIMEOUT).forEach(this::startRun);
@@ -250,6 +252,6 @@ public abstract class AttemptTable {
 
     private static void eventually(ThrowingRunnable assertion) {
         Awaitility.await().pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(500))
-                .atMost(Duration.ofSeconds(Long.getLong("T", 180))).untilAsserted(assertion);
+                .atMost(Duration.ofMinutes(3)).untilAsserted(assertion);
     }
 }

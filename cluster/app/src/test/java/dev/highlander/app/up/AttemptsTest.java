@@ -87,15 +87,23 @@ class AttemptsTest {
     @TestFactory
     @Order(1)
     Stream<DynamicNode> everyKindEndsInEveryWay() {
-        Set<Ending> endings = EnumSet.allOf(Ending.class);
-        if (!Files.isWritable(Path.of("/sys/fs/cgroup/memory"))) {
-            endings.remove(Ending.MEMORY); // nothing would stop that program
-        }
-        return Stream.of(Kind.values())
-                .flatMap(kind -> Stream.of(false, true).map(guarded -> DynamicContainer.dynamicContainer(
-                        kind + (guarded ? " with a guard" : ""),
-                        Stream.of(kind).flatMap(_ -> table.rows(kind, guarded, endings)))));
-    }
+return rows(false, EnumSet.allOf(Kind.class), everyEnding());
+}
+
+@TestFactory
+@Order(1)
+Stream<DynamicNode> aGuardAddsNoStart() {
+return rows(true, EnumSet.of(Kind.Process, Kind.CronJob), EnumSet.of(Ending.EXIT_CODE, Ending.RETRIES));
+}
+
+/** Each guarded pod starts a JVM. */
+@TestFactory
+@Order(1)
+@Tag("long")
+Stream<DynamicNode> everyKindEndsInEveryWayWithAGuard() {
+return rows(true, EnumSet.allOf(Kind.class), everyEnding());
+}
+
 
     @Test
     @Order(2)
@@ -142,7 +150,16 @@ class AttemptsTest {
                 List.of("loop-cron", "forgotten"));
     }
 
-    private Printed cli(String... arguments) {
+    private static Set<Ending> everyEnding() {
+// Without a memory controller, nothing would stop that program.
+return Files.isWritable(Path.of("/sys/fs/cgroup/memory")) ? EnumSet.allOf(Ending.class) : EnumSet.complementOf(EnumSet.of(Ending.MEMORY));
+}
+
+private Stream<DynamicNode> rows(boolean guarded, Set<Kind> kinds, Set<Ending> endings) {
+return kinds.stream().map(kind -> DynamicContainer.dynamicContainer(kind.name(), table.rows(kind, guarded, endings)));
+}
+
+private Printed cli(String... arguments) {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
         int code = Main.commandLine().setOut(new PrintWriter(out)).setErr(new PrintWriter(err))

@@ -80,7 +80,7 @@ public final class CronHealth {
                 PodTemplates.of(state.cron()).orElseThrow().getSpec().getTerminationGracePeriodSeconds(), 0L);
         Duration tolerance = CronRules.ON_TIME.plusSeconds(state.policy() == ConcurrencyPolicy.Replace ? grace : 0);
         return state.nextCatchUp().or(() -> state.due().stream().findFirst())
-                .filter(time -> state.now().isAfter(time.plus(tolerance)))
+                .filter(time -> state.now().isAfter(state.startOf(time).plus(tolerance)))
                 .map(time -> "the run of " + time + " has not started"
                         + (state.busy() ? ": an earlier run has not ended" : ""))
                 .or(() -> Optional.of(state.history().schedule().missed()).filter(time -> !time.isEmpty())

@@ -54,12 +54,17 @@ public final class CronRules {
 
     /** The next action; empty if there is nothing to do now. */
     public static Optional<CronAction> decide(CronState state) {
+return decide(state, true);
+}
+
+/** The same; no Job is admitted unless {@code mayAdmit}, as while another cron job has the {@code concurrencyGroup}. */
+public static Optional<CronAction> decide(CronState state, boolean mayAdmit) {
         return migrateSucceeded(state).or(() -> advanceCursor(state)).or(() -> BacklogRules.catchUp(state))
                 .or(() -> followSchedule(state)).or(() -> BacklogRules.takeOver(state)).or(() -> retractSuccess(state))
                 .or(() -> state.runs().stream().filter(run -> !run.deleting())
                         .flatMap(run -> repair(state, run).stream()).findFirst())
                 .or(() -> removeRestoredPod(state)).or(() -> BacklogRules.track(state))
-                .or(() -> BacklogRules.recordResult(state)).or(() -> recordResult(state)).or(() -> admit(state))
+                .or(() -> BacklogRules.recordResult(state)).or(() -> recordResult(state)).or(() -> giveUpWaiting(state)).or(() -> admit(state).filter(_ -> mayAdmit))
                 .or(() -> publish(state))
                 // Before a new Job, which a quota may refuse until the old ones are gone.
                 .or(() -> prune(state, true,
@@ -113,7 +118,7 @@ public final class CronRules {
             cursor = Timestamps.parse(status(cron).getLastScheduleTime())
                     .or(() -> Timestamps.parse(cron.getMetadata().getCreationTimestamp())).orElse(state.now());
         } else {
-            Set<Instant> pending = Set.copyOf(state.due());
+            Set<Instant> pending = Set.copyOf(state.pending(state.now()));
             cursor = state.schedule(next).stream()
                     .flatMap(schedule -> schedule.recent(state.cursor(), state.now()).reversed().stream())
                     .takeWhile(pending::contains).min(Comparator.naturalOrder()).map(shared -> shared.minusSeconds(1))
@@ -128,7 +133,7 @@ public final class CronRules {
                 .map(time -> new CronAction.Save(
                         state.history().with(
                                 moved(schedule, time,
-                                        state.now().isBefore(time.plus(ON_TIME)) ? "" : schedule.missed()))));
+                                        state.now().isBefore(state.startOf(time).plus(ON_TIME)) ? "" : schedule.missed()))));
     }
 
     /** Ends or repeats a run that Kubernetes would leave open or count wrongly. */
@@ -216,15 +221,30 @@ public final class CronRules {
                 && !CronHealth.failure(state, run).equals(recorded.error());
     }
 
-    /** A Job of the backlog lets every other go first, and is held by a suspension. */
+    /** A scheduled run may wait long for its group. It must not start after its deadline, or after the workload was suspended. */
+private static Optional<CronAction> giveUpWaiting(CronState state) {
+for (Run run : state.group().isEmpty() ? List.<Run>of() : state.unfinished()) {
+Instant time = run.scheduledTime().orElse(null);
+if (time == null || !run.held() || run.deleting() || run.isOfBacklog() || run.isRetry()) {
+continue;
+}
+Optional<String> late = state.pastDeadline(time);
+if (late.isPresent() && Timestamps.orEpoch(state.history().schedule().missed()).isBefore(time)) {
+return Optional.of(miss(state.history(), state.cursor(), List.of(time), late.get()));
+}
+if (late.isPresent() || CronState.isSuspended(state.cron())) {
+return Optional.of(new CronAction.Delete(run.job(), late.orElse("the workload was suspended while the run waited")));
+}
+}
+return Optional.empty();
+}
+
+/** A Job of the backlog lets every other go first. */
     private static Optional<CronAction> admit(CronState state) {
         if (state.policy() != ConcurrencyPolicy.Allow && state.busy()) {
             return Optional.empty();
         }
-        return state.runs().stream()
-                .filter(run -> run.held() && !run.deleting() && !run.isStopRequested() && !state.isRepeated(run))
-                .filter(run -> !run.isOfBacklog() || !CronState.isSuspended(state.cron()))
-                .min(Comparator.comparing(Run::isBackfill)).map(run -> new CronAction.Admit(run.job()));
+        return CronState.waiting(state.cron(), state.runs()).stream().min(Comparator.comparing(Run::isBackfill)).map(run -> new CronAction.Admit(run.job()));
     }
 
     private static Optional<CronAction> start(CronState state) {
@@ -244,7 +264,7 @@ public final class CronRules {
         }
         return state.unfinished().stream()
                 .filter(run -> state.policy() == ConcurrencyPolicy.Replace && !run.deleting() && !run.isOfBacklog()
-                        && run.startedAt().isBefore(due.getLast()))
+                        && run.startedAt().isBefore(state.startOf(due.getLast())))
                 .findFirst()
                 .map(run -> new CronAction.Delete(run.job(), "the run of " + due.getLast() + " replaces it"));
     }
@@ -262,12 +282,12 @@ public final class CronRules {
         if (late.isPresent() || time.equals(latest)) {
             return late;
         }
-        Instant blockedSince = state.policy() == ConcurrencyPolicy.Replace ? latest : time;
+        Instant blockedSince = state.startOf(state.policy() == ConcurrencyPolicy.Replace ? latest : time);
         return state.unfinished().stream()
                 .filter(run -> state.policy() != ConcurrencyPolicy.Allow && run.startedAt().isBefore(blockedSince))
                 .findFirst().map(run -> "Job " + run.name() + " had not ended by the next time")
                 .or(() -> Optional.of("it could not start before the next time")
-                        .filter(_ -> state.now().isAfter(time.plus(CATCH_UP))));
+                        .filter(_ -> state.now().isAfter(state.startOf(time).plus(CATCH_UP))));
     }
 
     private static Optional<CronAction> publish(CronState state) {

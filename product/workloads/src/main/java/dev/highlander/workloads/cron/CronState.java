@@ -17,6 +17,7 @@ import dev.highlander.workloads.report.Timestamps;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJobStatus;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.Comparator;
@@ -54,19 +55,41 @@ public record CronState(CronJob cron, List<Run> runs, List<Pod> pods, RunHistory
                 : Boolean.TRUE.equals(cron.getSpec().getSuspend());
     }
 
-    /** The next scheduled time in the future. */
+    /** When the next run that is not due yet starts: its scheduled time, plus the {@link #delay}. */
     public Optional<Instant> nextTime() {
         List<Instant> due = due();
         return schedule(history.schedule())
-                .flatMap(schedule -> schedule.next(due.isEmpty() ? cursor() : due.getLast()));
+                .flatMap(schedule -> schedule.next(due.isEmpty() ? cursor() : due.getLast())).map(this::startOf);
     }
 
-    /** The runs that have neither succeeded nor failed. */
+    /** By how much {@code jitter} delays each scheduled run. */
+public Duration delay() {
+String seconds = new MarkedObject(cron).annotation(Marks.DELAY);
+return Duration.ofSeconds(seconds.matches("[0-9]{1,9}") ? Long.parseLong(seconds) : 0);
+}
+
+/** Its {@code concurrencyGroup}. */
+public Optional<String> group() {
+return Optional.of(new MarkedObject(cron).label(Marks.GROUP)).filter(group -> !group.isEmpty());
+}
+
+/** When the run of a scheduled time is to start. Deadlines count from then. */
+Instant startOf(Instant scheduled) {
+return scheduled.plus(delay());
+}
+
+/** The runs that have neither succeeded nor failed. */
     public List<Run> unfinished() {
         return runs.stream().filter(run -> !run.finished()).toList();
     }
 
-    /** When a run last succeeded. */
+    /** The Jobs that wait for admission. One of the backlog does not while the workload is suspended. */
+public static List<Run> waiting(CronJob cron, List<Run> runs) {
+return runs.stream().filter(run -> run.held() && !run.deleting() && !run.isStopRequested() && !isRepeated(run, runs))
+.filter(run -> !run.isOfBacklog() || !isSuspended(cron)).toList();
+}
+
+/** When a run last succeeded. */
     public Optional<Instant> lastSuccess() {
         Stream<String> recorded = Stream.concat(
                 Optional.ofNullable(cron.getStatus()).map(CronJobStatus::getLastSuccessfulTime).stream(),
@@ -96,8 +119,13 @@ public record CronState(CronJob cron, List<Run> runs, List<Pod> pods, RunHistory
 
     /** The latest scheduled times that have come and are neither started, owed nor missed, oldest first. */
     List<Instant> due() {
-        return schedule(history.schedule()).map(schedule -> schedule.recent(cursor(), now)).orElse(List.of());
-    }
+return pending(now.minus(delay()));
+}
+
+/** The latest scheduled times after the cursor and up to an instant. */
+List<Instant> pending(Instant upTo) {
+return schedule(history.schedule()).map(schedule -> schedule.recent(cursor(), upTo)).orElse(List.of());
+}
 
     Backlog backlog() {
         return history.backlog();
@@ -116,7 +144,7 @@ public record CronState(CronJob cron, List<Run> runs, List<Pod> pods, RunHistory
     /** Why a time may not start any more, if that is so. */
     Optional<String> pastDeadline(Instant time) {
         return Optional.ofNullable(cron.getSpec().getStartingDeadlineSeconds())
-                .filter(deadline -> now.isAfter(time.plusSeconds(deadline)))
+                .filter(deadline -> now.isAfter(startOf(time).plusSeconds(deadline)))
                 .map(deadline -> "it could not start within startingDeadlineSeconds (" + deadline + ")");
     }
 
@@ -155,6 +183,10 @@ public record CronState(CronJob cron, List<Run> runs, List<Pod> pods, RunHistory
 
     /** Whether another Job repeats this one. */
     boolean isRepeated(Run run) {
+return isRepeated(run, runs);
+}
+
+private static boolean isRepeated(Run run, List<Run> runs) {
         return runs.stream().anyMatch(other -> other.annotation(Run.RETRY_OF).equals(run.uid()));
     }
 

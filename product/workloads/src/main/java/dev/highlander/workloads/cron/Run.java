@@ -223,7 +223,7 @@ public record Run(Job job) {
     }
 
     /** Whether it waits for admission. */
-    boolean held() {
+    public boolean held() {
         // One that somebody has made from the template's spec alone lacks the annotation.
         boolean unmarked = annotation(Marks.ADMITTED).isEmpty() && job.getSpec().getTemplate().getMetadata() != null
                 && job.getSpec().getTemplate().getMetadata().getAnnotations().containsKey(Marks.PROGRAM);

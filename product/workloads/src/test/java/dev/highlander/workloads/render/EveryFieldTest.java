@@ -78,6 +78,8 @@ class EveryFieldTest {
         EXAMPLES.put("failedJobsHistoryLimit", "4");
         EXAMPLES.put("restartOnChange", "true");
         EXAMPLES.put("catchUpPolicy", "All");
+EXAMPLES.put("concurrencyGroup", "database");
+EXAMPLES.put("jitter", "30s");
         EXAMPLES.put("maxRestarts", "7");
         EXAMPLES.put("nodeLossPolicy", "replace");
     }

@@ -121,12 +121,25 @@ public final class ApiWriter {
     public WorkloadRecord replace(WorkloadRecord old, WorkloadRecord next) {
         checkEpoch(old);
         next.setMetadata(new ObjectMetaBuilder(old.getMetadata()).build());
-        String response = write(() -> Optional.ofNullable(client.raw(path(next) + AS_LEADER, "PUT", withEpoch(next)))
-                .orElseThrow(() -> new KubernetesClientException(ObjectName.of(old) + " was deleted", 404, null)));
-        return client.getKubernetesSerialization().unmarshal(response, WorkloadRecord.class);
+        return put(withEpoch(next));
     }
 
-    /** Sets an annotation on the record that owns a guard's rights, or removes it if the value is empty. */
+    /** Writes a record that has no epoch at its resource version, or creates it if it has none. */
+public void compareAndSwap(WorkloadRecord record) {
+if (record.getMetadata().getResourceVersion() == null) {
+post(record, "");
+} else {
+put(record);
+}
+}
+
+private WorkloadRecord put(WorkloadRecord record) {
+String response = write(() -> Optional.ofNullable(client.raw(path(record) + AS_LEADER, "PUT", record))
+.orElseThrow(() -> new KubernetesClientException(ObjectName.of(record) + " was deleted", 404, null)));
+return client.getKubernetesSerialization().unmarshal(response, WorkloadRecord.class);
+}
+
+/** Sets an annotation on the record that owns a guard's rights, or removes it if the value is empty. */
     public void annotateOwner(WorkloadRecord owner, String name, String value) {
         ObjectMetaBuilder metadata = new ObjectMetaBuilder(owner.getMetadata()).removeFromAnnotations(name);
         WorkloadRecord annotated = new WorkloadRecord();

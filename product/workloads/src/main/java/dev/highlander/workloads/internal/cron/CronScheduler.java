@@ -22,6 +22,7 @@ import dev.highlander.workloads.internal.reason.Reason;
 import dev.highlander.workloads.internal.runs.RunRecorder;
 import dev.highlander.workloads.internal.snapshot.Snapshot;
 import dev.highlander.workloads.render.Marks;
+import dev.highlander.workloads.report.Fault;
 import dev.highlander.workloads.report.Timestamps;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -38,6 +39,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiFunction;
 
 /** Applies what {@link CronRules} decide. The cache only tells that there is work; every write rests on Jobs and pods read from the API server. */
 record CronScheduler(Snapshot snapshot, LeaderApi leader, InformerCache cache, RecordStore records,
@@ -46,7 +48,9 @@ record CronScheduler(Snapshot snapshot, LeaderApi leader, InformerCache cache, R
     private static final Duration LONGEST_SLEEP = Duration.ofMinutes(1);
     /** No event tells that a run has become overdue or stuck. */
     private static final Duration WHILE_ACTIVE = Duration.ofSeconds(5);
-    private static final int MAX_ACTIONS = 16;
+    /** The events of a group's other members do not requeue this workload. */
+private static final Duration GROUP_POLL = Duration.ofSeconds(1);
+private static final int MAX_ACTIONS = 16;
     private static final JsonMapper JSON = new JsonMapper();
 
     /** Does what is due. */
@@ -84,9 +88,10 @@ record CronScheduler(Snapshot snapshot, LeaderApi leader, InformerCache cache, R
     }
 
     private Supervision applyDueActions(CronState cached) {
-        if (CronRules.decide(cached).isEmpty()) {
-            return again(sleep(cached));
-        }
+        Decision expected = decide(cached, ConcurrencyGroup::cachedObstacle);
+if (expected.action.isEmpty()) {
+return idle(cached, expected);
+}
         // Jobs first: a pod of a Job that is listed as finished or gone is then listed too.
         List<Job> jobs = new ArrayList<>(leader.reader().list(Job.class, snapshot.scope()));
         List<Pod> pods = leader.reader().list(Pod.class, snapshot.scope());
@@ -97,10 +102,11 @@ record CronScheduler(Snapshot snapshot, LeaderApi leader, InformerCache cache, R
                     jobs.stream().map(job -> new Run(cache.withAttempts(job, pods))).toList(), pods,
                     records.cronHistory(snapshot.key(), record, cron),
                     Set.of(), clock.instant(), cached.defaultZone());
-            CronAction action = CronRules.decide(state).orElse(null);
-            if (action == null) {
-                return again(sleep(state));
-            }
+            Decision decision = decide(state, ConcurrencyGroup::take);
+CronAction action = decision.action.orElse(null);
+if (action == null) {
+return idle(state, decision);
+}
             if (action instanceof CronAction.Save(RunHistory history) && !canStore(state, history)) {
                 return new Supervision(Optional.of(Reason.WriteFailed.fault(RecordStore.OUTDATED_CRD)),
                         Optional.of(WHILE_ACTIVE));
@@ -127,7 +133,25 @@ record CronScheduler(Snapshot snapshot, LeaderApi leader, InformerCache cache, R
         return again(Plan.SOON);
     }
 
-    private static boolean removesPods(CronAction action) {
+    /** The next action, and why a Job that could start has to wait for its group. */
+private record Decision(Optional<CronAction> action, Optional<Fault> waiting) {}
+
+private Decision decide(CronState state, BiFunction<ConcurrencyGroup, Job, Optional<String>> obstacle) {
+Optional<CronAction> action = CronRules.decide(state);
+if (state.group().isEmpty() || !(action.orElse(null) instanceof CronAction.Admit(Job job))) {
+return new Decision(action, Optional.empty());
+}
+String group = state.group().orElseThrow();
+Optional<Fault> waiting = obstacle.apply(new ConcurrencyGroup(group, snapshot.scope(), leader, cache), job)
+.map(other -> Reason.WaitingForGroup.fault("Job " + job.getMetadata().getName() + " waits in concurrencyGroup " + group + " for " + other));
+return new Decision(waiting.isEmpty() ? action : CronRules.decide(state, false), waiting);
+}
+
+private Supervision idle(CronState state, Decision decision) {
+return new Supervision(decision.waiting, Optional.of(decision.waiting.isPresent() ? GROUP_POLL : sleep(state)));
+}
+
+private static boolean removesPods(CronAction action) {
         return action instanceof CronAction.Delete || action instanceof CronAction.Complete
                 || action instanceof CronAction.Stop;
     }

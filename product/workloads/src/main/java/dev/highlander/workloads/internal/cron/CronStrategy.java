@@ -103,6 +103,6 @@ public final class CronStrategy implements KindStrategy {
         // Also while it is suspended, because a job that was left suspended makes no backups either.
         success.or(() -> Timestamps.parse(state.cron().getMetadata().getCreationTimestamp()))
                 .flatMap(new WallClockSchedule(state.cron().getSpec().getSchedule(), state.zone())::next)
-                .ifPresent(due -> details.put("successDueTime", due.toString()));
+                .ifPresent(due -> details.put("successDueTime", due.plus(state.delay()).toString()));
     }
 }

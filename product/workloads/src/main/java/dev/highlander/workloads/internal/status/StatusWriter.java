@@ -29,7 +29,7 @@ public record StatusWriter(LeaderApi leader, InformerCache cache, StatusCache st
     private static final Map<Phase, String> ALARMS = Map.of(Phase.Failed, "restart-limit", Phase.Stalled,
             "readiness-timeout", Phase.Refused, "refused");
     private static final Set<Cause> TRANSIENT = Set.of(Reason.Adopting, Reason.Creating, Reason.Restarting,
-            Reason.NotReady, Reason.WaitingForLease, Reason.Restoring);
+            Reason.NotReady, Reason.WaitingForGroup, Reason.WaitingForLease, Reason.Restoring);
 
     public void write(Snapshot snapshot, WorkloadStatus derived) {
         write(snapshot, derived, Optional.empty());
