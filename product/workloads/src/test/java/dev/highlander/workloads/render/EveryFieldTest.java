@@ -147,7 +147,8 @@ EXAMPLES.put("jitter", "30s");
         return text(kind, "") + fields.stream().filter(field -> !Set.of("image", "schedule").contains(field))
                 .filter(field -> !(script && Set.of("command", "args").contains(field)))
                 .filter(field -> !(field.equals("args") && !fields.contains("command")))
-                .filter(field -> !field.startsWith("healthCheck"))
+                .filter(field -> !(field.equals("concurrencyGroup") && fields.contains("concurrencyPolicy")))
+.filter(field -> !field.startsWith("healthCheck"))
                 .filter(field -> !field.equals("guard") || ((script || fields.contains("command"))
                         && !fields.contains("replicas") && !fields.contains("concurrencyPolicy")))
                 .map(field -> ", " + field + ": " + example(kind, field)).collect(Collectors.joining());

@@ -39,7 +39,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Attempts {
     private static final int NO_EXIT_CODE = -1;
-    private static final int SIGNAL_BASE = 128;
+    /** The output of the liveness probe that the gate fails on purpose, so that the kubelet stops a program for a switchover. */
+private static final String HAND_OVER = "the program hands over to another pod";
+private static final int SIGNAL_BASE = 128;
     private static final Map<Integer, String> SIGNALS = Map.of(1, "SIGHUP", 2, "SIGINT", 3, "SIGQUIT", 4, "SIGILL", 6,
             "SIGABRT", 7, "SIGBUS", 9, "SIGKILL", 11, "SIGSEGV", 13, "SIGPIPE", 15, "SIGTERM");
 
@@ -140,7 +142,7 @@ public final class Attempts {
         Attempt attempt = attempt(index, end.getStartedAt(), end.getFinishedAt(), code(end));
         String reason = text(end.getReason());
         String message = subject() + " " + describe(end);
-        if (isByGate(pod.pod(), container, end)) {
+        if (isByGate(pod.pod(), container, end) || text(end.getMessage()).contains(HAND_OVER)) {
             return attempt.with(RunResult.Interrupted, Cause.LeaseLost, "its guard gave up the lease; " + message);
         }
         if (reason.equals("ContainerStatusUnknown") || reason.equals("Unknown")) {

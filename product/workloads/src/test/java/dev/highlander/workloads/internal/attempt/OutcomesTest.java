@@ -7,6 +7,7 @@ import dev.highlander.resources.custom.RecordedRun;
 import dev.highlander.resources.custom.RunHistory;
 import dev.highlander.resources.custom.RunResult;
 import dev.highlander.workloads.cron.Run;
+import dev.highlander.workloads.report.PodFacts;
 import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.EventBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -88,7 +89,15 @@ class OutcomesTest {
         assertThat(FailureCount.update(failures, pods, "", Instant.parse(at(9000)))).isEqualTo(failures);
     }
 
-    private static PodBuilder exited(String name, int started, int code, int exited) {
+    @Test
+void aSwitchoverIsNoFailure() {
+Pod pod = exited("a", 10, 143, 20).build();
+new PodFacts(pod).exit().orElseThrow().setMessage("Liveness probe failed: the program hands over to another pod; this container is restarted as a standby");
+
+assertThat(Attempts.current(pod)).map(Attempt::result).contains(RunResult.Interrupted);
+}
+
+private static PodBuilder exited(String name, int started, int code, int exited) {
         return new PodBuilder().withNewMetadata().withName(name).withUid(name).withCreationTimestamp(at(10))
                 .endMetadata()
                 .withNewSpec().withRestartPolicy("Never").addNewContainer().withName("main").withNewLivenessProbe()
