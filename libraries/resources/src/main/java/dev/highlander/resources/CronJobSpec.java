@@ -25,11 +25,13 @@ public record CronJobSpec(@Inline PodTemplate template,
         implements
             WorkloadSpec {
     /** Without a group or jitter. */
-public CronJobSpec(PodTemplate template, String schedule, Optional<String> timeZone, ConcurrencyPolicy concurrencyPolicy, RunLimits limits, Optional<CatchUpPolicy> catchUpPolicy) {
-this(template, schedule, timeZone, concurrencyPolicy, limits, catchUpPolicy, Optional.empty(), Optional.empty());
-}
+    public CronJobSpec(PodTemplate template, String schedule, Optional<String> timeZone,
+            ConcurrencyPolicy concurrencyPolicy, RunLimits limits, Optional<CatchUpPolicy> catchUpPolicy) {
+        this(template, schedule, timeZone, concurrencyPolicy, limits, catchUpPolicy, Optional.empty(),
+                Optional.empty());
+    }
 
-/** With the default catch-up policy. */
+    /** With the default catch-up policy. */
     public CronJobSpec(PodTemplate template, String schedule, Optional<String> timeZone,
             ConcurrencyPolicy concurrencyPolicy, RunLimits limits) {
         this(template, schedule, timeZone, concurrencyPolicy, limits, Optional.empty());
@@ -47,8 +49,9 @@ this(template, schedule, timeZone, concurrencyPolicy, limits, catchUpPolicy, Opt
     }
 
     /** The offset that {@code jitter} gives the cron job with this key, in whole seconds. It is the same in every controller and version. */
-public Duration delay(WorkloadKey key) {
-long hash = UUID.nameUUIDFromBytes((key.namespace() + "/" + key.name()).getBytes(StandardCharsets.UTF_8)).getLeastSignificantBits();
-return Duration.ofSeconds(Math.floorMod(hash, Math.max(1, jitter.orElse(Duration.ZERO).toSeconds())));
-}
+    public Duration delay(WorkloadKey key) {
+        long hash = UUID.nameUUIDFromBytes((key.namespace() + "/" + key.name()).getBytes(StandardCharsets.UTF_8))
+                .getLeastSignificantBits();
+        return Duration.ofSeconds(Math.floorMod(hash, Math.max(1, jitter.orElse(Duration.ZERO).toSeconds())));
+    }
 }

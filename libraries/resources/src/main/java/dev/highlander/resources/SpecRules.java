@@ -79,17 +79,22 @@ final class SpecRules {
     }
 
     private void checkRuns(CronJobSpec cron) {
-if (cron.catchUpPolicy().equals(Optional.of(CatchUpPolicy.All)) && cron.concurrencyPolicy() == ConcurrencyPolicy.Replace) {
-refuse("catchUpPolicy", "All", "each run would replace the one before; set concurrencyPolicy to Forbid or Allow");
-}
-if (cron.concurrencyGroup().isPresent() && cron.concurrencyPolicy() != ConcurrencyPolicy.Forbid) {
-refuse("concurrencyPolicy", cron.concurrencyPolicy().name(), "expected `Forbid` with a concurrencyGroup, whose runs wait for each other");
-}
-cron.jitter().ifPresent(jitter -> CrontabSyntax.shortestInterval(cron.schedule()).filter(interval -> jitter.compareTo(interval) >= 0)
-.ifPresent(interval -> refuse("jitter", Spans.format(jitter), "expected less than " + Spans.format(interval) + ", the shortest interval of the schedule")));
-}
+        if (cron.catchUpPolicy().equals(Optional.of(CatchUpPolicy.All))
+                && cron.concurrencyPolicy() == ConcurrencyPolicy.Replace) {
+            refuse("catchUpPolicy", "All",
+                    "each run would replace the one before; set concurrencyPolicy to Forbid or Allow");
+        }
+        if (cron.concurrencyGroup().isPresent() && cron.concurrencyPolicy() != ConcurrencyPolicy.Forbid) {
+            refuse("concurrencyPolicy", cron.concurrencyPolicy().name(),
+                    "expected `Forbid` with a concurrencyGroup, whose runs wait for each other");
+        }
+        cron.jitter().ifPresent(jitter -> CrontabSyntax.shortestInterval(cron.schedule())
+                .filter(interval -> jitter.compareTo(interval) >= 0)
+                .ifPresent(interval -> refuse("jitter", Spans.format(jitter),
+                        "expected less than " + Spans.format(interval) + ", the shortest interval of the schedule")));
+    }
 
-/** What merging relies on. The API server validates the rest when the object is written. */
+    /** What merging relies on. The API server validates the rest when the object is written. */
     private void checkPodTemplate(PodTemplate template) {
         if (template.image().isEmpty() && template.mainContainer().map(Container::getImage).isEmpty()) {
             refuse("image", "nothing", "expected an image here, or in the main container of `template`");

@@ -54,7 +54,8 @@ class GroupsAndJitterTest {
         cluster.kubelet.evict(started(2));
         IntStream.rangeClosed(3, 5).forEach(number -> cluster.kubelet.exit(started(number), 0));
 
-        assertThat(cluster.kubelet.started("work")).map(pod -> new PodFacts(pod).label(Marks.APP)).containsExactly("c", "c", "c", "b", "a");
+        assertThat(cluster.kubelet.started("work")).map(pod -> new PodFacts(pod).label(Marks.APP)).containsExactly("c",
+                "c", "c", "b", "a");
     }
 
     @Test
@@ -91,7 +92,8 @@ class GroupsAndJitterTest {
         cluster.pass(MINUTE);
         awaitWaiting("late", "a");
         cluster.pass(MINUTE);
-        cluster.until("one gives up", () -> cluster.reason("late").equals("MissedSchedule") && cluster.all(Job.class).size() == 1);
+        cluster.until("one gives up",
+                () -> cluster.reason("late").equals("MissedSchedule") && cluster.all(Job.class).size() == 1);
         awaitWaiting("b", "a");
 
         cluster.kubelet.slowToStop(false);
@@ -120,15 +122,18 @@ class GroupsAndJitterTest {
     }
 
     private void member(String name, String spec) {
-        cluster.apply(WorkloadKind.CRON_JOB, name, "image: app, args: [work, " + name + "], timeZone: UTC, concurrencyGroup: db, " + spec);
+        cluster.apply(WorkloadKind.CRON_JOB, name,
+                "image: app, args: [work, " + name + "], timeZone: UTC, concurrencyGroup: db, " + spec);
     }
 
     private void awaitScheduled(int count) {
-        cluster.until("all are scheduled", () -> cluster.all(CronJob.class).size() == count && cluster.leader().runRecords().size() == count);
+        cluster.until("all are scheduled",
+                () -> cluster.all(CronJob.class).size() == count && cluster.leader().runRecords().size() == count);
     }
 
     private void awaitWaiting(String name, String other) {
-        cluster.until(name + " waits", () -> cluster.reason(name).equals("WaitingForGroup") && cluster.status(name).lastError().endsWith("of cron job " + other));
+        cluster.until(name + " waits", () -> cluster.reason(name).equals("WaitingForGroup")
+                && cluster.status(name).lastError().endsWith("of cron job " + other));
     }
 
     private Pod started(int number) {

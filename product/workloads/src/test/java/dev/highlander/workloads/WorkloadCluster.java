@@ -120,7 +120,7 @@ final class WorkloadCluster implements AutoCloseable {
     /** Never loses its lease. A reconciliation during which the clock jumps is repeated: its timer would be late by the jump. */
     private final class Term implements Authority {
         private final long termEpoch = epoch;
-private Predicate<WorkloadKey> assigned = _ -> true;
+        private Predicate<WorkloadKey> assigned = _ -> true;
 
         @Override
         public long epoch() {
@@ -136,9 +136,9 @@ private Predicate<WorkloadKey> assigned = _ -> true;
         @Override
         public Outcome turn(WorkloadKey workload, Supplier<Outcome> work) {
             if (!assigned.test(workload)) {
-return Outcome.done();
-}
-LockSupport.parkNanos(reconcileDelay.toNanos());
+                return Outcome.done();
+            }
+            LockSupport.parkNanos(reconcileDelay.toNanos());
             Instant began = clock.instant();
             Outcome outcome = work.get();
             return outcome instanceof Outcome.Again && !clock.instant().equals(began)
@@ -187,14 +187,14 @@ LockSupport.parkNanos(reconcileDelay.toNanos());
     }
 
     /** Starts another controller that leads for one workload, with an epoch of its own, as a shard does. */
-void leadShard(String workload) {
-epoch++;
-Term term = new Term();
-term.assigned = key -> key.name().equals(workload);
-standby().lead(term);
-}
+    void leadShard(String workload) {
+        epoch++;
+        Term term = new Term();
+        term.assigned = key -> key.name().equals(workload);
+        standby().lead(term);
+    }
 
-/** Holds an election if a restore has raised the fence above the leader's epoch. Returns whether it has. */
+    /** Holds an election if a restore has raised the fence above the leader's epoch. Returns whether it has. */
     boolean reelectIfFenced() {
         boolean fenced = fence().current().value() > epoch;
         if (fenced) {

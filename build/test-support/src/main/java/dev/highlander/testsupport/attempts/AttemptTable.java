@@ -115,7 +115,7 @@ public abstract class AttemptTable {
     }
 
     private final Path directory;
-private final Set<Row> started = new HashSet<>();
+    private final Set<Row> started = new HashSet<>();
 
     /** Pods mount the directory from their node. */
     protected AttemptTable(Path directory) throws IOException {
@@ -137,7 +137,8 @@ private final Set<Row> started = new HashSet<>();
 
     /** Starts the rows of one kind side by side, and returns a test for each. No row runs twice. */
     public final Stream<DynamicTest> rows(Kind kind, boolean guarded, Set<Ending> endings) {
-        List<Row> rows = endings.stream().map(ending -> new Row(kind, guarded, ending)).filter(Row::applies).filter(started::add).toList();
+        List<Row> rows = endings.stream().map(ending -> new Row(kind, guarded, ending)).filter(Row::applies)
+                .filter(started::add).toList();
         rows.forEach(row -> create(manifest(row)));
         // The row with a deadline starts later and alone, so that its program has the time to start.
         rows.stream().filter(row -> row.ending != Ending.TIMEOUT).forEach(this::startRun);

@@ -87,23 +87,22 @@ class AttemptsTest {
     @TestFactory
     @Order(1)
     Stream<DynamicNode> everyKindEndsInEveryWay() {
-return rows(false, EnumSet.allOf(Kind.class), everyEnding());
-}
+        return rows(false, EnumSet.allOf(Kind.class), everyEnding());
+    }
 
-@TestFactory
-@Order(1)
-Stream<DynamicNode> aGuardAddsNoStart() {
-return rows(true, EnumSet.of(Kind.Process, Kind.CronJob), EnumSet.of(Ending.EXIT_CODE, Ending.RETRIES));
-}
+    @TestFactory
+    @Order(1)
+    Stream<DynamicNode> aGuardAddsNoStart() {
+        return rows(true, EnumSet.of(Kind.Process, Kind.CronJob), EnumSet.of(Ending.EXIT_CODE, Ending.RETRIES));
+    }
 
-/** Each guarded pod starts a JVM. */
-@TestFactory
-@Order(1)
-@Tag("long")
-Stream<DynamicNode> everyKindEndsInEveryWayWithAGuard() {
-return rows(true, EnumSet.allOf(Kind.class), everyEnding());
-}
-
+    /** Each guarded pod starts a JVM. */
+    @TestFactory
+    @Order(1)
+    @Tag("long")
+    Stream<DynamicNode> everyKindEndsInEveryWayWithAGuard() {
+        return rows(true, EnumSet.allOf(Kind.class), everyEnding());
+    }
 
     @Test
     @Order(2)
@@ -151,15 +150,18 @@ return rows(true, EnumSet.allOf(Kind.class), everyEnding());
     }
 
     private static Set<Ending> everyEnding() {
-// Without a memory controller, nothing would stop that program.
-return Files.isWritable(Path.of("/sys/fs/cgroup/memory")) ? EnumSet.allOf(Ending.class) : EnumSet.complementOf(EnumSet.of(Ending.MEMORY));
-}
+        // Without a memory controller, nothing would stop that program.
+        return Files.isWritable(Path.of("/sys/fs/cgroup/memory"))
+                ? EnumSet.allOf(Ending.class)
+                : EnumSet.complementOf(EnumSet.of(Ending.MEMORY));
+    }
 
-private Stream<DynamicNode> rows(boolean guarded, Set<Kind> kinds, Set<Ending> endings) {
-return kinds.stream().map(kind -> DynamicContainer.dynamicContainer(kind.name(), table.rows(kind, guarded, endings)));
-}
+    private Stream<DynamicNode> rows(boolean guarded, Set<Kind> kinds, Set<Ending> endings) {
+        return kinds.stream()
+                .map(kind -> DynamicContainer.dynamicContainer(kind.name(), table.rows(kind, guarded, endings)));
+    }
 
-private Printed cli(String... arguments) {
+    private Printed cli(String... arguments) {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
         int code = Main.commandLine().setOut(new PrintWriter(out)).setErr(new PrintWriter(err))

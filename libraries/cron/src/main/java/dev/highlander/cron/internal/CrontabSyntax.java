@@ -27,8 +27,8 @@ public final class CrontabSyntax {
             new Field("day of the month", 1, 31, List.of()), new Field("month", 1, 12, List.of("JAN", "DEC")),
             new Field("day of the week", 0, 7, List.of("SUN", "SAT")));
     private static final int WEEKDAY = 4;
-/** More than a year of a daily schedule, and more than a day of one that runs every five minutes. */
-private static final int SAMPLED_TIMES = 400;
+    /** More than a year of a daily schedule, and more than a day of one that runs every five minutes. */
+    private static final int SAMPLED_TIMES = 400;
     private static final Pattern ENDS_WITH_SEVEN = Pattern
             .compile("(?i)(?:(?:0?([0-7])|(" + String.join("|", DAYS) + "))-)?0?7(?:/([1-9]))?");
 
@@ -111,14 +111,17 @@ private static final int SAMPLED_TIMES = 400;
     }
 
     /** The least time between two runs of a valid schedule, apart from daylight saving time; empty if it never runs. */
-public static Optional<Duration> shortestInterval(String schedule) {
-CronSchedule parsed = CronSchedule.parse(forKubernetes(schedule));
-List<Instant> times = Stream.iterate(parsed.next(Instant.EPOCH, ZoneOffset.UTC), Optional::isPresent, last -> last.flatMap(time -> parsed.next(time, ZoneOffset.UTC)))
-.limit(SAMPLED_TIMES).map(Optional::orElseThrow).toList();
-return IntStream.range(1, times.size()).mapToObj(i -> Duration.between(times.get(i - 1), times.get(i))).min(Comparator.naturalOrder());
-}
+    public static Optional<Duration> shortestInterval(String schedule) {
+        CronSchedule parsed = CronSchedule.parse(forKubernetes(schedule));
+        List<Instant> times = Stream
+                .iterate(parsed.next(Instant.EPOCH, ZoneOffset.UTC), Optional::isPresent,
+                        last -> last.flatMap(time -> parsed.next(time, ZoneOffset.UTC)))
+                .limit(SAMPLED_TIMES).map(Optional::orElseThrow).toList();
+        return IntStream.range(1, times.size()).mapToObj(i -> Duration.between(times.get(i - 1), times.get(i)))
+                .min(Comparator.naturalOrder());
+    }
 
-private static String explainCount(List<String> fields) {
+    private static String explainCount(List<String> fields) {
         String expected = "expected five fields (minute, hour, day of the month, month, day of the week), not "
                 + fields.size();
         if (fields.size() > FIELDS.size()) {

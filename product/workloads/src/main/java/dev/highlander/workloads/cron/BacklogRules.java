@@ -42,7 +42,8 @@ final class BacklogRules {
             return Optional.empty();
         }
         TimeRange.Source source = state.recordedSource();
-        List<Instant> times = new TimeRange(source.schedule().next(state.cursor()).orElseThrow(), state.now().minus(state.delay()), source)
+        List<Instant> times = new TimeRange(source.schedule().next(state.cursor()).orElseThrow(),
+                state.now().minus(state.delay()), source)
                 .times().limit(Backlogs.MAX_TIMES).toList();
         RunHistory.Schedule schedule = state.history().schedule();
         return Optional.of(new CronAction.Save(state.history()

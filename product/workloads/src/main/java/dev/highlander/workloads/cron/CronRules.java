@@ -54,17 +54,18 @@ public final class CronRules {
 
     /** The next action; empty if there is nothing to do now. */
     public static Optional<CronAction> decide(CronState state) {
-return decide(state, true);
-}
+        return decide(state, true);
+    }
 
-/** The same; no Job is admitted unless {@code mayAdmit}, as while another cron job has the {@code concurrencyGroup}. */
-public static Optional<CronAction> decide(CronState state, boolean mayAdmit) {
+    /** The same; no Job is admitted unless {@code mayAdmit}, as while another cron job has the {@code concurrencyGroup}. */
+    public static Optional<CronAction> decide(CronState state, boolean mayAdmit) {
         return migrateSucceeded(state).or(() -> advanceCursor(state)).or(() -> BacklogRules.catchUp(state))
                 .or(() -> followSchedule(state)).or(() -> BacklogRules.takeOver(state)).or(() -> retractSuccess(state))
                 .or(() -> state.runs().stream().filter(run -> !run.deleting())
                         .flatMap(run -> repair(state, run).stream()).findFirst())
                 .or(() -> removeRestoredPod(state)).or(() -> BacklogRules.track(state))
-                .or(() -> BacklogRules.recordResult(state)).or(() -> recordResult(state)).or(() -> giveUpWaiting(state)).or(() -> admit(state).filter(_ -> mayAdmit))
+                .or(() -> BacklogRules.recordResult(state)).or(() -> recordResult(state)).or(() -> giveUpWaiting(state))
+                .or(() -> admit(state).filter(_ -> mayAdmit))
                 .or(() -> publish(state))
                 // Before a new Job, which a quota may refuse until the old ones are gone.
                 .or(() -> prune(state, true,
@@ -133,7 +134,9 @@ public static Optional<CronAction> decide(CronState state, boolean mayAdmit) {
                 .map(time -> new CronAction.Save(
                         state.history().with(
                                 moved(schedule, time,
-                                        state.now().isBefore(state.startOf(time).plus(ON_TIME)) ? "" : schedule.missed()))));
+                                        state.now().isBefore(state.startOf(time).plus(ON_TIME))
+                                                ? ""
+                                                : schedule.missed()))));
     }
 
     /** Ends or repeats a run that Kubernetes would leave open or count wrongly. */
@@ -222,29 +225,31 @@ public static Optional<CronAction> decide(CronState state, boolean mayAdmit) {
     }
 
     /** A scheduled run may wait long for its group. It must not start after its deadline, or after the workload was suspended. */
-private static Optional<CronAction> giveUpWaiting(CronState state) {
-for (Run run : state.group().isEmpty() ? List.<Run>of() : state.unfinished()) {
-Instant time = run.scheduledTime().orElse(null);
-if (time == null || !run.held() || run.deleting() || run.isOfBacklog() || run.isRetry()) {
-continue;
-}
-Optional<String> late = state.pastDeadline(time);
-if (late.isPresent() && Timestamps.orEpoch(state.history().schedule().missed()).isBefore(time)) {
-return Optional.of(miss(state.history(), state.cursor(), List.of(time), late.get()));
-}
-if (late.isPresent() || CronState.isSuspended(state.cron())) {
-return Optional.of(new CronAction.Delete(run.job(), late.orElse("the workload was suspended while the run waited")));
-}
-}
-return Optional.empty();
-}
+    private static Optional<CronAction> giveUpWaiting(CronState state) {
+        for (Run run : state.group().isEmpty() ? List.<Run>of() : state.unfinished()) {
+            Instant time = run.scheduledTime().orElse(null);
+            if (time == null || !run.held() || run.deleting() || run.isOfBacklog() || run.isRetry()) {
+                continue;
+            }
+            Optional<String> late = state.pastDeadline(time);
+            if (late.isPresent() && Timestamps.orEpoch(state.history().schedule().missed()).isBefore(time)) {
+                return Optional.of(miss(state.history(), state.cursor(), List.of(time), late.get()));
+            }
+            if (late.isPresent() || CronState.isSuspended(state.cron())) {
+                return Optional.of(new CronAction.Delete(run.job(),
+                        late.orElse("the workload was suspended while the run waited")));
+            }
+        }
+        return Optional.empty();
+    }
 
-/** A Job of the backlog lets every other go first. */
+    /** A Job of the backlog lets every other go first. */
     private static Optional<CronAction> admit(CronState state) {
         if (state.policy() != ConcurrencyPolicy.Allow && state.busy()) {
             return Optional.empty();
         }
-        return CronState.waiting(state.cron(), state.runs()).stream().min(Comparator.comparing(Run::isBackfill)).map(run -> new CronAction.Admit(run.job()));
+        return CronState.waiting(state.cron(), state.runs()).stream().min(Comparator.comparing(Run::isBackfill))
+                .map(run -> new CronAction.Admit(run.job()));
     }
 
     private static Optional<CronAction> start(CronState state) {

@@ -63,33 +63,34 @@ public record CronState(CronJob cron, List<Run> runs, List<Pod> pods, RunHistory
     }
 
     /** By how much {@code jitter} delays each scheduled run. */
-public Duration delay() {
-String seconds = new MarkedObject(cron).annotation(Marks.DELAY);
-return Duration.ofSeconds(seconds.matches("[0-9]{1,9}") ? Long.parseLong(seconds) : 0);
-}
+    public Duration delay() {
+        String seconds = new MarkedObject(cron).annotation(Marks.DELAY);
+        return Duration.ofSeconds(seconds.matches("[0-9]{1,9}") ? Long.parseLong(seconds) : 0);
+    }
 
-/** Its {@code concurrencyGroup}. */
-public Optional<String> group() {
-return Optional.of(new MarkedObject(cron).label(Marks.GROUP)).filter(group -> !group.isEmpty());
-}
+    /** Its {@code concurrencyGroup}. */
+    public Optional<String> group() {
+        return Optional.of(new MarkedObject(cron).label(Marks.GROUP)).filter(group -> !group.isEmpty());
+    }
 
-/** When the run of a scheduled time is to start. Deadlines count from then. */
-Instant startOf(Instant scheduled) {
-return scheduled.plus(delay());
-}
+    /** When the run of a scheduled time is to start. Deadlines count from then. */
+    Instant startOf(Instant scheduled) {
+        return scheduled.plus(delay());
+    }
 
-/** The runs that have neither succeeded nor failed. */
+    /** The runs that have neither succeeded nor failed. */
     public List<Run> unfinished() {
         return runs.stream().filter(run -> !run.finished()).toList();
     }
 
     /** The Jobs that wait for admission. One of the backlog does not while the workload is suspended. */
-public static List<Run> waiting(CronJob cron, List<Run> runs) {
-return runs.stream().filter(run -> run.held() && !run.deleting() && !run.isStopRequested() && !isRepeated(run, runs))
-.filter(run -> !run.isOfBacklog() || !isSuspended(cron)).toList();
-}
+    public static List<Run> waiting(CronJob cron, List<Run> runs) {
+        return runs.stream()
+                .filter(run -> run.held() && !run.deleting() && !run.isStopRequested() && !isRepeated(run, runs))
+                .filter(run -> !run.isOfBacklog() || !isSuspended(cron)).toList();
+    }
 
-/** When a run last succeeded. */
+    /** When a run last succeeded. */
     public Optional<Instant> lastSuccess() {
         Stream<String> recorded = Stream.concat(
                 Optional.ofNullable(cron.getStatus()).map(CronJobStatus::getLastSuccessfulTime).stream(),
@@ -119,13 +120,13 @@ return runs.stream().filter(run -> run.held() && !run.deleting() && !run.isStopR
 
     /** The latest scheduled times that have come and are neither started, owed nor missed, oldest first. */
     List<Instant> due() {
-return pending(now.minus(delay()));
-}
+        return pending(now.minus(delay()));
+    }
 
-/** The latest scheduled times after the cursor and up to an instant. */
-List<Instant> pending(Instant upTo) {
-return schedule(history.schedule()).map(schedule -> schedule.recent(cursor(), upTo)).orElse(List.of());
-}
+    /** The latest scheduled times after the cursor and up to an instant. */
+    List<Instant> pending(Instant upTo) {
+        return schedule(history.schedule()).map(schedule -> schedule.recent(cursor(), upTo)).orElse(List.of());
+    }
 
     Backlog backlog() {
         return history.backlog();
@@ -183,10 +184,10 @@ return schedule(history.schedule()).map(schedule -> schedule.recent(cursor(), up
 
     /** Whether another Job repeats this one. */
     boolean isRepeated(Run run) {
-return isRepeated(run, runs);
-}
+        return isRepeated(run, runs);
+    }
 
-private static boolean isRepeated(Run run, List<Run> runs) {
+    private static boolean isRepeated(Run run, List<Run> runs) {
         return runs.stream().anyMatch(other -> other.annotation(Run.RETRY_OF).equals(run.uid()));
     }
 

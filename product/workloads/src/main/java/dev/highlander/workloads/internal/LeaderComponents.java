@@ -70,7 +70,8 @@ record LeaderComponents(WorkloadReconciler declared, RolloutReconciler rollouts,
         };
         RunRecorder runs = new RunRecorder(leader, authority, context.runs, context.listener, context.clock,
                 context.time);
-        AttemptReporter attempts = new AttemptReporter(leader, context.cache.exits(), context.listener, context.clock.instant());
+        AttemptReporter attempts = new AttemptReporter(leader, context.cache.exits(), context.listener,
+                context.clock.instant());
         return new LeaderComponents(declared(context, leader, failovers, placement, runs, attempts, forget),
                 new RolloutReconciler(leader, context.injected), failovers,
                 new TimelineWriter(leader.api(), authority, context.cache, context.holders, context.timelines,

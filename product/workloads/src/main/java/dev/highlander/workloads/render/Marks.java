@@ -54,10 +54,10 @@ public final class Marks {
     /** Annotation of CronJobs: {@code All} if every missed time is run. */
     public static final String CATCH_UP = "highlander.plexobject.io/catch-up";
     /** Label of CronJobs: the workload's {@code concurrencyGroup}. */
-public static final String GROUP = "highlander.plexobject.io/concurrency-group";
-/** Annotation of CronJobs: by how many seconds {@code jitter} delays their runs. */
-public static final String DELAY = "highlander.plexobject.io/delay-seconds";
-/** Annotation: {@code true} on what a deletion with {@code --cascade=orphan} has left. It is not removed as undesired. */
+    public static final String GROUP = "highlander.plexobject.io/concurrency-group";
+    /** Annotation of CronJobs: by how many seconds {@code jitter} delays their runs. */
+    public static final String DELAY = "highlander.plexobject.io/delay-seconds";
+    /** Annotation: {@code true} on what a deletion with {@code --cascade=orphan} has left. It is not removed as undesired. */
     public static final String ORPHANED = "highlander.plexobject.io/orphaned";
     /** Annotation of custom resources: the uid that the leader has claimed. A restored copy has another. */
     public static final String CLAIMED_UID = "highlander.plexobject.io/claimed-uid";

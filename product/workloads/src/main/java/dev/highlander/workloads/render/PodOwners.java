@@ -35,8 +35,9 @@ final class PodOwners {
         spec.catchUpPolicy().filter(CatchUpPolicy.All::equals)
                 .ifPresent(policy -> PodTemplates.annotate(metadata, Marks.CATCH_UP, policy.name()));
         spec.concurrencyGroup().ifPresent(group -> metadata.getLabels().put(Marks.GROUP, group));
-spec.jitter().ifPresent(_ -> PodTemplates.annotate(metadata, Marks.DELAY, Long.toString(spec.delay(key).toSeconds())));
-return new CronJobBuilder().withMetadata(metadata).withNewSpec()
+        spec.jitter().ifPresent(
+                _ -> PodTemplates.annotate(metadata, Marks.DELAY, Long.toString(spec.delay(key).toSeconds())));
+        return new CronJobBuilder().withMetadata(metadata).withNewSpec()
                 .withSchedule(CrontabSyntax.forKubernetes(spec.schedule())).withTimeZone(spec.timeZone().orElse(null))
                 .withConcurrencyPolicy(spec.concurrencyPolicy().name()).withSuspend(spec.template().suspend())
                 .withStartingDeadlineSeconds(spec.limits().startingDeadlineSeconds().orElse(null))

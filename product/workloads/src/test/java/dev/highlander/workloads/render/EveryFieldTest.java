@@ -78,8 +78,8 @@ class EveryFieldTest {
         EXAMPLES.put("failedJobsHistoryLimit", "4");
         EXAMPLES.put("restartOnChange", "true");
         EXAMPLES.put("catchUpPolicy", "All");
-EXAMPLES.put("concurrencyGroup", "database");
-EXAMPLES.put("jitter", "30s");
+        EXAMPLES.put("concurrencyGroup", "database");
+        EXAMPLES.put("jitter", "30s");
         EXAMPLES.put("maxRestarts", "7");
         EXAMPLES.put("nodeLossPolicy", "replace");
     }
@@ -148,7 +148,7 @@ EXAMPLES.put("jitter", "30s");
                 .filter(field -> !(script && Set.of("command", "args").contains(field)))
                 .filter(field -> !(field.equals("args") && !fields.contains("command")))
                 .filter(field -> !(field.equals("concurrencyGroup") && fields.contains("concurrencyPolicy")))
-.filter(field -> !field.startsWith("healthCheck"))
+                .filter(field -> !field.startsWith("healthCheck"))
                 .filter(field -> !field.equals("guard") || ((script || fields.contains("command"))
                         && !fields.contains("replicas") && !fields.contains("concurrencyPolicy")))
                 .map(field -> ", " + field + ": " + example(kind, field)).collect(Collectors.joining());

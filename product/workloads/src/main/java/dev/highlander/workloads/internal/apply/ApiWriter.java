@@ -125,21 +125,21 @@ public final class ApiWriter {
     }
 
     /** Writes a record that has no epoch at its resource version, or creates it if it has none. */
-public void compareAndSwap(WorkloadRecord record) {
-if (record.getMetadata().getResourceVersion() == null) {
-post(record, "");
-} else {
-put(record);
-}
-}
+    public void compareAndSwap(WorkloadRecord record) {
+        if (record.getMetadata().getResourceVersion() == null) {
+            post(record, "");
+        } else {
+            put(record);
+        }
+    }
 
-private WorkloadRecord put(WorkloadRecord record) {
-String response = write(() -> Optional.ofNullable(client.raw(path(record) + AS_LEADER, "PUT", record))
-.orElseThrow(() -> new KubernetesClientException(ObjectName.of(record) + " was deleted", 404, null)));
-return client.getKubernetesSerialization().unmarshal(response, WorkloadRecord.class);
-}
+    private WorkloadRecord put(WorkloadRecord record) {
+        String response = write(() -> Optional.ofNullable(client.raw(path(record) + AS_LEADER, "PUT", record))
+                .orElseThrow(() -> new KubernetesClientException(ObjectName.of(record) + " was deleted", 404, null)));
+        return client.getKubernetesSerialization().unmarshal(response, WorkloadRecord.class);
+    }
 
-/** Sets an annotation on the record that owns a guard's rights, or removes it if the value is empty. */
+    /** Sets an annotation on the record that owns a guard's rights, or removes it if the value is empty. */
     public void annotateOwner(WorkloadRecord owner, String name, String value) {
         ObjectMetaBuilder metadata = new ObjectMetaBuilder(owner.getMetadata()).removeFromAnnotations(name);
         WorkloadRecord annotated = new WorkloadRecord();

@@ -28,7 +28,7 @@ import java.util.stream.Stream;
 public final class AttemptReporter {
     private final EventRecorder events;
     private final PodExits exits;
-private final WorkloadListener listener;
+    private final WorkloadListener listener;
     private final Instant termStart;
     /** The ended attempts and runs that the workload's objects still show. */
     private final Map<WorkloadKey, Set<String>> reported;
@@ -36,7 +36,7 @@ private final WorkloadListener listener;
     public AttemptReporter(LeaderApi leader, PodExits exits, WorkloadListener listener, Instant termStart) {
         this.events = leader.events();
         this.exits = exits;
-this.listener = listener;
+        this.listener = listener;
         this.termStart = termStart.truncatedTo(ChronoUnit.SECONDS);
         this.reported = leader.memory().newMap();
     }
@@ -47,7 +47,9 @@ this.listener = listener;
         Set<String> ended = new HashSet<>();
         BiPredicate<String, String> isNew = (id, time) -> ended.add(id) && !before.contains(id)
                 && !Timestamps.parse(time).orElse(termStart).isBefore(termStart);
-        Stream<Attempt> ofPods = Stream.concat(pods.stream().flatMap(pod -> Attempts.of(pod, Optional.empty()).stream()), exits.ofRemovedPod(subject.key()).stream());
+        Stream<Attempt> ofPods = Stream.concat(
+                pods.stream().flatMap(pod -> Attempts.of(pod, Optional.empty()).stream()),
+                exits.ofRemovedPod(subject.key()).stream());
         Stream.concat(jobs.stream().flatMap(job -> JobAttempts.of(job).stream()), ofPods)
                 .filter(attempt -> attempt.result().hasEnded()).forEach(attempt -> {
                     // A probe's event can arrive after an exit with 0 was reported as a success.

@@ -40,8 +40,8 @@ import org.jspecify.annotations.Nullable;
 public final class Attempts {
     private static final int NO_EXIT_CODE = -1;
     /** The output of the liveness probe that the gate fails on purpose, so that the kubelet stops a program for a switchover. */
-private static final String HAND_OVER = "the program hands over to another pod";
-private static final int SIGNAL_BASE = 128;
+    private static final String HAND_OVER = "the program hands over to another pod";
+    private static final int SIGNAL_BASE = 128;
     private static final Map<Integer, String> SIGNALS = Map.of(1, "SIGHUP", 2, "SIGINT", 3, "SIGQUIT", 4, "SIGILL", 6,
             "SIGABRT", 7, "SIGBUS", 9, "SIGKILL", 11, "SIGSEGV", 13, "SIGPIPE", 15, "SIGTERM");
 

@@ -192,11 +192,11 @@ public final class InformerCache {
     }
 
     /** Every CronJob of this tenant, and some of others. */
-public Stream<CronJob> cronJobs() {
-return Objects.requireNonNull(objects.get(CronJob.class)).list().stream().map(CronJob.class::cast);
-}
+    public Stream<CronJob> cronJobs() {
+        return Objects.requireNonNull(objects.get(CronJob.class)).list().stream().map(CronJob.class::cast);
+    }
 
-/** A Deployment, StatefulSet, CronJob or Service, if it has the {@code managed-by} label. */
+    /** A Deployment, StatefulSet, CronJob or Service, if it has the {@code managed-by} label. */
     public Optional<HasMetadata> object(ObjectName name) {
         return Optional
                 .ofNullable(Objects.requireNonNull(objects.get(name.type())).get(name.namespace() + "/" + name.name()));

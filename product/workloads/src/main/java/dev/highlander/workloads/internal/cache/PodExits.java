@@ -28,7 +28,7 @@ import java.util.stream.Stream;
 public final class PodExits implements ResourceEventHandler<Pod> {
     private static final int MAX_REMOVED = 1000;
 
-private final String tenant;
+    private final String tenant;
     private final Predicate<Pod> jobIsGone;
     /** A process's latest pod, if that completed. */
     private final Map<WorkloadKey, Pod> completed = new ConcurrentHashMap<>();
@@ -36,9 +36,9 @@ private final String tenant;
     private final Map<String, Map<String, Observation>> attempts = new ConcurrentHashMap<>();
 
     /** The last attempt of the pod that each workload of another kind lost last. Guarded by this. */
-private final SequencedMap<WorkloadKey, Attempt> ofRemovedPods = new LinkedHashMap<>();
+    private final SequencedMap<WorkloadKey, Attempt> ofRemovedPods = new LinkedHashMap<>();
 
-/** The version of a pod that shows an attempt, whether the attempt had ended by then, and whether the pod is gone. */
+    /** The version of a pod that shows an attempt, whether the attempt had ended by then, and whether the pod is gone. */
     private record Observation(Pod pod, boolean ended, boolean removed) {}
 
     PodExits(String tenant, Predicate<Pod> jobIsGone) {
@@ -59,10 +59,10 @@ private final SequencedMap<WorkloadKey, Attempt> ofRemovedPods = new LinkedHashM
     }
 
     public synchronized Optional<Attempt> ofRemovedPod(WorkloadKey key) {
-return Optional.ofNullable(ofRemovedPods.get(key));
-}
+        return Optional.ofNullable(ofRemovedPods.get(key));
+    }
 
-public void forget(WorkloadKey process) {
+    public void forget(WorkloadKey process) {
         completed.remove(process);
     }
 
@@ -91,15 +91,17 @@ public void forget(WorkloadKey process) {
     @Override
     public void onDelete(Pod pod, boolean finalStateUnknown) {
         observeAttempts(pod, true);
-new MarkedObject(pod).workload().filter(key -> key.kind() != WorkloadKind.CRON_JOB && new MarkedObject(pod).isOf(tenant))
-.ifPresent(key -> Attempts.current(pod).map(Attempts::afterRemoval).ifPresent(attempt -> rememberRemoved(key, attempt)));
-}
+        new MarkedObject(pod).workload()
+                .filter(key -> key.kind() != WorkloadKind.CRON_JOB && new MarkedObject(pod).isOf(tenant))
+                .ifPresent(key -> Attempts.current(pod).map(Attempts::afterRemoval)
+                        .ifPresent(attempt -> rememberRemoved(key, attempt)));
+    }
 
-private synchronized void rememberRemoved(WorkloadKey key, Attempt attempt) {
-ofRemovedPods.putLast(key, attempt);
-if (ofRemovedPods.size() > MAX_REMOVED) {
-ofRemovedPods.pollFirstEntry();
-}
+    private synchronized void rememberRemoved(WorkloadKey key, Attempt attempt) {
+        ofRemovedPods.putLast(key, attempt);
+        if (ofRemovedPods.size() > MAX_REMOVED) {
+            ofRemovedPods.pollFirstEntry();
+        }
     }
 
     private void observeAttempts(Pod pod, boolean removed) {

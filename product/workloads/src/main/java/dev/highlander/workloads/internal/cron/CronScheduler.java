@@ -49,8 +49,8 @@ record CronScheduler(Snapshot snapshot, LeaderApi leader, InformerCache cache, R
     /** No event tells that a run has become overdue or stuck. */
     private static final Duration WHILE_ACTIVE = Duration.ofSeconds(5);
     /** The events of a group's other members do not requeue this workload. */
-private static final Duration GROUP_POLL = Duration.ofSeconds(1);
-private static final int MAX_ACTIONS = 16;
+    private static final Duration GROUP_POLL = Duration.ofSeconds(1);
+    private static final int MAX_ACTIONS = 16;
     private static final JsonMapper JSON = new JsonMapper();
 
     /** Does what is due. */
@@ -89,9 +89,9 @@ private static final int MAX_ACTIONS = 16;
 
     private Supervision applyDueActions(CronState cached) {
         Decision expected = decide(cached, ConcurrencyGroup::cachedObstacle);
-if (expected.action.isEmpty()) {
-return idle(cached, expected);
-}
+        if (expected.action.isEmpty()) {
+            return idle(cached, expected);
+        }
         // Jobs first: a pod of a Job that is listed as finished or gone is then listed too.
         List<Job> jobs = new ArrayList<>(leader.reader().list(Job.class, snapshot.scope()));
         List<Pod> pods = leader.reader().list(Pod.class, snapshot.scope());
@@ -103,10 +103,10 @@ return idle(cached, expected);
                     records.cronHistory(snapshot.key(), record, cron),
                     Set.of(), clock.instant(), cached.defaultZone());
             Decision decision = decide(state, ConcurrencyGroup::take);
-CronAction action = decision.action.orElse(null);
-if (action == null) {
-return idle(state, decision);
-}
+            CronAction action = decision.action.orElse(null);
+            if (action == null) {
+                return idle(state, decision);
+            }
             if (action instanceof CronAction.Save(RunHistory history) && !canStore(state, history)) {
                 return new Supervision(Optional.of(Reason.WriteFailed.fault(RecordStore.OUTDATED_CRD)),
                         Optional.of(WHILE_ACTIVE));
@@ -134,24 +134,25 @@ return idle(state, decision);
     }
 
     /** The next action, and why a Job that could start has to wait for its group. */
-private record Decision(Optional<CronAction> action, Optional<Fault> waiting) {}
+    private record Decision(Optional<CronAction> action, Optional<Fault> waiting) {}
 
-private Decision decide(CronState state, BiFunction<ConcurrencyGroup, Job, Optional<String>> obstacle) {
-Optional<CronAction> action = CronRules.decide(state);
-if (state.group().isEmpty() || !(action.orElse(null) instanceof CronAction.Admit(Job job))) {
-return new Decision(action, Optional.empty());
-}
-String group = state.group().orElseThrow();
-Optional<Fault> waiting = obstacle.apply(new ConcurrencyGroup(group, snapshot.scope(), leader, cache), job)
-.map(other -> Reason.WaitingForGroup.fault("Job " + job.getMetadata().getName() + " waits in concurrencyGroup " + group + " for " + other));
-return new Decision(waiting.isEmpty() ? action : CronRules.decide(state, false), waiting);
-}
+    private Decision decide(CronState state, BiFunction<ConcurrencyGroup, Job, Optional<String>> obstacle) {
+        Optional<CronAction> action = CronRules.decide(state);
+        if (state.group().isEmpty() || !(action.orElse(null) instanceof CronAction.Admit(Job job))) {
+            return new Decision(action, Optional.empty());
+        }
+        String group = state.group().orElseThrow();
+        Optional<Fault> waiting = obstacle.apply(new ConcurrencyGroup(group, snapshot.scope(), leader, cache), job)
+                .map(other -> Reason.WaitingForGroup.fault("Job " + job.getMetadata().getName()
+                        + " waits in concurrencyGroup " + group + " for " + other));
+        return new Decision(waiting.isEmpty() ? action : CronRules.decide(state, false), waiting);
+    }
 
-private Supervision idle(CronState state, Decision decision) {
-return new Supervision(decision.waiting, Optional.of(decision.waiting.isPresent() ? GROUP_POLL : sleep(state)));
-}
+    private Supervision idle(CronState state, Decision decision) {
+        return new Supervision(decision.waiting, Optional.of(decision.waiting.isPresent() ? GROUP_POLL : sleep(state)));
+    }
 
-private static boolean removesPods(CronAction action) {
+    private static boolean removesPods(CronAction action) {
         return action instanceof CronAction.Delete || action instanceof CronAction.Complete
                 || action instanceof CronAction.Stop;
     }

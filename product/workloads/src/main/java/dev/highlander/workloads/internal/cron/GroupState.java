@@ -33,15 +33,17 @@ record GroupState(List<CronJob> members, Holder holder, List<Job> jobs, List<Pod
 
     /** What a Job that waits for admission has to wait for; empty if it is its turn. */
     Optional<String> obstacle(Job candidate) {
-return active(candidate).or(() -> nextInLine().filter(job -> !workloadOf(job).equals(workloadOf(candidate))).map(GroupState::describe));
-}
+        return active(candidate).or(() -> nextInLine().filter(job -> !workloadOf(job).equals(workloadOf(candidate)))
+                .map(GroupState::describe));
+    }
 
-/** A run of another cron job that has the group, or a pod whose program may be alive. */
-Optional<String> active(Job candidate) {
+    /** A run of another cron job that has the group, or a pod whose program may be alive. */
+    Optional<String> active(Job candidate) {
         String own = workloadOf(candidate);
-        return jobs.stream().filter(job -> !workloadOf(job).equals(own) && counts(job) && hasGroup(job)).findFirst().map(GroupState::describe)
-                .or(() -> pods.stream().filter(pod -> counts(pod) && !new PodFacts(pod).ended()).findFirst().map(pod -> "pod " + pod.getMetadata().getName() + " of cron job " + workloadOf(pod)))
-                ;
+        return jobs.stream().filter(job -> !workloadOf(job).equals(own) && counts(job) && hasGroup(job)).findFirst()
+                .map(GroupState::describe)
+                .or(() -> pods.stream().filter(pod -> counts(pod) && !new PodFacts(pod).ended()).findFirst()
+                        .map(pod -> "pod " + pod.getMetadata().getName() + " of cron job " + workloadOf(pod)));
     }
 
     /** A run keeps the group between its attempts. The holder has it before its Job is admitted, because that write may be in flight. */
@@ -52,9 +54,12 @@ Optional<String> active(Job candidate) {
 
     private Optional<Job> nextInLine() {
         return members.stream().filter(cron -> !cron.isMarkedForDeletion() && !Removal.isOrphaned(cron))
-                .flatMap(cron -> CronState.waiting(cron, jobs.stream().filter(job -> workloadOf(job).equals(workloadOf(cron))).map(Run::new).toList()).stream())
+                .flatMap(cron -> CronState.waiting(cron,
+                        jobs.stream().filter(job -> workloadOf(job).equals(workloadOf(cron))).map(Run::new).toList())
+                        .stream())
                 .map(Run::job).min(Comparator.comparing((Job job) -> !isHolder(job))
-                        .thenComparing(job -> Timestamps.orEpoch(job.getMetadata().getCreationTimestamp())).thenComparing(job -> job.getMetadata().getName()));
+                        .thenComparing(job -> Timestamps.orEpoch(job.getMetadata().getCreationTimestamp()))
+                        .thenComparing(job -> job.getMetadata().getName()));
     }
 
     private boolean counts(Job job) {
@@ -63,7 +68,8 @@ Optional<String> active(Job candidate) {
 
     /** The holder's pod can outlive its Job. */
     private boolean counts(Pod pod) {
-        return isMember(pod) || jobs.stream().noneMatch(job -> !isHolder(job) && pod.hasOwnerReferenceFor(job.getMetadata().getUid()));
+        return isMember(pod) || jobs.stream()
+                .noneMatch(job -> !isHolder(job) && pod.hasOwnerReferenceFor(job.getMetadata().getUid()));
     }
 
     private boolean isMember(HasMetadata object) {

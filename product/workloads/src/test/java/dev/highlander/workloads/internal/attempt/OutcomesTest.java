@@ -90,14 +90,15 @@ class OutcomesTest {
     }
 
     @Test
-void aSwitchoverIsNoFailure() {
-Pod pod = exited("a", 10, 143, 20).build();
-new PodFacts(pod).exit().orElseThrow().setMessage("Liveness probe failed: the program hands over to another pod; this container is restarted as a standby");
+    void aSwitchoverIsNoFailure() {
+        Pod pod = exited("a", 10, 143, 20).build();
+        new PodFacts(pod).exit().orElseThrow().setMessage(
+                "Liveness probe failed: the program hands over to another pod; this container is restarted as a standby");
 
-assertThat(Attempts.current(pod)).map(Attempt::result).contains(RunResult.Interrupted);
-}
+        assertThat(Attempts.current(pod)).map(Attempt::result).contains(RunResult.Interrupted);
+    }
 
-private static PodBuilder exited(String name, int started, int code, int exited) {
+    private static PodBuilder exited(String name, int started, int code, int exited) {
         return new PodBuilder().withNewMetadata().withName(name).withUid(name).withCreationTimestamp(at(10))
                 .endMetadata()
                 .withNewSpec().withRestartPolicy("Never").addNewContainer().withName("main").withNewLivenessProbe()
