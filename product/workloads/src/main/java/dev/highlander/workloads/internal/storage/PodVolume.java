@@ -115,9 +115,12 @@ public record PodVolume(Volume source, boolean mountedReadOnly, boolean accepted
                 .filter(mode -> String.valueOf(mode).endsWith("Many")).findFirst();
     }
 
-    /** Read-only mounts in the containers are not enough for a disk: the node still mounts it writable, and its kernel writes the journal. */
+    /**
+     * Read-only mounts in the containers are not enough for a disk: the node still mounts it writable, and its kernel writes the journal. Nor is a
+     * PersistentVolume's own {@code readOnly}, as the kubelet takes that flag from the pod's claim.
+     */
     boolean isReadOnly() {
-        return typedSource().getValue().path("readOnly").asBoolean()
+        return (bound.isEmpty() && typedSource().getValue().path("readOnly").asBoolean())
                 || (claim().isPresent() && Boolean.TRUE.equals(source.getPersistentVolumeClaim().getReadOnly()))
                 || (mountedReadOnly && (isShared() || source.getCsi() != null));
     }

@@ -170,7 +170,7 @@ class GuardPlannerTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            nfs: {server: files, path: /, readOnly: true}          | HELD    | HAND_OVER
+            nfs: {server: files, path: /, readOnly: true}          | HELD    | UnfencedVolume
             nfs: {server: files, path: /}                          | HELD    | UnfencedVolume
             csi: {driver: listed, volumeHandle: v}                 | VOUCHED | HAND_OVER
             csi: {driver: listed, volumeHandle: v}                 | HELD    | HAND_OVER

@@ -53,7 +53,9 @@ class VolumeClassifierTest {
             capacity: {storage: 1Gi}, claimRef: {name: data-0}, nfs: {server: s, path: /}      | false | UNFENCED
             capacity: {storage: 1Gi}, claimRef: {name: data-0}, nfs: {server: s, path: /}      | true  | HARMLESS
             iscsi: {lun: 0}                                                                    | true  | UNFENCED
-            iscsi: {lun: 0, readOnly: true}                                                    | false | HARMLESS
+            iscsi: {lun: 0, readOnly: true}                                                    | false | UNFENCED
+            nfs: {server: s, path: /, readOnly: true}                                          | false | UNFENCED
+            csi: {driver: other, volumeHandle: d, readOnly: true}                              | false | UNFENCED
             hostPath: {path: /d}                                                               | false | UNFENCED
             local: {path: /d}                                                                  | false | UNFENCED
             azureDisk: {diskURI: d, cachingMode: ReadWrite}                                    | false | UNFENCED
