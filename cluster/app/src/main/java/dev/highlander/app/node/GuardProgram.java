@@ -52,6 +52,8 @@ final class GuardProgram {
         String script = """
                 #!/bin/sh
                 export MALLOC_ARENA_MAX=1%7$s
+                unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS
+                [ -z "$GUARD_JAVA_OPTS" ] || export JDK_JAVA_OPTIONS="$GUARD_JAVA_OPTS"
                 root=%9$s
                 [ -z "$GUARD_ROOT" ] || { cd "$GUARD_ROOT" || exit; root=/proc/self/cwd; }
                 files="--grant $root/agent/grant --status $root/gate/status"

@@ -1,11 +1,13 @@
 package dev.highlander.app.node;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.controlplane.node.runtime.process.ProcessRuntime;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,5 +22,17 @@ class GuardProgramTest {
 
         GuardProgram.install(node, Optional.empty());
         assertThat(program).content().doesNotContain("KUBERNETES_SERVICE");
+    }
+
+    @Test
+    void theAgentTakesOnlyItsOwnJvmOptions(@TempDir Path node) throws IOException {
+        GuardProgram.install(node, Optional.empty());
+        ProcessBuilder agent = new ProcessBuilder(ProcessRuntime.programs(node).resolve("highlander-guard").toString(),
+                "adopt");
+        agent.environment().putAll(Map.of("JAVA_TOOL_OPTIONS", "-XX:+OfTheProgram", "_JAVA_OPTIONS",
+                "-XX:+OfTheProgram", "GUARD_JAVA_OPTS", "-XX:+OfTheAgent"));
+
+        assertThat(agent.redirectErrorStream(true).start().getInputStream()).asString(UTF_8)
+                .contains("Unrecognized VM option 'OfTheAgent'").doesNotContain("OfTheProgram");
     }
 }
