@@ -53,7 +53,7 @@ final class ImageDelays {
 
     private static Optional<OutagePart> missing(String image, List<Node> nodes, String remedy) {
         List<Node> without = nodes.stream().filter(node -> listed(node).stream()
-                .flatMap(entry -> entry.getNames().stream()).map(ImageDelays::identity)
+                .flatMap(entry -> Stream.ofNullable(entry.getNames()).flatMap(List::stream)).map(ImageDelays::identity)
                 .noneMatch(identity(image)::equals))
                 .toList();
         List<Node> lacking = without.stream()
