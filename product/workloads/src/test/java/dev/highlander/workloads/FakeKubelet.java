@@ -10,9 +10,11 @@ import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
@@ -28,6 +30,7 @@ final class FakeKubelet {
     private final List<String> overlaps = new ArrayList<>();
     private final List<String> log = new ArrayList<>();
     private boolean slowToStop;
+    private final Set<String> unpullable = new HashSet<>(Set.of("missing"));
 
     FakeKubelet(KubernetesClient client, InstantSource clock) {
         this.client = client;
@@ -37,6 +40,11 @@ final class FakeKubelet {
     /** While set, programs that are told to stop run on. */
     void slowToStop(boolean slow) {
         slowToStop = slow;
+    }
+
+    /** From now on, no pod with this main image starts. */
+    void prune(String image) {
+        unpullable.add(image);
     }
 
     List<Pod> running(String program) {
@@ -95,7 +103,7 @@ final class FakeKubelet {
                             Map.of("name", pod.getMetadata().getName(), "uid", pod.getMetadata().getUid()),
                             "target", Map.of("kind", "Node", "name", "node")));
         }
-        if (main(pod).getImage().equals("missing")) {
+        if (unpullable.contains(main(pod).getImage())) {
             report(pod, "Pending", "'waiting':{'reason':'ErrImagePull'}", "");
             return;
         }

@@ -3,19 +3,29 @@ package dev.highlander.workloads;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.highlander.resources.WorkloadKind;
+import dev.highlander.workloads.guard.GuardSettings;
+import dev.highlander.workloads.guard.GuardedPod;
 import dev.highlander.workloads.guard.internal.ImageConfig;
+import dev.highlander.workloads.internal.pod.PodContainers;
 import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.Event;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Guarded workloads without a command. No agent runs. */
 class ImageConfigsTest {
     private static final String SPEC = "image: 'registry.test/web:%s', args: [%s], guard: {}";
+
+    private static final String MIGRATION = ", template: {spec: {initContainers: [{name: migrate, image: 'registry.test/web:1', command: [migrate]}]}}";
 
     /** What every tag points to; nothing while the registry is down. */
     private volatile Optional<String> version = Optional.of("a");
@@ -53,6 +63,52 @@ class ImageConfigsTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            PROCESS    | suspend: false
+            SERVICE    | replicas: 1
+            PERSISTENT | replicas: 1, persistentVolumes: [{name: data, mountPath: /data, size: 1Gi}]
+            CRON_JOB   | schedule: "1 * * * *"
+            """)
+    void aPrunedDigestIsReplacedInAllContainers(WorkloadKind kind, String fields) throws Exception {
+        try (WorkloadCluster cluster = new WorkloadCluster()) {
+            cluster.kubelet.prune(pinned("a"));
+            lead(cluster);
+            cluster.apply(kind, "web", SPEC.formatted(1, "first") + MIGRATION + ", " + fields);
+            awaitImages(cluster, pinned("a"));
+            version = Optional.of("a2");
+            awaitImages(cluster, pinned("a2"));
+            cluster.until("it has warned",
+                    () -> cluster.all(Event.class).stream().anyMatch(event -> event.getReason().equals("ImagePruned")));
+        }
+    }
+
+    @Test
+    void anUpgradeKeepsAnOldAgentAndAnUnpinnedContainerUntilThatAgentCannotBePulled() throws Exception {
+        try (WorkloadCluster cluster = new WorkloadCluster()) {
+            lead(cluster);
+            cluster.apply(WorkloadKind.PERSISTENT, "web", SPEC.formatted(1, "first") + MIGRATION
+                    + ", replicas: 1, persistentVolumes: [{name: data, mountPath: /data, size: 1Gi}]");
+            await(cluster, "first");
+            cluster.stopLeader();
+            StatefulSet old = cluster.all(StatefulSet.class).getFirst();
+            old.getMetadata().setResourceVersion(null);
+            GuardedPod.setImage(old.getSpec().getTemplate().getSpec(), "agent:old");
+            old.getSpec().getTemplate().getSpec().getInitContainers().getLast().setImage("registry.test/web:1");
+            cluster.client.resource(old).update();
+            lead(cluster);
+            cluster.until("it runs", () -> cluster.kubelet.running("first").stream()
+                    .anyMatch(pod -> GuardedPod.image(pod.getSpec()).equals(Optional.of("agent:old"))));
+            cluster.idle();
+            assertThat(cluster.all(StatefulSet.class).getFirst().getSpec()).isEqualTo(old.getSpec());
+
+            cluster.client.resource(await(cluster, "first")).editStatus(pod -> GuardedPods.in(pod, "Pending",
+                    Map.of("highlander-gate", "{waiting: {reason: ErrImagePull}}")));
+            awaitImages(cluster, pinned("a"));
+            assertThat(GuardedPod.image(await(cluster, "first").getSpec())).contains(GuardSettings.DEFAULT_IMAGE);
+        }
+    }
+
     @Test
     void withoutARegistryNoPodIsCreated() throws Exception {
         try (WorkloadCluster cluster = new WorkloadCluster()) {
@@ -65,9 +121,23 @@ class ImageConfigsTest {
 
     private void lead(WorkloadCluster cluster) {
         cluster.standby().readImagesFrom((_, _) -> version
-                .map(name -> new ImageConfig("sha256:" + name.repeat(64), List.of("/start-" + name), List.of(), ""))
+                .map(name -> new ImageConfig("sha256:" + name.repeat(64), List.of("/start-" + name.charAt(0)),
+                        List.of(), ""))
                 .orElseThrow(() -> new IOException("it is down")));
         cluster.lead();
+    }
+
+    private static String pinned(String version) {
+        return "registry.test/web:1@sha256:" + version.repeat(64);
+    }
+
+    private static void awaitImages(WorkloadCluster cluster, String image) {
+        cluster.until("both containers have " + image, () -> {
+            cluster.pass(Duration.ofSeconds(2));
+            return running(cluster, "first").filter(
+                    pod -> PodContainers.all(pod.getSpec()).filter(each -> each.getImage().equals(image)).count() == 2)
+                    .isPresent();
+        });
     }
 
     private static void assertRuns(Pod pod, String version) {

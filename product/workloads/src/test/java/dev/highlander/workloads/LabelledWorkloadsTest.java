@@ -1,17 +1,13 @@
 package dev.highlander.workloads;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.core.JsonPointer;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.resources.custom.WorkloadRecord;
 import dev.highlander.workloads.guard.GuardedPod;
-import dev.highlander.workloads.guard.internal.ImageConfig;
-import dev.highlander.workloads.internal.label.LabelAdmission;
 import dev.highlander.workloads.internal.pod.InjectedMarks;
-import dev.highlander.workloads.render.RenderIdentity;
 import dev.highlander.workloads.report.PodFacts;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerBuilder;
@@ -21,56 +17,73 @@ import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.rbac.Role;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Base64;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.Predicate;
-import java.util.function.Supplier;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The test plays the API server's calls to the webhooks. So the cluster's own pods stay unguarded, and serve as what a webhook would be sent. */
-class LabelledWorkloadsTest {
-    private static final JsonMapper JSON = new JsonMapper();
-    private static final String OPTION = "/spec/template/metadata/annotations/inject.highlander.plexobject.io~1";
-    private static final String MAIN = "/spec/template/spec/containers/0/";
-
-    private final WorkloadCluster cluster = new WorkloadCluster();
-    private final List<String> lookups = new CopyOnWriteArrayList<>();
-    /** Of every image; empty while the registry is down. */
-    private volatile String digest = "sha256:a";
-    private final LabelAdmission admission = new LabelAdmission(cluster.client,
-            WorkloadSettings.of(new RenderIdentity("c", "test", "default"), "default", false), this::readImage);
-
+/** What the label's webhooks admit, and what they make of it. */
+class LabelledWorkloadsTest extends LabelFixture {
     LabelledWorkloadsTest() throws InterruptedException {}
-
-    @AfterEach
-    void close() {
-        cluster.close();
-    }
 
     @ParameterizedTest
     @ValueSource(strings = {"Deployment", "StatefulSet"})
-    void aPodGetsWhatWasStoredForItsOwnTemplateWithoutARegistry(String kind) throws IOException {
-        apply(owner(kind, "db"));
+    void anImageNameNeverGoesBackAndAllItsContainersHaveOneDigest(String kind) throws IOException {
+        ObjectNode info = with(owner(kind, "db"), "/spec/template/spec/initContainers",
+                List.of(Map.of("name", "migrate", "image", "docker.io/library/db:1", "command", List.of("migrate"))));
+        ObjectNode debug = with(info.deepCopy(), "/spec/template/metadata/annotations/level", "debug");
+        create(info);
         Pod first = awaitPod("db", pod -> true);
         digest = "sha256:b";
-        apply(with(owner(kind, "db"), "/spec/template/metadata/annotations/restartedAt", "now"));
-        Pod restarted = awaitPod("db", pod -> pod.getMetadata().getAnnotations().containsKey("restartedAt"));
-        digest = "";
-        apply(owner(kind, "db"));
+        review(JSON.valueToTree(cluster.client.resource(debug.toString()).dryRun().serverSideApply()), false);
+        assertThat(main(guard(first)).getImage()).as("before the owner has that template").isEqualTo("db:1@sha256:a");
 
-        assertThat(main(guard(first)).getImage()).isEqualTo("db:1@sha256:a");
-        assertThat(main(guard(restarted)).getImage()).isEqualTo("db:1@sha256:b");
-        assertThat(main(guard(first)).getCommand()).endsWith("--", "/start");
-        assertThat(GuardedPod.lease(guard(first))).contains("guard." + kind.toLowerCase(Locale.ROOT) + ".db");
-        assertThat(guard(guard(first))).isEqualTo(guard(first));
-        assertThat(lookups).hasSize(2);
+        apply(debug);
+        Pod second = awaitPod("db", pod -> pod.getMetadata().getAnnotations().containsKey("level"));
+        assertThat(main(guard(second)).getImage()).isEqualTo("db:1@sha256:b");
+        assertThat(main(guard(first)).getImage()).as("of the earlier revision").isEqualTo("db:1@sha256:b");
+        digest = "401";
+        assertThat(review(info, false).at("/status/message").asText()).contains("rejects the credentials");
+        digest = "";
+        assertThat(apply(info).path("warnings").toString()).contains("keeps its digest");
+
+        lookups.clear();
+        Pod third = guard(first);
+        assertThat(main(third).getImage()).isEqualTo("db:1@sha256:b");
+        assertThat(third.getSpec().getInitContainers().getLast().getImage()).endsWith("/db:1@sha256:b");
+        assertThat(main(third).getCommand()).endsWith("--", "/start");
+        assertThat(GuardedPod.lease(third)).contains("guard." + kind.toLowerCase(Locale.ROOT) + ".db");
+        assertThat(guard(third)).isEqualTo(third);
+        assertThat(lookups).isEmpty();
+
+        store(with(debug, "/spec/template/metadata/labels/highlander.plexobject.io~1guard", "false"));
+        assertThat(review(info, false).at("/status/message").asText())
+                .as("an unguarded pod may have pulled a newer one").contains("the registry is down");
+    }
+
+    @Test
+    void madeUpReviewsStoreLittleReadLittleAndBlockNoUpdate() throws IOException {
+        ObjectNode set = owner("StatefulSet", "db");
+        create(set);
+        review(owner("StatefulSet", "ghost"), false);
+        for (int i = 0; i < 70; i++) {
+            review(with(set.deepCopy(), MAIN + "image", (i % 2 == 0 ? "huge:" : "other:") + i), false);
+        }
+        assertThat(lookups).as("those of a minute, and the leader's").hasSize(64 + 1);
+        assertThat(stored(owner("StatefulSet", "ghost"))).isEmpty();
+        assertThat(stored(set).path("hints")).hasSize(4);
+        assertThat(stored(set).toString()).hasSizeLessThan(4096);
+
+        digest = "sha256:b";
+        apply(with(set, MAIN + "workingDir", "/data"));
+        Pod next = awaitPod("db", pod -> main(pod).getWorkingDir() != null);
+        assertThat(review(JSON.valueToTree(next), false).at("/status/message").asText()).contains("not been read yet");
+        lead();
+        cluster.until("the leader has read it", () -> stored(set).path("hints").isEmpty());
+        assertThat(main(guard(next)).getImage()).isEqualTo("db:1@sha256:b");
     }
 
     @Test
@@ -84,6 +97,12 @@ class LabelledWorkloadsTest {
                 "controllers cannot");
         assertRejected("/spec/template/spec/hostPID", true, "hostPID");
         assertRejected("/spec/template/spec/initContainers", List.of(Map.of("name", GuardedPod.AGENT)), "but no guard");
+        assertRejected("/spec/strategy/type", "RollingUpdate", "--server-side=false");
+        assertRejected(MAIN + "image", "huge", "at most 65536 are stored");
+        assertRejected(MAIN + "env", Collections.nCopies(20_000, Map.of()), "JSON tokens, expected at most");
+        assertRejected("/spec/template/spec/containers", Collections.nCopies(65, Map.of()), "expected at most 64");
+        assertThatThrownBy(() -> admission.respond(("{\"a\": [" + "[{}],".repeat(1_600_000) + "0]}").getBytes(UTF_8)))
+                .hasMessageContaining("Token count");
         assertRejected(OPTION + "standbys", "1", "use `highlander inject`");
         assertRejected(OPTION + "tenant", "other", "served by default");
         assertRejected(OPTION + "lease-duration", "1s", "found `1s`");
@@ -109,7 +128,7 @@ class LabelledWorkloadsTest {
 
     @Test
     void theChangesOfOtherWebhooksSurviveAndATagCanStayUnpinned() throws IOException {
-        apply(with(owner("StatefulSet", "db"), OPTION + "pin-image", "false"));
+        create(with(owner("StatefulSet", "db"), OPTION + "pin-image", "false"));
         Container proxy = new ContainerBuilder().withName("proxy").withImage("mesh").withCommand("proxy")
                 .withRestartPolicy("Always").build();
 
@@ -128,7 +147,7 @@ class LabelledWorkloadsTest {
         apply(with(with(worker, "/spec/selector/matchLabels/role", "worker"), "/spec/template/metadata/labels/role",
                 "worker"));
         awaitPod("worker", _ -> true);
-        apply(owner("Deployment", "web"));
+        create(owner("Deployment", "web"));
 
         assertThat(guard(awaitPod("web", _ -> true)).getSpec().getAffinity().getPodAntiAffinity()
                 .getRequiredDuringSchedulingIgnoredDuringExecution().getFirst().getLabelSelector()
@@ -151,14 +170,27 @@ class LabelledWorkloadsTest {
     }
 
     @Test
+    void aQuotaWithoutRoomForEveryAgentWarnsAndOneWithoutRoomForTheAccountRejects() throws IOException {
+        ObjectNode set = with(owner("StatefulSet", "db"), MAIN + "resources/requests/cpu", "900m");
+        store(with(set.deepCopy(), "/spec/template/metadata/labels/highlander.plexobject.io~1guard", "false"));
+        awaitPod("db", pod -> new PodFacts(pod).running());
+        cluster.limit("requests.cpu", 1);
+        assertThat(review(with(set, "/spec/replicas", 2), true).toString()).doesNotContain("quota");
+        assertThat(review(with(set, "/spec/replicas", 3), true).path("warnings").toString())
+                .contains("agents of all 3 replicas");
+        cluster.limit("count/serviceaccounts", 0);
+        assertThat(review(set, true).at("/status/message").asText())
+                .contains("ServiceAccount default/guard.statefulset.db");
+    }
+
+    @Test
     void theLeaderResolvesAndReportsWhatWasLabelledBeforeAndCleansUpAfterIt() throws IOException {
         ObjectNode set = owner("StatefulSet", "db");
         store(with(set, "/spec/ordinals/start", 1));
         Pod pod = awaitPod("db-1", each -> new PodFacts(each).ready());
         assertThat(review(JSON.valueToTree(pod), false).at("/status/message").asText()).contains("not been read yet");
 
-        cluster.standby().readImagesFrom(this::readImage);
-        cluster.lead();
+        lead();
         cluster.until("it is reported", () -> {
             cluster.pass(Duration.ofSeconds(5));
             return cluster.all(Event.class).stream()
@@ -180,85 +212,5 @@ class LabelledWorkloadsTest {
             cluster.pass(Duration.ofMinutes(4));
             return cluster.client.resource(role).get() == null;
         });
-    }
-
-    private ImageConfig readImage(String image, Optional<String> architecture) throws IOException {
-        lookups.add(image + architecture.orElse(""));
-        if (digest.isEmpty()) {
-            throw new IOException("the registry is down");
-        }
-        return new ImageConfig(digest, List.of("/start"), List.of(), "");
-    }
-
-    private ObjectNode owner(String kind, String name) {
-        return cluster.client.getKubernetesSerialization().unmarshal(
-                """
-                        apiVersion: apps/v1
-                        kind: %1$s
-                        metadata: {name: %2$s, namespace: default}
-                        spec:
-                          %3$s
-                          selector: {matchLabels: {app: %2$s}}
-                          template:
-                            metadata: {labels: {app: %2$s, highlander.plexobject.io/guard: "true"}}
-                            spec: {containers: [{name: main, image: "%2$s:1", args: [%2$s]}]}
-                        """.formatted(kind, name,
-                        kind.equals("Deployment") ? "strategy: {type: Recreate}" : "serviceName: " + name),
-                ObjectNode.class);
-    }
-
-    private static ObjectNode with(ObjectNode object, String path, Object value) {
-        JsonPointer pointer = JsonPointer.compile(path);
-        object.withObject(pointer.head()).set(pointer.last().getMatchingProperty(), JSON.valueToTree(value));
-        return object;
-    }
-
-    private void assertRejected(String path, Object value, String message) throws IOException {
-        JsonNode response = review(with(owner("Deployment", "web"), path, value), false);
-        assertThat(response.path("allowed").asBoolean()).as(path).isFalse();
-        assertThat(response.at("/status/message").asText()).contains(message);
-    }
-
-    /** A webhook sees an object with its defaults. */
-    private JsonNode apply(ObjectNode owner) throws IOException {
-        JsonNode response = review(
-                JSON.valueToTree(cluster.client.resource(owner.toString()).dryRun().serverSideApply()), false);
-        assertThat(response.path("allowed").asBoolean()).as("%s", response).isTrue();
-        store(owner);
-        return response;
-    }
-
-    private void store(ObjectNode owner) {
-        cluster.client.resource(owner.toString()).serverSideApply();
-    }
-
-    private JsonNode review(ObjectNode object, boolean dryRun) throws IOException {
-        ObjectNode review = JSON.createObjectNode();
-        ObjectNode request = review.putObject("request").put("uid", "1").put("dryRun", dryRun)
-                .put("namespace", object.at("/metadata/namespace").asText());
-        request.set("object", object);
-        request.set("oldObject", JSON.valueToTree(cluster.client.resource(object.toString()).get()));
-        return JSON.readTree(admission.respond(JSON.writeValueAsBytes(review))).path("response");
-    }
-
-    private Pod guard(Pod pod) throws IOException {
-        ObjectNode tree = JSON.valueToTree(pod);
-        JsonNode response = review(tree, false);
-        assertThat(response.path("allowed").asBoolean()).as("%s", response).isTrue();
-        for (JsonNode operation : JSON.readTree(Base64.getDecoder().decode(response.path("patch").asText()))) {
-            with(tree, operation.path("path").asText(), operation.path("value"));
-        }
-        return JSON.treeToValue(tree, Pod.class);
-    }
-
-    private Pod awaitPod(String prefix, Predicate<Pod> wanted) {
-        Supplier<Optional<Pod>> found = () -> cluster.all(Pod.class).stream()
-                .filter(pod -> pod.getMetadata().getName().startsWith(prefix) && wanted.test(pod)).findFirst();
-        cluster.until("a pod of " + prefix, () -> found.get().isPresent());
-        return found.get().orElseThrow();
-    }
-
-    private static Container main(Pod pod) {
-        return pod.getSpec().getContainers().getFirst();
     }
 }

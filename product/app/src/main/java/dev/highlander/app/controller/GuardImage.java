@@ -8,6 +8,7 @@ import dev.highlander.resources.config.GuardConfig;
 import dev.highlander.resources.config.HighlanderConfig;
 import dev.highlander.resources.config.RegistryConfig;
 import dev.highlander.workloads.guard.GuardSettings;
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.nio.file.Files;
@@ -15,6 +16,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,23 +50,34 @@ final class GuardImage {
                         config.caFile().stream().toList(), Optional.empty(),
                         RegistrySettings.mirrors("guard.registryMirrors", config.mirrors()),
                         Set.copyOf(config.plainHttp()), new Proxies(System.getenv())),
-                new Registries.Remedies("check the controller's guard.registryAuthFile",
-                        "check the controller's guard.registryCAFile, or guard.plainHttpRegistries",
+                new Registries.Remedies(
+                        "check the chart's guard.registrySecret, or the controller's guard.registryAuthFile",
+                        "check the chart's guard.registryCASecret, the controller's guard.registryCAFile, or guard.plainHttpRegistries",
                         "select a kubernetes.io/arch in nodeSelector"));
     }
 
+    /** The names of the pull secrets of the controller's own pod. OpenShift gives every pod one for its internal registry. */
+    static List<String> pullSecrets(KubernetesClient client) {
+        return ownPod(client).stream().flatMap(pod -> pod.getSpec().getImagePullSecrets().stream())
+                .flatMap(secret -> Stream.ofNullable(secret.getName())).filter(name -> !name.contains("-dockercfg-"))
+                .toList();
+    }
+
     private static Optional<String> ownImage(KubernetesClient client) {
+        return ownPod(client).stream().flatMap(pod -> pod.getSpec().getContainers().stream())
+                .filter(container -> container.getName().contains("highlander")
+                        || container.getName().equals("controller"))
+                .map(container -> container.getImage()).findFirst();
+    }
+
+    private static Optional<Pod> ownPod(KubernetesClient client) {
         if (!Files.exists(IN_OUR_IMAGE) || client.getNamespace() == null) {
             return Optional.empty();
         }
         try {
             // A list, because that is what a controller may do in every namespace.
             return client.pods().inNamespace(client.getNamespace()).withField("metadata.name", Configuration.hostName())
-                    .list().getItems().stream()
-                    .flatMap(pod -> pod.getSpec().getContainers().stream())
-                    .filter(container -> container.getName().contains("highlander")
-                            || container.getName().equals("controller"))
-                    .map(container -> container.getImage()).findFirst();
+                    .list().getItems().stream().findFirst();
         } catch (KubernetesClientException e) {
             LOG.warn("cannot find this pod's image for guards; set cluster.guardImage error=\"{}\"", e.getMessage());
             return Optional.empty();

@@ -155,7 +155,8 @@ public final class SingletonController implements AutoCloseable {
                         .of(new RenderIdentity(config.id(), config.cluster().name(), config.tenant()),
                                 config.namespace(), everyNamespace)
                         .withGuardImage(GuardImage.of(config, client)).withGuard(GuardImage.withArchitecture(config)),
-                GuardImage.registries(config.guard().registries()));
+                GuardImage.registries(config.guard().registries()), GuardImage.pullSecrets(client),
+                InstantSource.system());
     }
 
     /** An in-memory store has no other controller. */

@@ -2,17 +2,21 @@ package dev.highlander.app.doctor;
 
 import dev.highlander.app.internal.outage.InstalledControllers;
 import dev.highlander.resources.WorkloadKey;
+import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.config.HighlanderConfig;
 import dev.highlander.workloads.guard.GuardedPod;
 import dev.highlander.workloads.internal.apply.ApiErrors;
+import dev.highlander.workloads.internal.apply.ApiReader;
 import dev.highlander.workloads.internal.failover.lease.GuardTarget;
 import dev.highlander.workloads.internal.injected.InjectedWorkload;
 import dev.highlander.workloads.internal.outage.OutageEstimate;
 import dev.highlander.workloads.internal.outage.OutagePart;
 import dev.highlander.workloads.internal.outage.OutageReader;
 import dev.highlander.workloads.internal.pod.InitFailures;
+import dev.highlander.workloads.internal.pod.OrdinalLeases;
 import dev.highlander.workloads.render.MarkedObject;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -70,7 +74,13 @@ record FailoverCheck(KubernetesClient client, String namespace, Optional<Highlan
     private static GuardTarget target(KubernetesClient client, WorkloadKey key, List<Pod> pods) {
         return new GuardTarget(key, pods,
                 injectedKey(pods.getFirst()).map(_ -> new GuardTarget.Injected(Optional.empty(), true, "")),
-                Optional.empty(), () -> OutageReader.isPinned(client, pods.getFirst()));
+                Optional.empty(), () -> OutageReader.isPinned(client, pods.getFirst()),
+                key.kind() == WorkloadKind.PERSISTENT && OrdinalLeases.usedBy(pods) > 1
+                        ? ApiErrors
+                                .ifAllowed(
+                                        () -> new ApiReader(client).get(StatefulSet.class, key.namespace(), key.name()))
+                                .flatMap(set -> set)
+                        : Optional.empty());
     }
 
     private static Finding finding(WorkloadKey key, OutageEstimate estimate) {

@@ -19,9 +19,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * Names each guarded object that no controller serves or whose agent a NetworkPolicy blocks, and each object that has lost its guard.
+ * Lists the guarded objects. Warns of each that no controller serves or whose agent a NetworkPolicy blocks, and of each that has lost its guard.
  * It reads the objects and not their pods, so it also finds a CronJob between its runs.
  *
  * @param namespace the one to check if the account may not list all
@@ -57,6 +58,7 @@ record GuardedObjectsCheck(KubernetesClient client, String namespace,
         Set<String> agents = agentAccounts(cluster, scope);
         InstalledControllers controllers = new InstalledControllers(client, given);
         List<Finding> findings = new ArrayList<>();
+        List<Finding> guarded = new ArrayList<>();
         for (String path : PATHS) {
             for (ManifestObject object : cluster.read(path.formatted(scope),
                     each -> isGuarded(each) || hasMisplacedLabel(each)
@@ -68,6 +70,7 @@ record GuardedObjectsCheck(KubernetesClient client, String namespace,
                 } else if (!isGuarded(object)) {
                     findings.add(lostGuard(object));
                 } else if (!object.texts("/metadata/labels").containsKey(StandbyObject.LABEL)) {
+                    guarded.add(Finding.ok(name(object) + " is guarded by " + guardOf(object)));
                     checkController(object, controllers).ifPresent(findings::add);
                     new EgressCheck(object, cluster.networkOf(object.namespace())).warnings(object.podSpec()).forEach(
                             warning -> findings.add(Finding.warn(name(object) + " has restricted egress", warning)));
@@ -75,9 +78,18 @@ record GuardedObjectsCheck(KubernetesClient client, String namespace,
             }
         }
         cluster.errors().forEach(error -> findings.add(Finding.skip(error, "run this again with an account that may")));
-        return Finding.orOk(findings.stream().distinct().toList(),
-                "no guarded object" + (only.isEmpty() ? "" : " of namespace " + only)
-                        + " lacks a controller or egress");
+        return Stream.concat(Finding.orOk(findings.stream().distinct().toList(),
+                "no guarded object" + (only.isEmpty() ? "" : " of namespace " + only) + " lacks a controller or egress")
+                .stream(), guarded.stream()).toList();
+    }
+
+    private static String guardOf(ManifestObject object) {
+        if (!object.isGuarded()) {
+            return "the label";
+        }
+        return Marks.MANAGER.equals(object.podLabels().get(Marks.MANAGED_BY))
+                ? "its declared workload"
+                : "`highlander inject`";
     }
 
     /** The accounts that {@code inject} has added, as namespace/name. They outlast the guard. Empty for an account that may not list them, as a controller's. */

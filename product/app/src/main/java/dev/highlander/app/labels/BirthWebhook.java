@@ -1,5 +1,7 @@
 package dev.highlander.app.labels;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
@@ -49,7 +51,9 @@ import org.slf4j.LoggerFactory;
  */
 final class BirthWebhook implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(BirthWebhook.class);
-    private static final ObjectMapper JSON = new ObjectMapper();
+    /** Anybody can call, and a tree takes many times the size of its text. The sharder labels a larger object after its creation. */
+    private static final ObjectMapper JSON = new ObjectMapper(JsonFactory.builder()
+            .streamReadConstraints(StreamReadConstraints.builder().maxTokenCount(100_000).build()).build());
     private static final int SECONDS = 2;
     private static final String LOOPBACK = "127.0.0.1";
 

@@ -138,7 +138,7 @@ class FailoverCheckTest {
                   spec: {podSelector: {}, egress: [{ports: [{port: 24816}]}]}}
                 """);
         GuardedObjectsCheck check = new GuardedObjectsCheck(client, "default", Optional.empty());
-        assertThat(check.run()).singleElement().asString().contains("default/db", "NetworkPolicy closed");
+        assertThat(check.run()).hasSize(2).first().asString().contains("default/db", "NetworkPolicy closed");
         client.apps().statefulSets().inNamespace("default").withName("db")
                 .accept(set -> set.getSpec().getTemplate().getSpec().setInitContainers(List.of()));
         assertThat(check.run()).singleElement().asString().contains("WARN", "default/db has lost its guard");
@@ -186,13 +186,15 @@ class FailoverCheckTest {
     void aGuardedObjectWithoutAControllerIsNamedEvenIfItHasNoPod() {
         client.resource(database("StatefulSet", DISK)).withGracePeriod(0).delete();
         GuardedObjectsCheck check = new GuardedObjectsCheck(client, "other", Optional.empty());
-        assertThat(check.run()).singleElement().asString().contains("WARN", "StatefulSet default/db has no controller",
+        assertThat(check.run()).hasSize(2).first().asString().contains("WARN",
+                "StatefulSet default/db has no controller",
                 "allNamespaces=true");
         controller("[]");
-        assertThat(check.run()).extracting(Finding::level).containsExactly(Finding.Level.OK);
+        assertThat(check.run()).allMatch(finding -> finding.level() == Finding.Level.OK).last().asString()
+                .contains("StatefulSet default/db is guarded by `highlander inject`");
         client.apps().statefulSets().inNamespace("default").withName("db")
                 .accept(set -> set.getSpec().getTemplate().getMetadata().getLabels().put(Marks.TENANT, "blue"));
-        assertThat(check.run()).singleElement().asString().contains("a controller of tenant blue");
+        assertThat(check.run()).hasSize(2).first().asString().contains("a controller of tenant blue");
         assertThat(new GuardedObjectsCheck(cluster.client("user"), "default", Optional.empty()).run())
                 .extracting(Finding::level).containsExactly(Finding.Level.SKIP);
     }

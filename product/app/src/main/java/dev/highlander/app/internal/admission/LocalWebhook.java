@@ -42,7 +42,8 @@ public final class LocalWebhook implements AutoCloseable {
             throws IOException {
         this.api = new ClientApi(client, TIMEOUT);
         this.certificate = new WebhookCertificate.Own("highlander-webhook", HOST, clock);
-        this.server = WebhookServer.start(new InetSocketAddress(InetAddress.ofLiteral(HOST), 0), certificate.current(),
+        this.server = WebhookServer.startPerCaller(new InetSocketAddress(InetAddress.ofLiteral(HOST), 0),
+                certificate.current(),
                 true, admission::respond);
         this.rounds = Periodic.start("webhook", ROUND, time, this::round);
         round();

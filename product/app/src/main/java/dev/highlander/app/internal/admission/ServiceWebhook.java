@@ -60,7 +60,7 @@ public final class ServiceWebhook implements AutoCloseable {
         this.certificate = place.tlsDir.isPresent()
                 ? WebhookCertificate.Mounted.read(place.tlsDir.get())
                 : new WebhookCertificate.Own(place.pod, place.service + "." + place.namespace + ".svc", clock);
-        this.server = WebhookServer.start(place.address, certificate.current(), false, admission::respond);
+        this.server = WebhookServer.startPerCaller(place.address, certificate.current(), false, admission::respond);
         LabelAdmission.warmUp();
         this.controllers = informers.watch(client, Pod.class).inNamespace(place.namespace)
                 .withLabel("highlander.plexobject.io/controls", place.tenant).start();

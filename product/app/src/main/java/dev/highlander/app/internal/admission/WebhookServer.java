@@ -1,15 +1,20 @@
 package dev.highlander.app.internal.admission;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.HttpStatus;
 import org.eclipse.jetty.io.ByteBufferPool;
+import org.eclipse.jetty.io.Connection;
 import org.eclipse.jetty.io.Content;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.HttpConfiguration;
@@ -21,17 +26,20 @@ import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.server.ServerConnector;
 import org.eclipse.jetty.server.SslConnectionFactory;
 import org.eclipse.jetty.util.Callback;
-import org.eclipse.jetty.util.Promise;
 import org.eclipse.jetty.util.component.LifeCycle;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.eclipse.jetty.util.thread.QueuedThreadPool;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
-/** An HTTPS server that passes the JSON body of each request to one function. A slow client holds no thread. */
+/** An HTTPS server that passes the JSON body of each request to one function. A slow client holds no platform thread, and all share a {@link ConnectionBudget}. */
 public final class WebhookServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(WebhookServer.class);
     private static final int MAX_BODY_BYTES = 8 << 20;
+    private static final int MAX_TOTAL_BYTES = 24 << 20;
+    /** About what the buffers of TLS and HTTP take. */
+    private static final int CONNECTION_BYTES = 64 << 10;
     private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(30);
 
     private final Server server;
@@ -43,6 +51,12 @@ public final class WebhookServer implements AutoCloseable {
     @FunctionalInterface
     public interface Webhook {
         byte[] respond(byte[] request) throws IOException;
+    }
+
+    /** The same for one that limits each caller, which it knows by its IP address. */
+    @FunctionalInterface
+    interface PerCaller {
+        byte[] respond(byte[] request, String caller) throws IOException;
     }
 
     private WebhookServer(Server server, ServerConnector connector, SslContextFactory.Server tls,
@@ -61,6 +75,11 @@ public final class WebhookServer implements AutoCloseable {
      */
     public static WebhookServer start(InetSocketAddress address, KeyManager own, boolean keepAlive, Webhook webhook)
             throws IOException {
+        return startPerCaller(address, own, keepAlive, (request, _) -> webhook.respond(request));
+    }
+
+    static WebhookServer startPerCaller(InetSocketAddress address, KeyManager own, boolean keepAlive, PerCaller webhook)
+            throws IOException {
         QueuedThreadPool threads = new QueuedThreadPool(16, 2);
         threads.setName("webhook");
         // After a malformed request Jetty 12.1 may release a buffer that is still in use: pooled, it would reach another client.
@@ -72,13 +91,17 @@ public final class WebhookServer implements AutoCloseable {
         http.setSendServerVersion(false);
         http.addCustomizer(new SecureRequestCustomizer(false));
         SslContextFactory.Server tls = new SslContextFactory.Server();
+        Reviews reviews = new Reviews(webhook, keepAlive);
+        HttpConnectionFactory connections = new HttpConnectionFactory(http);
+        connections.addEventListener(reviews);
         ServerConnector connector = new ServerConnector(server, 1, 1, new SslConnectionFactory(tls, "http/1.1"),
-                new HttpConnectionFactory(http));
+                connections);
+        connector.setAcceptQueueSize(1024);
         connector.setHost(address.getAddress().isAnyLocalAddress() ? null : address.getAddress().getHostAddress());
         connector.setPort(address.getPort());
         connector.setIdleTimeout(IDLE_TIMEOUT.toMillis());
         server.addConnector(connector);
-        server.setHandler(new Reviews(webhook, keepAlive));
+        server.setHandler(reviews);
         try {
             tls.setSslContext(context(own));
             server.start();
@@ -118,13 +141,27 @@ public final class WebhookServer implements AutoCloseable {
         return context;
     }
 
-    private static final class Reviews extends Handler.Abstract {
-        private final Webhook webhook;
+    private static final class Reviews extends Handler.Abstract implements Connection.Listener {
+        private final ConnectionBudget<Connection> budget = new ConnectionBudget<>(MAX_TOTAL_BYTES, Reviews::evict);
+        private final Map<Connection, Thread> threads = new ConcurrentHashMap<>();
+        private final PerCaller webhook;
         private final boolean keepAlive;
 
-        Reviews(Webhook webhook, boolean keepAlive) {
+        Reviews(PerCaller webhook, boolean keepAlive) {
             this.keepAlive = keepAlive;
             this.webhook = webhook;
+        }
+
+        @Override
+        public void onOpened(Connection connection) {
+            budget.open(connection, callerOf(connection), CONNECTION_BYTES);
+        }
+
+        /** A review that still waits for its turn must let go of its body. */
+        @Override
+        public void onClosed(Connection connection) {
+            budget.closed(connection);
+            Optional.ofNullable(threads.remove(connection)).ifPresent(Thread::interrupt);
         }
 
         @Override
@@ -133,27 +170,58 @@ public final class WebhookServer implements AutoCloseable {
                 response.getHeaders().put(HttpHeader.CONNECTION, "close");
             }
             // A review that waits for a registry must not hold one of the few threads that all others need.
-            Content.Source.asByteArrayAsync(request, MAX_BODY_BYTES, Promise.Invocable.from(InvocationType.BLOCKING,
-                    body -> Thread.ofVirtual().name("review").start(() -> respond(body, response, callback)),
-                    failure -> reject(failure, response, callback)));
+            Thread.ofVirtual().name("review").start(() -> respond(request, response, callback));
             return true;
         }
 
-        private void respond(byte[] body, Response response, Callback callback) {
+        private void respond(Request request, Response response, Callback callback) {
+            Connection connection = request.getConnectionMetaData().getConnection();
+            threads.put(connection, Thread.currentThread());
             try {
-                ByteBuffer review = ByteBuffer.wrap(webhook.respond(body));
+                byte[] review = webhook.respond(read(request, connection), callerOf(connection));
+                budget.charge(connection, (long) CONNECTION_BYTES + review.length);
                 response.getHeaders().put(HttpHeader.CONTENT_TYPE, "application/json");
-                response.write(true, review, callback);
+                response.write(true, ByteBuffer.wrap(review), callback);
             } catch (IOException | RuntimeException e) {
                 reject(e, response, callback);
+            } finally {
+                threads.remove(connection, Thread.currentThread());
             }
+        }
+
+        private byte[] read(Request request, Connection connection) throws IOException {
+            if (request.getLength() > MAX_BODY_BYTES) {
+                throw new IOException("the body is too large");
+            }
+            budget.charge(connection,
+                    CONNECTION_BYTES + (request.getLength() < 0 ? MAX_BODY_BYTES : request.getLength()));
+            try (InputStream in = Content.Source.asInputStream(request)) {
+                byte[] body = in.readNBytes(MAX_BODY_BYTES + 1);
+                if (body.length > MAX_BODY_BYTES || !connection.getEndPoint().isOpen()) {
+                    throw new IOException("the body is too large, or its connection was closed");
+                }
+                return body;
+            }
+        }
+
+        private static void evict(Connection connection) {
+            LOG.debug("event=webhook-connection-evicted caller={}", callerOf(connection));
+            connection.getEndPoint().close();
+        }
+
+        private static String callerOf(Connection connection) {
+            return connection.getEndPoint().getRemoteSocketAddress() instanceof InetSocketAddress remote
+                    ? remote.getAddress().getHostAddress()
+                    : "";
         }
 
         /** The message of the failure may quote the object under review, which may be a Secret. */
         private static void reject(Throwable failure, Response response, Callback callback) {
-            LOG.warn("event=webhook-request-rejected reason={}", failure.getClass().getName());
+            LOG.atLevel(failure instanceof IOException ? Level.DEBUG : Level.WARN)
+                    .log("event=webhook-request-rejected reason={}", failure.getClass().getName());
             response.setStatus(HttpStatus.BAD_REQUEST_400);
-            Content.Sink.write(response, true, "expected an AdmissionReview in JSON, of at most 8 MiB\n", callback);
+            Content.Sink.write(response, true,
+                    "expected an AdmissionReview in JSON, within the limits on size and JSON tokens\n", callback);
         }
     }
 }

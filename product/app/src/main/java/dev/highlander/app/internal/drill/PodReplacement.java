@@ -10,6 +10,8 @@ import dev.highlander.workloads.internal.failover.StorageReader;
 import dev.highlander.workloads.internal.failover.placement.NodeFit;
 import dev.highlander.workloads.internal.outage.OutageFacts;
 import dev.highlander.workloads.internal.outage.OutageReader;
+import dev.highlander.workloads.internal.pod.OrdinalLeases;
+import dev.highlander.workloads.internal.pod.OrdinalOrder;
 import dev.highlander.workloads.internal.pod.UnguardedWriters;
 import dev.highlander.workloads.internal.storage.ClassifiedVolume;
 import dev.highlander.workloads.internal.storage.LateWrites;
@@ -18,6 +20,7 @@ import dev.highlander.workloads.internal.storage.PodVolume;
 import dev.highlander.workloads.render.Marks;
 import dev.highlander.workloads.report.PodFacts;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -74,7 +77,7 @@ public final class PodReplacement {
             warnings.add("the pod is not replaced if " + unfenced.volume().subject() + " is unfenced, and "
                     + doubt.get());
         }
-        return sharedClaim().or(() -> noOtherNode().filter(_ -> !canReturn())
+        return lowerOrdinal().or(this::sharedClaim).or(() -> noOtherNode().filter(_ -> !canReturn())
                 .map(why -> why + ", and " + node + " takes no new pod like it"));
     }
 
@@ -112,6 +115,21 @@ public final class PodReplacement {
 
     private List<String> attachedClaims() {
         return volumes().filter(PodVolume::needsDetach).flatMap(volume -> volume.claim().stream()).distinct().toList();
+    }
+
+    private Optional<String> lowerOrdinal() {
+        if (!OrdinalLeases.areUsedBy(holder.getSpec()) || OrdinalLeases.usedBy(List.of(holder)) <= 1) {
+            return Optional.empty();
+        }
+        return holder.getMetadata().getOwnerReferences().stream().findFirst()
+                .flatMap(owner -> ApiErrors
+                        .ifAllowed(() -> new ApiReader(client).get(StatefulSet.class, namespace, owner.getName()))
+                        .flatMap(set -> set))
+                .flatMap(set -> new OrdinalOrder(set,
+                        client.pods().inNamespace(namespace).withLabelSelector(set.getSpec().getSelector()).list()
+                                .getItems())
+                        .blocker(holder, _ -> false))
+                .map(lower -> "its StatefulSet creates no pod until " + lower + " is ready");
     }
 
     /** Kubernetes does not detach a volume that another pod on the node uses, so a pod on another node would wait for ever. */

@@ -1,5 +1,7 @@
 package dev.highlander.app.internal.registry;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.google.cloud.tools.jib.api.RegistryException;
@@ -11,6 +13,7 @@ import com.google.cloud.tools.jib.json.JsonTemplateMapper;
 import com.google.cloud.tools.jib.registry.ManifestAndDigest;
 import com.google.cloud.tools.jib.registry.RegistryClient;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -18,16 +21,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** Walks from an image's index to the configuration of one platform, and verifies each digest on the way. For one image and one thread. */
 final class ImageManifests {
-    private static final JsonMapper JSON = new JsonMapper();
+    /** Anybody can publish an image, and a tree takes many times the size of its text. */
+    private static final JsonMapper JSON = new JsonMapper(JsonFactory.builder()
+            .streamReadConstraints(StreamReadConstraints.builder().maxTokenCount(50_000).build()).build());
     private static final Set<String> MANIFEST_TYPES = Set.of("application/vnd.oci.image.manifest.v1+json",
             "application/vnd.oci.image.index.v1+json", "application/vnd.docker.distribution.manifest.v2+json",
             "application/vnd.docker.distribution.manifest.list.v2+json");
     private static final Set<String> CONFIG_TYPES = Set.of("application/vnd.oci.image.config.v1+json",
             "application/vnd.docker.container.image.v1+json");
-    private static final long LARGEST_CONFIG = 4 << 20;
+    private static final long LARGEST_CONFIG = 1 << 20;
     private static final int MOST_MANIFESTS = 32;
 
     private final RegistryClient client;
@@ -49,10 +55,20 @@ final class ImageManifests {
         BuildableManifestTemplate.ContentDescriptorTemplate blob = manifest instanceof BuildableManifestTemplate image
                 ? image.getContainerConfiguration()
                 : null;
-        if (blob == null || blob.getDigest() == null || blob.getSize() > LARGEST_CONFIG) {
+        if (blob == null || blob.getDigest() == null) {
             throw new IOException("its manifest is not that of an OCI or Docker schema 2 image");
         }
-        return JSON.readTree(Blobs.writeToByteArray(client.pullBlob(blob.getDigest(), _ -> {}, _ -> {})));
+        AtomicLong received = new AtomicLong();
+        try {
+            // The size in the manifest could be false.
+            return JSON.readTree(Blobs.writeToByteArray(client.pullBlob(blob.getDigest(), _ -> {}, bytes -> {
+                if (received.addAndGet(bytes) > LARGEST_CONFIG) {
+                    throw new UncheckedIOException(new IOException("its configuration is larger than 1 MiB"));
+                }
+            })));
+        } catch (UncheckedIOException e) {
+            throw new IOException(e.getMessage(), e);
+        }
     }
 
     /** The configuration of an index's image for Linux on this architecture. */

@@ -85,8 +85,11 @@ public final class Registries implements ImageConfig.Source {
             Optional<ResponseException> throttled = response(e)
                     .filter(response -> response.getStatusCode() == TOO_MANY_REQUESTS);
             throttled.ifPresent(response -> limits.record(host, response.getHeaders().getRetryAfter()));
-            throw new IOException(
-                    route + ": " + (throttled.isPresent() ? rateLimited(host) : explain(e, credential.isPresent())), e);
+            String message = route + ": "
+                    + (throttled.isPresent() ? rateLimited(host) : explain(e, credential.isPresent()));
+            throw throttled.isEmpty() && isUnauthorized(e)
+                    ? new ImageConfig.UnauthorizedException(message, e)
+                    : new IOException(message, e);
         } finally {
             http.shutDown();
         }
@@ -162,8 +165,7 @@ public final class Registries implements ImageConfig.Source {
         if (status == PROXY_AUTHENTICATION_REQUIRED) {
             return "the proxy asks for credentials, or rejects them; give them in its URL, as http://USER:PASSWORD@HOST:PORT";
         }
-        if (failure instanceof RegistryUnauthorizedException
-                || (failure instanceof RegistryAuthenticationFailedException && status / 100 == 4)) {
+        if (isUnauthorized(failure)) {
             return (hasCredential ? "it rejects the credentials" : "it asks for credentials")
                     + ", or has no such repository; " + remedies.credentials;
         }
@@ -175,6 +177,12 @@ public final class Registries implements ImageConfig.Source {
             return status == 404 ? "it has no such image" : "it responded with HTTP " + status;
         }
         return root instanceof UnknownHostException ? "the host is unknown" : message;
+    }
+
+    private static boolean isUnauthorized(Exception failure) {
+        return failure instanceof RegistryUnauthorizedException
+                || (failure instanceof RegistryAuthenticationFailedException
+                        && response(failure).filter(response -> response.getStatusCode() / 100 == 4).isPresent());
     }
 
     private static Optional<ResponseException> response(Exception failure) {

@@ -9,7 +9,7 @@ metadata:
 webhooks:
   - name: pods.guard.highlander.plexobject.io
     admissionReviewVersions: ["v1"]
-    sideEffects: None
+    sideEffects: NoneOnDryRun
     failurePolicy: Fail
     timeoutSeconds: 2
     objectSelector:

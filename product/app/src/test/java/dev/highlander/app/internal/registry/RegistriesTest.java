@@ -99,6 +99,7 @@ class RegistriesTest {
             assertThat(registries(login, ca).read(image, Optional.empty()).digest()).isEqualTo(digest);
             List<Path> wrong = login(closed.host(), Base64.getEncoder().encodeToString("reader:guess".getBytes(UTF_8)));
             assertThatThrownBy(() -> registries(wrong, ca).read(image, Optional.empty()))
+                    .isInstanceOf(ImageConfig.UnauthorizedException.class)
                     .hasMessageContaining("rejects the credentials").hasMessageNotContaining("guess");
         }
     }

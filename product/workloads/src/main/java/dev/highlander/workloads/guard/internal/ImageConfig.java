@@ -22,6 +22,15 @@ public record ImageConfig(String digest, List<String> entrypoint, List<String> c
     private static final Pattern SIGNAL = Pattern
             .compile("(SIG)?(HUP|INT|QUIT|ABRT|KILL|USR1|USR2|ALRM|PWR|WINCH|CONT|RTMIN\\+[0-9]{1,2})|[1-9][0-9]?");
 
+    /** The registry is up, and rejects the credentials or asks for some. Unlike an outage, that does not pass by itself. */
+    public static final class UnauthorizedException extends IOException {
+        private static final long serialVersionUID = 1;
+
+        public UnauthorizedException(String message, Throwable cause) {
+            super(message, cause);
+        }
+    }
+
     /** Where configurations come from. */
     public interface Source {
         /**

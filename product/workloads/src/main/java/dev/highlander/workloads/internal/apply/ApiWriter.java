@@ -106,8 +106,15 @@ public final class ApiWriter {
                 throw e;
             }
             if (overwrite) {
-                write(() -> client.raw(path(object), "PUT", object));
+                overwrite(object);
             }
+        }
+    }
+
+    /** Replaces an object that the controller may not read, at any version. */
+    public void overwrite(HasMetadata object) {
+        if (write(() -> Optional.ofNullable(client.raw(path(object), "PUT", object))).isEmpty()) {
+            throw new KubernetesClientException(ObjectName.of(object) + " does not exist", 404, null);
         }
     }
 

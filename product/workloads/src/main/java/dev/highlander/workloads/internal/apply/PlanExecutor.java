@@ -8,6 +8,7 @@ import dev.highlander.workloads.WorkloadListener;
 import dev.highlander.workloads.internal.cache.ObjectName;
 import dev.highlander.workloads.internal.cache.PendingWrites;
 import dev.highlander.workloads.internal.plan.Action;
+import dev.highlander.workloads.internal.plan.FailedPulls;
 import dev.highlander.workloads.internal.plan.Plan;
 import dev.highlander.workloads.internal.plan.Planner;
 import dev.highlander.workloads.internal.reason.Reason;
@@ -81,8 +82,9 @@ public final class PlanExecutor {
                 confirmOwner(snapshot, update.object());
                 written(key, api.apply(update, snapshot.owner()));
                 listener.wrote(key, "update");
-                event(snapshot, update.object(), update.drifted() ? Reason.Restored : Reason.Updated, "updated",
-                        update.drifted() ? ": somebody else had changed it" : "");
+                boolean edited = update.drifted() && !FailedPulls.of(snapshot).areEndedBy(update.configuration());
+                event(snapshot, update.object(), edited ? Reason.Restored : Reason.Updated, "updated",
+                        edited ? ": somebody else had changed it" : "");
             }
             case Action.Adopt(HasMetadata object, String fingerprint) -> {
                 confirmOwner(snapshot, object);

@@ -5,6 +5,7 @@ import dev.highlander.resources.WorkloadSpec;
 import dev.highlander.workloads.guard.GuardSettings;
 import dev.highlander.workloads.guard.internal.ImageConfig;
 import dev.highlander.workloads.internal.cache.ObjectName;
+import dev.highlander.workloads.internal.pod.ImagePins;
 import dev.highlander.workloads.internal.pod.SidecarEntrypoints;
 import dev.highlander.workloads.render.PodTemplates;
 import dev.highlander.workloads.render.RenderIdentity;
@@ -75,13 +76,27 @@ public record Rendering(Workload workload, RenderIdentity identity, List<ObjectN
 
     /** The objects to write. */
     public List<Rendered> objects() {
-        List<Rendered> objects = unguarded();
-        return guard.map(settings -> guarding.applyTo(objects, workload, settings)).orElse(objects);
+        List<Rendered> objects = plain();
+        if (guard.isEmpty()) {
+            return completed(objects);
+        }
+        HasMetadata main = objects.getFirst().object();
+        ImagePins pins = new ImagePins(PodTemplates.of(main).orElseThrow().getSpec());
+        // The two are stored apart, and may have been read at different times.
+        SidecarEntrypoints sidecars = commandless
+                .flatMap(name -> image.map(config -> guarding.entrypoints().with(name, config)))
+                .orElse(guarding.entrypoints());
+        List<Rendered> guarded = guarding.with(sidecars).applyTo(completed(objects), workload, guard.get());
+        if (guarding.kept().isEmpty() || main instanceof Pod) {
+            pins.unify();
+        }
+        return guarded;
     }
 
     /** What the guard does not provide of what the spec asks for. */
     public List<String> guardWarnings() {
-        return guard.map(settings -> guarding.warnings(() -> unguarded().getFirst().object(), workload, settings))
+        return guard
+                .map(settings -> guarding.warnings(() -> completed(plain()).getFirst().object(), workload, settings))
                 .orElse(List.of());
     }
 
@@ -104,8 +119,7 @@ public record Rendering(Workload workload, RenderIdentity identity, List<ObjectN
                 other);
     }
 
-    private List<Rendered> unguarded() {
-        List<Rendered> objects = plain();
+    private List<Rendered> completed(List<Rendered> objects) {
         safeguards.applyTo(objects.getFirst().object(), spec());
         image.ifPresent(config -> config.applyTo(mainContainer(objects.getFirst().object())));
         return objects;

@@ -9,6 +9,7 @@ import dev.highlander.workloads.internal.failover.lease.ObservedLease;
 import dev.highlander.workloads.internal.failover.lease.Timings;
 import dev.highlander.workloads.internal.failover.placement.NodeView;
 import dev.highlander.workloads.internal.failover.placement.Nodes;
+import dev.highlander.workloads.internal.pod.OrdinalOrder;
 import dev.highlander.workloads.internal.pod.PodContainers;
 import dev.highlander.workloads.internal.pod.UnguardedWriters;
 import dev.highlander.workloads.internal.reason.Reason;
@@ -20,6 +21,7 @@ import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -33,6 +35,7 @@ import java.util.stream.Stream;
  * <li>A holder that still renews there is asked to hand over first, and only if a successor can run. If no node can take one, an autoscaler is asked for one.
  * <li>Nothing moves while most nodes are silent. A pod with {@link UnguardedWriters} is never removed.
  * <li>A pod with an unfenced volume is left alone until its node is out of service. It is not even deleted gracefully, as a ReplicaSet would replace it.
+ * <li>An ordinal that its StatefulSet would not replace is left to resume in place. So lost ordinals are replaced from the lowest up.
  * </ol>
  */
 final class LostPods {
@@ -94,7 +97,22 @@ final class LostPods {
                 || (hasStarted(pod) && silent.orElseThrow().silentFor().compareTo(Timings.SETTLING) < 0))) {
             return Optional.of(GuardPlan.after(Timings.SLOW_POLL));
         }
-        return Optional.empty();
+        return awaitLowerOrdinal(snapshot, lease, pod);
+    }
+
+    /** A terminating pod cannot resume, and one that keeps a volume may be what the lower ordinal waits for. */
+    private static Optional<GuardPlan> awaitLowerOrdinal(GuardSnapshot snapshot, ObservedLease lease, Pod pod) {
+        if (!lease.view().isHeldBy(pod) && (pod.isMarkedForDeletion()
+                || snapshot.volumes().blockingMove().contains(pod.getMetadata().getUid()))) {
+            return Optional.empty();
+        }
+        // A pod on a lost node looks ready for longer than its lease lasts.
+        Predicate<Pod> lost = lower -> snapshot.leases().stream()
+                .noneMatch(its -> its.view().isHeldBy(lower) && its.view().liveHolder().isPresent());
+        return snapshot.target().blockingOrdinal(pod, lost)
+                .map(lower -> GuardPlan.blocked(Reason.NoSuccessor, "pod " + pod.getMetadata().getName()
+                        + " stays, because its StatefulSet creates no pod until " + lower + " is ready; "
+                        + OrdinalOrder.REMEDY));
     }
 
     private static Optional<NodeView> silentNode(GuardSnapshot snapshot, Pod pod) {

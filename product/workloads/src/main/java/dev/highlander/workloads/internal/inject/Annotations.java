@@ -19,7 +19,7 @@ import java.util.function.Function;
 final class Annotations {
     static final String PREFIX = "inject.highlander.plexobject.io/";
     private static final List<String> NAMES = List.of("enabled", "lease-duration", "outage-tolerance", "standbys",
-            "container", "entrypoint", "tenant", "keep-old-pod", "passive", "pre-pull", "pin-image");
+            "container", "entrypoint", "tenant", "keep-old-pod", "passive", "pre-pull", "pin-image", "allow-wrapper");
 
     private final ManifestObject object;
     private final Map<String, String> values = new TreeMap<>();
@@ -68,6 +68,10 @@ final class Annotations {
     /** Whether an image whose entry point is read from its registry gets that digest. */
     boolean pinsImage() {
         return flag("pin-image").orElse(true);
+    }
+
+    boolean allowsWrapper() {
+        return flag("allow-wrapper").orElse(false);
     }
 
     Optional<Integer> standbys() {

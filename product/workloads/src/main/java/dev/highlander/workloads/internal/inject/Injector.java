@@ -12,6 +12,7 @@ import dev.highlander.workloads.guard.internal.GuardShape;
 import dev.highlander.workloads.guard.internal.ImageConfig;
 import dev.highlander.workloads.internal.outage.OutageFacts.Controller;
 import dev.highlander.workloads.internal.pod.GuardTemplate;
+import dev.highlander.workloads.internal.pod.ImagePins;
 import dev.highlander.workloads.internal.pod.InjectedMarks;
 import dev.highlander.workloads.internal.pod.OrdinalLeases;
 import dev.highlander.workloads.internal.pod.PodContainers;
@@ -165,7 +166,9 @@ public final class Injector {
         object.setPodSpec(pod);
         JsonNode before = object.tree().deepCopy();
 
+        ImagePins pins = new ImagePins(pod);
         completeCommands(target, entrypoints, warn);
+        pins.unify();
         setRollout(target, shape);
         guardPod(target, settings, shape, all, warn);
         List<ManifestObject> objects = new ArrayList<>(objects(

@@ -6,6 +6,7 @@ import dev.highlander.workloads.guard.GuardedPod;
 import dev.highlander.workloads.guard.internal.GuardShape;
 import dev.highlander.workloads.guard.internal.ImageConfig;
 import dev.highlander.workloads.internal.pod.GuardTemplate;
+import dev.highlander.workloads.internal.pod.ImagePins;
 import dev.highlander.workloads.internal.pod.InjectedMarks;
 import dev.highlander.workloads.internal.pod.PodContainers;
 import dev.highlander.workloads.render.Marks;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 
 /** Guards the pods of a labelled Deployment or StatefulSet as {@link Injector} guards a template. It changes nothing of their owner. Pure. */
 public final class LabelInjector {
@@ -72,6 +74,28 @@ public final class LabelInjector {
                 && !(isMain(container) && annotations.entrypoint().isPresent())).toList();
     }
 
+    /** The images of the {@link #commandless} containers. */
+    public Set<String> imagesToRead() {
+        Set<String> images = new TreeSet<>();
+        for (Container container : commandless()) {
+            if (container.getImage() == null) {
+                throw owner.error("container " + container.getName() + " has no image");
+            }
+            images.add(container.getImage());
+        }
+        return images;
+    }
+
+    /** Whether the pods run an image of the template by a stored digest. */
+    public boolean pins(String image) {
+        return annotations.pinsImage() && !image.contains("@") && imagesToRead().contains(image);
+    }
+
+    /** Whether the user has confirmed that a command which another webhook puts before the gate ends with {@code exec}. */
+    public boolean allowsWrapper() {
+        return annotations.allowsWrapper();
+    }
+
     /** The error for one of the {@link #commandless} containers, with the ways to do without its registry. */
     public ManifestException unknownEntrypoint(Container container, String why) {
         return owner.error("container " + container.getName() + " has no command, and the entry point of image `"
@@ -96,7 +120,9 @@ public final class LabelInjector {
     public List<String> guard(Pod pod, String agentImage, List<String> architectures, Map<String, ImageConfig> images,
             List<ManifestObject> siblings) {
         PodSpec spec = pod.getSpec();
+        ImagePins pins = new ImagePins(spec);
         completeCommands(spec, images);
+        pins.unify();
         List<Container> containers = spec.getContainers();
         List<Container> init = spec.getInitContainers();
         spec.setContainers(containers.stream().filter(this::isOfTemplate).toList());
@@ -154,7 +180,7 @@ public final class LabelInjector {
     }
 
     private Container counterpart(PodSpec pod, Container declared) {
-        return PodContainers.all(pod).filter(container -> declared.getName().equals(container.getName())).findFirst()
+        return ImagePins.named(pod, declared.getName())
                 .orElseThrow(() -> owner.error("its pod lacks the template's container " + declared.getName()));
     }
 

@@ -24,6 +24,8 @@ public final class RelatedObjects {
     /** The ordinals of a StatefulSet usually have the same kind of storage, so only the first one's claims are read. */
     private static final String FIRST_ORDINAL = "/spec/ordinals/start";
     private static final String OBJECT_NAME = "[a-z0-9][-a-z0-9.]*";
+    /** Of claims, and of ConfigMaps. The caller of a webhook chooses how many a workload names. */
+    private static final int MAX_READS = 32;
 
     private final KubernetesApi api;
     private final Map<String, List<ManifestObject>> responses = new HashMap<>();
@@ -47,7 +49,7 @@ public final class RelatedObjects {
         }
         PodSpec pod = workload.podSpec();
         PodContainers.all(pod).flatMap(container -> ConfigMapFile.namedBy(container, pod).stream())
-                .map(ConfigMapFile::configMap).filter(name -> name.matches(OBJECT_NAME)).distinct()
+                .map(ConfigMapFile::configMap).filter(name -> name.matches(OBJECT_NAME)).distinct().limit(MAX_READS)
                 .forEach(name -> related.addAll(readIfPossible("/api/v1" + scope, "configmaps", name)));
         return related;
     }
@@ -107,7 +109,7 @@ public final class RelatedObjects {
                 workload.tree().at(workload.template() + "/spec/volumes").findValuesAsText("claimName").stream(),
                 workload.tree().at("/spec/volumeClaimTemplates").valueStream()
                         .map(template -> claimName(workload, template)))
-                .filter(name -> name.matches(OBJECT_NAME)).toList();
+                .filter(name -> name.matches(OBJECT_NAME)).limit(MAX_READS).toList();
     }
 
     static String claimName(ManifestObject statefulSet, JsonNode template) {

@@ -137,7 +137,10 @@ public record InjectedWorkload(WorkloadKey key, Optional<HasMetadata> object, Li
                 seen.leases().stream().flatMap(lease -> lease.view().liveHolder().stream()).findFirst()
                         .map(found -> found.acquired().truncatedTo(ChronoUnit.SECONDS).toString()));
         Finding finding = guard.fault().filter(_ -> shown.phase() == Phase.Running || shown.phase() == Phase.Pending)
-                .map(shown::with).orElse(shown);
+                .map(shown::with)
+                .or(() -> stuck(guard, seen)
+                        .map(why -> unhealthy(Phase.Stalled, Reason.GuardStuck, why, holder.isPresent())))
+                .orElse(shown);
         int restarts = pods.stream().mapToInt(pod -> new PodFacts(pod).restartsInPlace()).sum();
         WorkloadStatus status = new GuardedStatus(key.kind(), pods, guard, previous, seen.now()).addTo(
                 finding.status(
@@ -206,6 +209,22 @@ public record InjectedWorkload(WorkloadKey key, Optional<HasMetadata> object, Li
     public WorkloadInspection inspection(WorkloadReport report, HolderHistory.Known holders) {
         return new WorkloadInspection(report, Optional.empty(), pods, Optional.empty(), RunHistory.EMPTY.lastExit(),
                 holders);
+    }
+
+    /** Why a lease has no holder, and will get none without a person. */
+    private Optional<String> stuck(GuardReport guard, GuardSnapshot seen) {
+        if (!isGuarded()) {
+            return live().filter(pod -> isPerOrdinal() && !pod.ready() && !pod.ending() && guard.blocked().isEmpty())
+                    .findFirst()
+                    .map(pod -> "its template has no guard, but a StatefulSet does not replace a pod that is not ready; run `kubectl -n "
+                            + key.namespace() + " delete pod " + pod.pod().getMetadata().getName() + "`");
+        }
+        boolean mayAcquire = isLabelled() && !seen.isPaused() && guard.blocked().isEmpty();
+        return seen.target().podsByLease().values().stream()
+                .filter(its -> its.stream().allMatch(pod -> StuckGuard.of(pod).isPresent()))
+                .findFirst().flatMap(its -> StuckGuard.of(its.getFirst()))
+                .or(() -> seen.leases().stream().filter(_ -> mayAcquire)
+                        .flatMap(lease -> StuckGuard.atFreeLease(lease, seen.now()).stream()).findFirst());
     }
 
     /** What its object and its pods suggest; {@code since} is when the holder got the lease. */

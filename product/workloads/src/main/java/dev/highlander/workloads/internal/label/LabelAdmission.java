@@ -1,6 +1,5 @@
 package dev.highlander.workloads.internal.label;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.guard.lease.KubernetesApi;
@@ -14,13 +13,13 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Responds to the AdmissionReviews of both webhooks, that for pods and that for their owners. It keeps no state. Thread-safe. */
+/** Responds to the AdmissionReviews of both webhooks, that for pods and that for their owners. Callers are not authenticated, so all that they can cause has a limit. Thread-safe. */
 public final class LabelAdmission {
     private static final Logger log = LoggerFactory.getLogger(LabelAdmission.class);
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
@@ -30,75 +29,89 @@ public final class LabelAdmission {
 
     private final PodAdmission pods;
     private final OwnerAdmission owners;
+    private final ReviewQueue podQueue = new ReviewQueue(Duration.ofSeconds(2));
+    private final ReviewQueue ownerQueue = new ReviewQueue(Duration.ofSeconds(20));
+    private final RegistryBudget budget;
 
+    /** For an agent's image that needs no pull secret. */
     public LabelAdmission(KubernetesClient client, WorkloadSettings settings, ImageConfig.Source registries) {
+        this(client, settings, registries, List.of(), InstantSource.system());
+    }
+
+    /** {@code pullSecrets} are the names of the Secrets with which the controllers pull the agent's image. */
+    public LabelAdmission(KubernetesClient client, WorkloadSettings settings, ImageConfig.Source registries,
+            List<String> pullSecrets, InstantSource clock) {
         KubernetesApi api = new ClientApi(client, REQUEST_TIMEOUT);
-        this.pods = new PodAdmission(new Owners(api), new LabelRecords(api));
-        this.owners = new OwnerAdmission(api, settings, new Resolver(settings, registries));
+        this.pods = new PodAdmission(api, settings);
+        this.owners = new OwnerAdmission(api, settings, new Resolver(settings, registries), pullSecrets);
+        this.budget = new RegistryBudget(clock);
     }
 
     /** Loads what a pod's review needs. The first one may come in a failover, and has two seconds. */
     public static void warmUp() throws IOException {
         ManifestObject owner = new ManifestObject(ManifestObject.JSON.readValue(SAMPLE, ObjectNode.class));
         Pod pod = PodTrial.podOf(owner);
-        new Resolution(Resolution.hashOf(owner), "sample", List.of(), Map.of(), false).guard(pod,
-                new LabelInjector(owner), List.of());
+        new LabelInjector(owner).guard(pod, "sample", List.of(), Map.of(), List.of());
+        Resolutions _ = ManifestObject.JSON.readValue(ManifestObject.JSON.writeValueAsBytes(
+                new Resolutions(List.of(), Resolutions.Version.of(owner), List.of(), true)), Resolutions.class);
         Pod _ = ManifestObject.JSON.treeToValue(ManifestObject.JSON.valueToTree(pod), Pod.class);
+    }
+
+    /** The response to a review whose caller is not known. */
+    public byte[] respond(byte[] body) throws IOException {
+        return respond(body, "");
     }
 
     /**
      * The response to a review.
      *
+     * @param caller its network address
      * @throws IOException if the body is none
      */
-    public byte[] respond(byte[] body) throws IOException {
-        JsonNode request = ManifestObject.JSON.readTree(body).path("request");
-        String namespace = request.path("namespace").asText();
-        if (!(request.path("object") instanceof ObjectNode tree) || !Owners.isName(namespace)) {
-            throw new IOException("expected the review of a namespaced object");
-        }
-        ObjectNode metadata = tree.withObject("/metadata").put("namespace", namespace);
-        ManifestObject object = new ManifestObject(tree);
-        if (object.name().isEmpty()) {
-            metadata.put("name", object.text("/metadata/generateName"));
-        }
-        ObjectNode review = ManifestObject.JSON.createObjectNode().put("apiVersion", "admission.k8s.io/v1").put("kind",
-                "AdmissionReview");
-        ObjectNode response = review.putObject("response").put("uid", request.path("uid").asText());
-        try {
-            admit(object, request, response);
-            response.put("allowed", true);
-        } catch (ManifestException e) {
-            reject(response, 403, e.getMessage());
-        } catch (IOException e) {
-            log.warn("cannot review a labelled object namespace={} object=\"{}\" error=\"{}\"", namespace, object,
-                    e.getMessage());
-            reject(response, 500, object + " cannot be guarded now: " + e.getMessage());
-        }
-        return ManifestObject.JSON.writeValueAsBytes(review);
+    public byte[] respond(byte[] body, String caller) throws IOException {
+        Review review = Review.scan(body);
+        ReviewQueue queue = review.isPod() ? podQueue : ownerQueue;
+        ObjectNode response = review.excess().map(why -> rejection(413, why))
+                .or(() -> queue.run(caller, review.namespace(), () -> decide(review, caller)))
+                .orElseGet(() -> rejection(429, "too many labelled objects are being reviewed; try again"));
+        return ManifestObject.JSON
+                .writeValueAsBytes(ManifestObject.JSON.createObjectNode().put("apiVersion", "admission.k8s.io/v1")
+                        .put("kind", "AdmissionReview").set("response", response.put("uid", review.uid())));
     }
 
-    private void admit(ManifestObject object, JsonNode request, ObjectNode response) throws IOException {
-        if (!Owners.isName(object.name())) {
-            throw object.error("metadata.name: expected lower-case letters, digits, dots and hyphens");
+    private ObjectNode decide(Review review, String caller) {
+        try {
+            return admit(review, caller);
+        } catch (ManifestException e) {
+            return rejection(403, e.getMessage());
+        } catch (IOException e) {
+            log.warn("cannot review a labelled object namespace={} caller={} error=\"{}\"", review.namespace(), caller,
+                    e.getMessage());
+            return rejection(500, "it cannot be guarded now: " + e.getMessage());
         }
-        if (object.is("Pod")) {
-            ArrayNode patch = pods.patch(object);
-            if (!patch.isEmpty()) {
-                response.put("patchType", "JSONPatch").put("patch", ManifestObject.JSON.writeValueAsBytes(patch));
-            }
-            return;
+    }
+
+    private ObjectNode admit(Review review, String caller) throws IOException {
+        ManifestObject object = review.object();
+        OwnerRules.checkSize(object);
+        ObjectNode response = ManifestObject.JSON.createObjectNode().put("allowed", true);
+        if (review.isPod()) {
+            ArrayNode patch = pods.patch(object, review.dryRun());
+            return patch.isEmpty()
+                    ? response
+                    : response.put("patchType", "JSONPatch").put("patch", ManifestObject.JSON.writeValueAsBytes(patch));
         }
-        Optional<ManifestObject> before = request.path("oldObject") instanceof ObjectNode old
-                ? Optional.of(new ManifestObject(old))
-                : Optional.empty();
-        for (String warning : owners.admit(object, before, request.path("dryRun").asBoolean())) {
+        for (String warning : owners.admit(object, review.dryRun(),
+                reads -> budget.take(caller, review.namespace(), reads))) {
             // The API server drops a warning that has a line break.
             response.withArrayProperty("warnings").add(object + ": " + warning.replaceAll("\\s+", " "));
         }
+        return response;
     }
 
-    private static void reject(ObjectNode response, int code, String message) {
-        response.put("allowed", false).putObject("status").put("code", code).put("message", message);
+    private static ObjectNode rejection(int code, String message) {
+        ObjectNode response = ManifestObject.JSON.createObjectNode().put("allowed", false);
+        response.putObject("status").put("code", code).put("message", message);
+        return response;
     }
 }

@@ -4,6 +4,7 @@ import dev.highlander.workloads.guard.GuardedPod;
 import dev.highlander.workloads.internal.inject.ManifestException;
 import dev.highlander.workloads.internal.inject.ManifestObject;
 import dev.highlander.workloads.internal.pod.InjectedMarks;
+import dev.highlander.workloads.internal.pod.NodeSelectors;
 import dev.highlander.workloads.internal.pod.OrdinalLeases;
 import dev.highlander.workloads.internal.pod.PodContainers;
 import dev.highlander.workloads.render.Marks;
@@ -15,6 +16,8 @@ final class OwnerRules {
     private static final String LABEL = "the label " + InjectedMarks.GUARD;
     /** The chart and the manifests put it on the controllers' pods. */
     private static final String CONTROLS = "highlander.plexobject.io/controls";
+
+    private static final int MAX_ITEMS = 64;
 
     private OwnerRules() {}
 
@@ -49,7 +52,39 @@ final class OwnerRules {
         if (!owner.text("/spec/strategy/type").equals("Recreate")) {
             throw owner.error("spec.strategy.type: found `" + owner.text("/spec/strategy/type")
                     + "`, expected `Recreate` with "
-                    + LABEL + "; set `strategy: {type: Recreate, rollingUpdate: null}`, or use `highlander inject`");
+                    + LABEL + "; set `strategy: {type: Recreate, rollingUpdate: null}`, or use `highlander inject`."
+                    + " The chart's value may have another name. Give Helm 4 --server-side=false for this one upgrade");
+        }
+    }
+
+    /** The cost of a review grows faster than these lists. */
+    static void checkSize(ManifestObject object) {
+        String pod = object.is("Pod") ? "/spec" : "/spec/template/spec";
+        // A pod also has what webhooks add.
+        int most = object.is("Pod") ? 2 * MAX_ITEMS : MAX_ITEMS;
+        checkSize(object, pod + "/containers", most);
+        checkSize(object, pod + "/initContainers", most);
+        checkSize(object, pod + "/volumes", 4 * most);
+        checkSize(object, "/spec/volumeClaimTemplates", most);
+    }
+
+    private static void checkSize(ManifestObject object, String list, int most) {
+        if (object.tree().at(list).size() > most) {
+            throw object.error(list.substring(1).replace('/', '.') + ": found " + object.tree().at(list).size()
+                    + " items, expected at most " + most + " with " + LABEL + "; use `highlander inject`");
+        }
+    }
+
+    /** {@code architectures} are those of the agent's image; any if empty. */
+    static void checkPlatform(ManifestObject owner, PodSpec pod, List<String> architectures) {
+        if (!NodeSelectors.allows(pod, "kubernetes.io/os", "linux")) {
+            throw owner.error("its pod excludes Linux nodes, and the guard runs on no others; remove " + LABEL);
+        }
+        if (!architectures.isEmpty()
+                && architectures.stream().noneMatch(each -> NodeSelectors.allows(pod, "kubernetes.io/arch", each))) {
+            throw owner.error("its pod requires another kubernetes.io/arch than " + String.join(" or ", architectures)
+                    + ", which Highlander's image has; build that with `highlander image --architecture amd64,arm64`,"
+                    + " or correct the chart's guard.architectures");
         }
     }
 

@@ -18,22 +18,40 @@ import java.util.stream.Collectors;
 /** Reads the stored objects behind a pod. No cache would do, because a pod is created within milliseconds of its ReplicaSet or ControllerRevision. */
 record Owners(KubernetesApi api) {
     static final String TEMPLATE_HASH = "pod-template-hash";
+    /** A caller chooses the selector, so a list must not grow with the namespace. */
+    private static final int MAX_LISTED = 200;
 
-    /** A pod's Deployment or StatefulSet, with the template from which that pod is made. In a rollout that need not be the newest. */
-    Optional<ManifestObject> of(ManifestObject pod) throws IOException {
+    /**
+     * A pod's Deployment or StatefulSet.
+     *
+     * @param revision the same with the template from which that pod is made; in a rollout that need not be the newest
+     */
+    record Owner(ManifestObject stored, ManifestObject revision) {
+        Owner(ManifestObject stored, JsonNode template) {
+            this(stored, withTemplate(new ManifestObject(stored.tree().deepCopy()), template));
+        }
+    }
+
+    Optional<Owner> of(ManifestObject pod) throws IOException {
         String namespace = pod.namespace();
         Optional<ManifestObject> set = get(namespace, "statefulsets", controller(pod, ManifestObject.STATEFUL_SET));
         if (set.isPresent()) {
             String revision = pod.texts("/metadata/labels").getOrDefault("controller-revision-hash", "");
             return get(namespace, "controllerrevisions", revision)
-                    .map(found -> withTemplate(set.get(), found.tree().at("/data/spec/template")));
+                    .map(found -> new Owner(set.get(), found.tree().at("/data/spec/template")));
         }
         Optional<ManifestObject> replicas = get(namespace, "replicasets", controller(pod, "ReplicaSet"));
         if (replicas.isEmpty()) {
             return Optional.empty();
         }
         return get(namespace, "deployments", controller(replicas.get(), ManifestObject.DEPLOYMENT))
-                .map(deployment -> withTemplate(deployment, replicas.get().tree().at("/spec/template")));
+                .map(deployment -> new Owner(deployment, replicas.get().tree().at("/spec/template")));
+    }
+
+    /** What is stored under the name of an owner. The old object in a review could be forged. */
+    Optional<ManifestObject> stored(ManifestObject owner) throws IOException {
+        return get(owner.namespace(), owner.is(ManifestObject.DEPLOYMENT) ? "deployments" : "statefulsets",
+                owner.name());
     }
 
     /** The other Deployments whose pods a Deployment's selector matches too, one for each of their ReplicaSets. */
@@ -62,10 +80,10 @@ record Owners(KubernetesApi api) {
         return usersLabels(one).equals(usersLabels(other));
     }
 
-    /** One of an owner's running pods. */
-    Optional<Pod> runningPod(ManifestObject owner) throws IOException {
+    /** One of an owner's pods that count against a quota. */
+    Optional<Pod> livePod(ManifestObject owner) throws IOException {
         return selected("/api/v1/namespaces/" + owner.namespace() + "/pods", owner).valueStream()
-                .filter(pod -> pod.at("/status/phase").asText().equals("Running")
+                .filter(pod -> List.of("Pending", "Running").contains(pod.at("/status/phase").asText())
                         && pod.at("/metadata/ownerReferences/0/name").asText()
                                 .equals(owner.is(ManifestObject.DEPLOYMENT)
                                         ? owner.name() + "-" + pod.at("/metadata/labels").path(TEMPLATE_HASH).asText()
@@ -88,7 +106,10 @@ record Owners(KubernetesApi api) {
         String selector = owner.texts("/spec/selector/matchLabels").entrySet().stream()
                 .map(label -> label.getKey() + "=" + label.getValue()).collect(Collectors.joining(","));
         return ManifestObject.JSON.readTree(api
-                .send("GET", collection + "?labelSelector=" + URLEncoder.encode(selector, StandardCharsets.UTF_8), "")
+                .send("GET",
+                        collection + "?limit=" + MAX_LISTED + "&labelSelector="
+                                + URLEncoder.encode(selector, StandardCharsets.UTF_8),
+                        "")
                 .succeeded()).path("items");
     }
 

@@ -1,24 +1,22 @@
 package dev.highlander.workloads.internal.label;
 
 import dev.highlander.workloads.guard.internal.ImageConfig;
-import dev.highlander.workloads.internal.inject.LabelInjector;
 import dev.highlander.workloads.internal.inject.ManifestObject;
 import dev.highlander.workloads.render.PodTemplates;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
 /**
- * What the pods of one template need beyond that template. It is stored, so that a replacement pod runs what the lost one ran, without a registry.
- *
- * <p>It holds no option, because anybody who reaches the webhook can have a template resolved. Options are read from the stored owner.
+ * The images of one template, as 0.5.0's controllers read them too. It holds no option: those are read from the stored owner.
  *
  * @param template see {@link #hashOf}
- * @param architectures those of the agent's image; any if empty
+ * @param agentImage only for those controllers, as are the architectures
  * @param images by their names in the template
- * @param applied whether the leader has seen the template in the stored owner; another webhook may still reject what ours has admitted
+ * @param applied false if the webhook of such a controller has stored it, and no leader has seen its template yet
  */
 record Resolution(String template, String agentImage, List<String> architectures, Map<String, ImageConfig> images,
         boolean applied) {
@@ -37,12 +35,10 @@ record Resolution(String template, String agentImage, List<String> architectures
                 .withAnnotations(owner.texts("/spec/template/metadata/annotations")).build(), owner.podSpec(), null));
     }
 
-    Resolution asApplied() {
-        return new Resolution(template, agentImage, architectures, images, true);
-    }
-
-    /** Guards a pod in place, and returns the warnings. */
-    List<String> guard(Pod pod, LabelInjector injector, List<ManifestObject> siblings) {
-        return injector.guard(pod, agentImage, architectures, images, siblings);
+    /** The same with these configurations for the images that it has. */
+    Resolution with(Map<String, ImageConfig> pins) {
+        Map<String, ImageConfig> next = new HashMap<>(images);
+        next.replaceAll(pins::getOrDefault);
+        return new Resolution(template, agentImage, architectures, next, applied);
     }
 }

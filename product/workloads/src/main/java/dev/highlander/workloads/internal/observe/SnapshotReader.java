@@ -32,6 +32,7 @@ import dev.highlander.workloads.report.Timestamps;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Service;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import java.time.Duration;
 import java.time.Instant;
@@ -130,7 +131,8 @@ public final class SnapshotReader {
         Scope scope = scope(key, OptionalLong.empty());
         return new GuardTarget(key, cache.podsOf(key).stream().filter(scope::ownsByLabel).toList(), Optional.empty(),
                 overrides.pause(key), () -> desiredStates.of(key).valid().map(renderings::of)
-                        .filter(rendering -> GuardTarget.namesNode(rendering.plain().getFirst().object())).isPresent());
+                        .filter(rendering -> GuardTarget.namesNode(rendering.plain().getFirst().object())).isPresent(),
+                cache.objectsOf(key).filter(StatefulSet.class::isInstance).map(StatefulSet.class::cast).findFirst());
     }
 
     /** Since when a cron job has been declared as it is, unless it has run or was edited after its first reconciliation. */

@@ -9,6 +9,8 @@ import dev.highlander.workloads.internal.outage.OutagePart.Delay;
 import dev.highlander.workloads.internal.outage.OutagePart.Kind;
 import dev.highlander.workloads.internal.outage.OutagePart.Rest;
 import dev.highlander.workloads.internal.pod.GatedProbes;
+import dev.highlander.workloads.internal.pod.InjectedMarks;
+import dev.highlander.workloads.internal.pod.OrdinalOrder;
 import dev.highlander.workloads.internal.pod.PodContainers;
 import dev.highlander.workloads.internal.pod.UnguardedWriters;
 import dev.highlander.workloads.report.PodFacts;
@@ -69,9 +71,14 @@ public final class OutageEstimator {
         }
         return new OutagePart(Kind.LEASE, GuardedPod.leaseDuration(facts.holder()).map(Delay::of).orElse(Delay.UNKNOWN),
                 false, "the lost holder's lease has to expire",
-                facts.injected()
-                        ? "a shorter `inject --lease-duration` is faster, and tolerates less delay of the API server"
-                        : "a shorter `guard.leaseDuration` is faster, and tolerates less delay of the API server");
+                "a shorter " + leaseSetting(facts) + " is faster, and tolerates less delay of the API server");
+    }
+
+    private static String leaseSetting(OutageFacts facts) {
+        if (new PodFacts(facts.holder()).label(InjectedMarks.GUARD).equals("true")) {
+            return "lease, by the annotation `inject.highlander.plexobject.io/lease-duration`,";
+        }
+        return facts.injected() ? "`inject --lease-duration`" : "`guard.leaseDuration`";
     }
 
     private static List<OutagePart> replacement(OutageFacts facts) {
@@ -90,6 +97,8 @@ public final class OutageEstimator {
             parts.add(new OutagePart(Kind.REPLACEMENT, Delay.INDEFINITE, true, "no other ready node accepts the pod",
                     "add a node, or widen the pod's nodeSelector, affinity or tolerations"));
         }
+        facts.blockingOrdinal().ifPresent(lower -> parts.add(new OutagePart(Kind.REPLACEMENT, Delay.INDEFINITE, true,
+                "the StatefulSet creates no pod until " + lower + " is ready", OrdinalOrder.REMEDY)));
         List<String> writers = UnguardedWriters.of(facts.holder());
         if (!writers.isEmpty()) {
             parts.add(new OutagePart(Kind.REPLACEMENT, eviction(facts), true,

@@ -19,13 +19,15 @@ import java.util.Set;
  * @param storage what is known of the holder's volumes
  * @param hostsApiServer whether the only API server is known to run on the holder's node
  * @param clearable whether enough of its witnesses are on other nodes that are ready
+ * @param blockingOrdinal a lower ordinal that is not ready, if the holder's replacement would wait for it
  */
 public record OutageFacts(Pod holder, Optional<Pod> standby, boolean injected, boolean paused, boolean pinned,
-        Controller controller, Storage storage, Candidates candidates, boolean hostsApiServer, boolean clearable) {
+        Controller controller, Storage storage, Candidates candidates, boolean hostsApiServer, boolean clearable,
+        Optional<String> blockingOrdinal) {
     /** For a pod that does not run yet. */
     public OutageFacts(Pod holder, Optional<Pod> standby, boolean injected, boolean paused, boolean pinned,
             Controller controller, Storage storage, Candidates candidates) {
-        this(holder, standby, injected, paused, pinned, controller, storage, candidates, false, true);
+        this(holder, standby, injected, paused, pinned, controller, storage, candidates, false, true, Optional.empty());
     }
 
     /** The controller that serves the workload. */

@@ -119,7 +119,8 @@ public final class OutageReader {
                 target.pinned().getAsBoolean(), controller, storage(holder, volumes, accepting),
                 standby.isPresent() ? candidates(accepting, volumes) : candidatesWithRoom(holder, accepting, volumes),
                 hostsApiServer(home),
-                lease.isEmpty() || lease.get().witnessed().isClearableWithout(lost));
+                lease.isEmpty() || lease.get().witnessed().isClearableWithout(lost),
+                target.set().flatMap(_ -> target.blockingOrdinal(holder, _ -> false)));
     }
 
     /** A node, and those that are silent already. */

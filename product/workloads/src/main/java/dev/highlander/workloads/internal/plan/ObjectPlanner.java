@@ -44,16 +44,22 @@ public final class ObjectPlanner {
                         ? ""
                         : snapshot.observed().predecessor().get());
         List<Rendered> desired = rendering.objects();
+        Map<String, String> writtenVersions = snapshot.tracked().writtenVersions();
         if (main.isPresent()) {
             // An object that is to take a program over waits suspended.
             desired = predecessor.isEmpty()
                     ? TemplateUpgrade.choose(main.get(), snapshot.observed().pods(), desired, rendering::plain)
                     : rendering.suspended().objects();
-            KeptGuard.keepImage(main.get(), desired.getFirst().object());
+            FailedPulls pulls = FailedPulls.of(snapshot);
+            if (pulls.areEndedBy(desired.getFirst().object()) && !pulls.areEndedBy(main.get())) {
+                writtenVersions = Map.of(); // The spec is the same, but its images are not.
+            } else {
+                KeptGuard.keepImage(main.get(), desired.getFirst().object());
+            }
             KeptScriptRunner.keep(main.get(), desired.getFirst().object());
         }
         Plan plan = diff(snapshot.scope(), desired, snapshot.observed().objects(), snapshot.ownerUid(),
-                snapshot.tracked().writtenVersions());
+                writtenVersions);
         boolean waits = !predecessor.isEmpty() && plan.phase().isEmpty()
                 && (main.isEmpty() || plan.actions().isEmpty());
         if (waits) {

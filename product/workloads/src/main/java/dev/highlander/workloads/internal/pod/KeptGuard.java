@@ -49,12 +49,13 @@ public final class KeptGuard {
                 && (hasOldGuard(pod) || !marked.annotation(KEPT_STANDBYS).isEmpty());
     }
 
-    /** Gives {@code wanted} the agent's image and, as 0.4.0 set none, SELinux options of {@code present}, if both have the current guard and the same template. */
+    /** Gives {@code wanted} the agent's image, the unpinned containers and, as 0.4.0 set none, SELinux options of {@code present}, if both have the current guard and the same template. */
     public static void keepImage(HasMetadata present, HasMetadata wanted) {
         if (hasTemplate(present, new MarkedObject(wanted).annotation(Marks.TEMPLATE)) && !hasOldGuard(present)) {
             PodSpec oldPod = PodTemplates.of(present).orElseThrow().getSpec();
             PodSpec pod = PodTemplates.of(wanted).orElseThrow().getSpec();
             GuardedPod.image(oldPod).ifPresent(image -> GuardedPod.setImage(pod, image));
+            ImagePins.keepPartial(oldPod, pod);
             if (ownSecurityContexts(oldPod).anyMatch(context -> context.getSeLinuxOptions() == null)) {
                 ownSecurityContexts(pod).forEach(context -> context.setSeLinuxOptions(null));
             }

@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Tells whether a pod or a PersistentVolume is tied to one node. */
+/** Tells to which nodes a pod or a PersistentVolume is tied. */
 public final class NodeSelectors {
     private static final String HOSTNAME = "kubernetes.io/hostname";
     private static final Set<String> HOST_KEYS = Set.of(HOSTNAME, "metadata.name");
@@ -20,6 +20,18 @@ public final class NodeSelectors {
         NodeAffinity affinity = pod.getAffinity() == null ? null : pod.getAffinity().getNodeAffinity();
         return pod.getNodeSelector().containsKey(HOSTNAME)
                 || (affinity != null && namesOneHost(affinity.getRequiredDuringSchedulingIgnoredDuringExecution()));
+    }
+
+    /** Whether a pod's node selector and required node affinity allow a node with this label. */
+    public static boolean allows(PodSpec pod, String key, String value) {
+        NodeAffinity affinity = pod.getAffinity() == null ? null : pod.getAffinity().getNodeAffinity();
+        NodeSelector required = affinity == null ? null : affinity.getRequiredDuringSchedulingIgnoredDuringExecution();
+        return value.equals(pod.getNodeSelector().getOrDefault(key, value))
+                && (required == null || required.getNodeSelectorTerms().stream()
+                        .anyMatch(term -> term.getMatchExpressions().stream()
+                                .filter(rule -> key.equals(rule.getKey()))
+                                .noneMatch(rule -> (rule.getValues().contains(value) ? "NotIn" : "In")
+                                        .equals(rule.getOperator()))));
     }
 
     /** Whether all terms of a selector name the same single host. */

@@ -6,6 +6,7 @@ import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -22,6 +23,13 @@ public record SidecarEntrypoints(Map<String, ImageConfig> configs, Map<String, S
     public SidecarEntrypoints {
         configs = Map.copyOf(configs);
         failures = Map.copyOf(failures);
+    }
+
+    /** The same with another configuration for an image, if that is among them. */
+    public SidecarEntrypoints with(String image, ImageConfig config) {
+        Map<String, ImageConfig> next = new HashMap<>(configs);
+        next.replace(image, config);
+        return new SidecarEntrypoints(next, failures);
     }
 
     /** The containers of a pod that is not guarded yet, other than the main one, that need an entry point to be guarded. */

@@ -13,7 +13,9 @@ import dev.highlander.workloads.guard.internal.ImageConfig;
 import dev.highlander.workloads.internal.apply.LeaderApi;
 import dev.highlander.workloads.internal.apply.RecordStore;
 import dev.highlander.workloads.internal.desired.Rendering;
+import dev.highlander.workloads.internal.plan.FailedPulls;
 import dev.highlander.workloads.internal.plan.Plan;
+import dev.highlander.workloads.internal.pod.ImagePins;
 import dev.highlander.workloads.internal.pod.SidecarEntrypoints;
 import dev.highlander.workloads.internal.reason.Reason;
 import dev.highlander.workloads.internal.snapshot.Snapshot;
@@ -28,6 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,8 +41,9 @@ import org.slf4j.LoggerFactory;
  * <li>The registry is asked once for each version of the pod template. Until it has answered, the workload's objects stay as they are.
  * <li>The answer is stored with its digest on the record that owns the guard's rights. Every pod of that version is made from it, whichever controller
  * leads, so neither a moved tag nor a registry that is down changes anything.
- * <li>If the registry fails and the image's name is unchanged, the stored answer serves the new version too.
+ * <li>If the registry fails and the image's name is unchanged, the stored answer serves the new version too. Rejected credentials refuse it instead.
  * <li>Otherwise the main container's image is asked for again. Another container stays unguarded, because a later success would restart the pods.
+ * <li>If a pod cannot pull a digest because the registry has dropped it, the tag is read again: see {@link PrunedImages}.
  * </ol>
  */
 public final class ImageConfigs {
@@ -55,6 +59,7 @@ public final class ImageConfigs {
     private final ImageConfig.Source registries;
     private final List<String> architectures;
     private final TimeSource time;
+    private final PrunedImages pruned;
     private final Map<WorkloadKey, Map<String, Lookup>> lookups;
 
     /** The content of the annotation {@link #MAIN}. */
@@ -69,14 +74,18 @@ public final class ImageConfigs {
     }
 
     /** A request for one image, which runs on a thread of its own, and the failure of the request before. */
-    private record Lookup(String template, Future<ImageConfig> response, long startedAt, Optional<String> lastFailure) {
-        Optional<String> failure() {
+    private record Lookup(String template, Future<ImageConfig> response, long startedAt,
+            Optional<Throwable> lastError) {
+        Optional<Throwable> error() {
             return switch (response.state()) {
-                case FAILED -> Optional.of(response.exceptionNow())
-                        .map(e -> e instanceof IOException ? String.valueOf(e.getMessage()) : e.toString());
-                case RUNNING -> lastFailure;
+                case FAILED -> Optional.of(response.exceptionNow());
+                case RUNNING -> lastError;
                 case SUCCESS, CANCELLED -> Optional.empty();
             };
+        }
+
+        Optional<String> failure() {
+            return error().map(e -> e instanceof IOException ? String.valueOf(e.getMessage()) : e.toString());
         }
     }
 
@@ -88,6 +97,7 @@ public final class ImageConfigs {
         this.architectures = architectures;
         this.time = time;
         this.leader = leader;
+        this.pruned = new PrunedImages(leader, registries, time);
         this.lookups = leader.memory().newMap();
     }
 
@@ -114,12 +124,57 @@ public final class ImageConfigs {
         }
         if (rendering.guarding().images().isEmpty() || hasSidecars(rendering)) {
             lookups.remove(snapshot.key());
-            return plan;
+            return plan.changesObjects() || dropUnused(rendering) ? plan : replacePruned(snapshot, rendering, plan);
         }
         return (plan.changesObjects()
                 ? Plan.of(Phase.Pending, Reason.ReadingImage, "the entry points of its other containers are being read")
                         .requeue(plan.requeueAfter())
                 : plan).requeue(Plan.SOON);
+    }
+
+    /** Pods may run a newer version while an image is not pinned, so its old digest must not serve a later template. Returns whether it has written. */
+    private boolean dropUnused(Rendering rendering) {
+        WorkloadRecord record = records.cachedGuardOwner(rendering.workload().key()).orElse(null);
+        if (record == null || rendering.guard().isEmpty()) {
+            return false;
+        }
+        Optional<String> unused = Stream.of(MAIN, SIDECARS).filter(record.getMetadata().getAnnotations()::containsKey)
+                .filter(name -> name.equals(MAIN)
+                        ? rendering.commandless().isEmpty()
+                        : rendering.guarding().commandless().isEmpty())
+                .findFirst();
+        unused.ifPresent(name -> leader.api().annotateOwner(record, name, ""));
+        return unused.isPresent();
+    }
+
+    private Plan replacePruned(Snapshot snapshot, Rendering rendering, Plan plan) {
+        FailedPulls pulls = FailedPulls.of(snapshot);
+        pruned.replacePods(snapshot, pulls);
+        if (pulls.pods().isEmpty()) {
+            return plan;
+        }
+        SidecarEntrypoints sidecars = rendering.guarding().entrypoints();
+        Map<String, ImageConfig> pins = new HashMap<>(sidecars.configs());
+        rendering.image().ifPresent(config -> pins.put(rendering.commandless().orElseThrow(), config));
+        List<String> failing = pulls.containers().flatMap(container -> ImagePins.digestOf(container).stream()).toList();
+        pins.entrySet().removeIf(pin -> pin.getKey().contains("@") || !failing.contains(pin.getValue().digest()));
+        for (Map.Entry<String, ImageConfig> pin : pins.entrySet()) {
+            String image = pin.getKey();
+            ImageConfig now = pruned.replacementOf(snapshot.key(), image, pin.getValue(), architectureOf(rendering))
+                    .orElse(null);
+            if (now != null && (rendering.commandless().equals(Optional.of(image))
+                    ? store(rendering, MAIN, new Main(image, templateOf(rendering), now))
+                    : store(rendering, SIDECARS, new Sidecars(templateOf(rendering), sidecars.with(image, now))))) {
+                leader.events().warning(snapshot, Reason.ImagePruned, ImagePins.replaced(image, pin.getValue(), now));
+                return plan.requeue(Plan.SOON);
+            }
+        }
+        return plan.requeue(Plan.RESYNC);
+    }
+
+    private Optional<String> architectureOf(Rendering rendering) {
+        return ImageConfig.architecture(PodTemplates.of(rendering.plain().getFirst().object()).orElseThrow().getSpec())
+                .or(() -> Optional.of(architectures).filter(all -> all.size() == 1).map(List::getFirst));
     }
 
     /** Empty if the rendering has the main container's entry point. Otherwise takes the next step to get it. */
@@ -138,7 +193,8 @@ public final class ImageConfigs {
         if (!done && failure.isEmpty()) {
             return waiting;
         }
-        if (failure.isPresent() && stored.isEmpty()) {
+        if (failure.isPresent()
+                && (stored.isEmpty() || lookup.error().orElseThrow() instanceof ImageConfig.UnauthorizedException)) {
             return Optional.of(Plan.of(Phase.Refused, Reason.ImageUnreadable, "the entry point of " + image
                     + " cannot be read: " + failure.get() + "; or set `command`")
                     .requeue(done ? Plan.RESYNC : Plan.SOON));
@@ -190,8 +246,7 @@ public final class ImageConfigs {
             return last;
         }
         PodTemplateSpec pod = PodTemplates.of(rendering.plain().getFirst().object()).orElseThrow();
-        Optional<String> architecture = ImageConfig.architecture(pod.getSpec())
-                .or(() -> Optional.of(architectures).filter(all -> all.size() == 1).map(List::getFirst));
+        Optional<String> architecture = architectureOf(rendering);
         FutureTask<ImageConfig> response = new FutureTask<>(() -> {
             ImageConfig config = registries.read(image, architecture);
             if (main && !config.hasProgram(PodTemplates.main(pod))) {
@@ -201,7 +256,7 @@ public final class ImageConfigs {
         });
         Thread.ofVirtual().name("registry").start(response);
         Lookup lookup = new Lookup(templateOf(rendering), response, time.nanos(),
-                last == null ? Optional.empty() : last.failure());
+                last == null ? Optional.empty() : last.error());
         byImage.put(image, lookup);
         return lookup;
     }

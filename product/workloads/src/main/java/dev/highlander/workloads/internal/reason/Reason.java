@@ -9,7 +9,7 @@ public enum Reason implements Cause {
     CrashLoopBackOff,
     CreateFailed, Creating, DetachFailed, DetachPending, EgressRestricted, Ending, FailedCreate, Gone,
     GuardedPodsRemain,
-    GuardUnavailable, HolderNotReady, ImageUnreadable, InactiveCluster, Interrupted, InterventionUnreadable,
+    GuardStuck, GuardUnavailable, HolderNotReady, ImageUnreadable, InactiveCluster, Interrupted, InterventionUnreadable,
     InvalidSpec, LastRunFailed, MostNodesSilent, Moving, NameClash, NamespaceTerminating, NoPod, NoReplicas,
     NoSuccessor, NotConfigured, NotReady, Orphaning, OtherNode, Paused, Pending, ReadingImage, ReadinessTimeout,
     ReconcileError, ReferenceMissing, ReplacementRejected, Restarting, RestartLimitReached, Restoring, SameNode,
@@ -20,7 +20,7 @@ public enum Reason implements Cause {
     // Of events only.
     AnnotationIgnored, AttemptFailed, Created, Deleted, DetachRequested, Drill, Failover, GuardLimited, GuardRemoved,
     HandedOver,
-    HolderGone, MissedSchedule, NodeLost,
+    HolderGone, ImagePruned, MissedSchedule, NodeLost,
     PodLost,
     PodReplaced, RenewalFailed, Renewing, Replacing, Restored, Stopping, TokenOutdated, TokenReissued, Updated,
     VolumeDetached;

@@ -123,7 +123,9 @@ public record GuardedStatus(WorkloadKind kind, List<Pod> pods, GuardReport guard
 
     private WorkloadStatus withHolder(WorkloadStatus workload) {
         Phase phase = workload.phase();
-        if (kind == WorkloadKind.CRON_JOB || phase == Phase.Refused || phase == Phase.Stopping) {
+        if (kind == WorkloadKind.CRON_JOB || phase == Phase.Refused || phase == Phase.Stopping
+                || workload.condition(Condition.STALLED)
+                        .filter(stalled -> stalled.reason().equals(Reason.GuardStuck.name())).isPresent()) {
             return workload;
         }
         if (!guard.vacant()) {

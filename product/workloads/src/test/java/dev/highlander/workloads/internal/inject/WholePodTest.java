@@ -56,6 +56,20 @@ class WholePodTest {
         assertThat(manifests.warnings).singleElement().asString().contains("volume data is a hostPath");
     }
 
+    @ParameterizedTest
+    @CsvSource({"Always, true", "Never, false"})
+    void allContainersOfAnImageHaveOneVersion(String policy, boolean pinned) {
+        String plain = workload("StatefulSet", "web", "", "").replace("containers: [",
+                "initContainers: [{name: migrate, image: 'registry.test/web:1', command: [migrate], imagePullPolicy: "
+                        + policy + "}], containers: [");
+        String injected = manifests.inject(plain);
+        PodSpec pod = find(injected, "web").podSpec();
+        assertThat(List.of(pod.getInitContainers().getLast(), pod.getContainers().getFirst()))
+                .extracting(Container::getImage)
+                .containsOnly("registry.test/web:1" + (pinned ? "@" + Manifests.DIGEST : ""));
+        assertThat(find(manifests.uninject(injected), "web").podSpec()).isEqualTo(find(plain, "web").podSpec());
+    }
+
     @Test
     void aContainerStaysGuardedWhenAWebhookWrapsItsCommand() {
         PodSpec pod = find(manifests.inject(workload("StatefulSet", "web", "", "")), "web").podSpec();

@@ -2,13 +2,17 @@ package dev.highlander.workloads.internal.injected;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.highlander.guard.agent.PodLayout;
 import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.guard.lease.LeaseRecord.Field;
 import dev.highlander.resources.custom.Condition;
 import dev.highlander.resources.custom.WorkloadStatus;
 import dev.highlander.workloads.GuardedPods;
 import dev.highlander.workloads.internal.failover.lease.LeaseView;
+import dev.highlander.workloads.internal.pod.GuardTemplate;
+import dev.highlander.workloads.internal.pod.InjectedMarks;
 import dev.highlander.workloads.render.PodTemplates;
+import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
@@ -54,6 +58,39 @@ class InjectedWorkloadTest {
         assertThat(warningsOfSet(List.of(POD))).noneMatch(warning -> warning.contains("scale it back"));
         Pod added = new PodBuilder(POD).editMetadata().withName("b").withUid("b").endMetadata().build();
         assertThat(warningsOfSet(List.of(POD, added))).anyMatch(warning -> warning.contains("scale it back"));
+    }
+
+    @Test
+    void aPodWhoseGuardCannotStartIsStalled() {
+        Pod shared = new PodBuilder(POD).editSpec().withShareProcessNamespace().endSpec().build();
+        assertThat(List.of(
+                GuardedPods.in(POD, "Pending", Map.of("highlander-gate", "{waiting: {reason: ImagePullBackOff}}")),
+                GuardedPods.in(POD, "Running", Map.of("highlander-guard", GuardedPods.BACKING_OFF)),
+                GuardedPods.in(shared, "Running", Map.of("main", GuardedPods.BACKING_OFF))))
+                .extracting(pod -> state(pod, LeaseRecord.fresh())).containsOnly("Stalled GuardStuck");
+    }
+
+    @Test
+    void anOrdinalThatStaysAtItsGateIsStalledAlsoAfterTheLabelIsRemoved() {
+        Pod pod = GuardedPods.in(POD, "Pending", Map.of("migrate", GuardedPods.RUNNING, "highlander-guard",
+                "{running: {startedAt: '1970-01-01T00:00:00Z'}}"));
+        pod.getMetadata().setName("db-0");
+        GuardTemplate.setVariable(pod.getSpec(), PodLayout.Variable.GUARD_LEASE, "guard.statefulset.db.");
+        StatefulSet labelled = new StatefulSetBuilder().withNewMetadata().withName("db").withNamespace("default")
+                .endMetadata().withNewSpec()
+                .withNewTemplate().withNewMetadata().addToLabels(InjectedMarks.GUARD, "true").endMetadata()
+                .endTemplate().endSpec().build();
+        assertThat(stall(pod, Optional.of(labelled), 60)).isEmpty();
+        assertThat(stall(pod, Optional.of(labelled), 180)).contains("does not take its free lease", "delete the pod");
+        assertThat(stall(pod, Optional.empty(), 180)).contains("kubectl -n default delete pod db-0");
+        assertThat(stall(GuardedPods.running(pod), Optional.empty(), 180)).isEmpty();
+    }
+
+    private static String stall(Pod pod, Optional<HasMetadata> owner, int seconds) {
+        return new InjectedWorkload(InjectedWorkload.keyOf(pod).orElseThrow(), owner, List.of(pod), Optional.empty())
+                .report(_ -> Optional.of(LeaseView.of(LeaseRecord.fresh(), Duration.ofMinutes(1), false)),
+                        Instant.ofEpochSecond(seconds))
+                .status().condition(Condition.STALLED).orElseThrow().message();
     }
 
     private static List<String> warningsOfSet(List<Pod> pods) {

@@ -32,7 +32,7 @@ class OutageEstimatorTest {
                 new OutageFacts.Controller.Present(VolumeClassifier.DEFAULT, controllers),
                 new OutageFacts.Storage(PodStorage.NONE, Set.of(), List.of()),
                 new OutageFacts.Candidates.Unknown("none was read"),
-                hostsApiServer, clearable)).parts();
+                hostsApiServer, clearable, Optional.empty())).parts();
         assertThat(parts).anyMatch(part -> part.cause().contains(cause) && part.large() == large);
         assertThat(parts).filteredOn(OutagePart::large).hasSize(large ? 1 : 0);
     }

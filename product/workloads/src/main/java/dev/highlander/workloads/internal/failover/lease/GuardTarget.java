@@ -3,16 +3,20 @@ package dev.highlander.workloads.internal.failover.lease;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.workloads.guard.GuardedPod;
 import dev.highlander.workloads.internal.desired.Pause;
+import dev.highlander.workloads.internal.pod.OrdinalLeases;
+import dev.highlander.workloads.internal.pod.OrdinalOrder;
 import dev.highlander.workloads.render.PodTemplates;
 import dev.highlander.workloads.report.PodFacts;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
 /**
  * A workload whose pods may be guarded.
@@ -21,9 +25,10 @@ import java.util.function.BooleanSupplier;
  * @param injected empty for a workload that is declared by a custom resource or the config file
  * @param pause what an operator has stored for the workload or its tenant
  * @param pinned whether its template names a node, which a scheduled pod does not show; may have to render the template
+ * @param set its StatefulSet, if that is known
  */
 public record GuardTarget(WorkloadKey key, List<Pod> pods, Optional<Injected> injected, Optional<Pause> pause,
-        BooleanSupplier pinned) {
+        BooleanSupplier pinned, Optional<StatefulSet> set) {
     /**
      * What only an injected workload has.
      *
@@ -35,6 +40,21 @@ public record GuardTarget(WorkloadKey key, List<Pod> pods, Optional<Injected> in
     /** Leaves out pods without a guard. */
     public GuardTarget {
         pods = pods.stream().filter(pod -> GuardedPod.isGuarded(pod.getSpec())).toList();
+    }
+
+    /** With the StatefulSet that an injected workload may have. */
+    public GuardTarget(WorkloadKey key, List<Pod> pods, Optional<Injected> injected, Optional<Pause> pause,
+            BooleanSupplier pinned) {
+        this(key, pods, injected, pause, pinned,
+                injected.flatMap(Injected::object).filter(StatefulSet.class::isInstance).map(StatefulSet.class::cast));
+    }
+
+    /** See {@link OrdinalOrder#blocker}. Empty for a pod that has no lease of its own. */
+    public Optional<String> blockingOrdinal(Pod pod, Predicate<Pod> lost) {
+        return OrdinalLeases.areUsedBy(pod.getSpec())
+                ? set.map(known -> new OrdinalOrder(known, pods)).orElseGet(() -> OrdinalOrder.assumed(pods))
+                        .blocker(pod, lost)
+                : Optional.empty();
     }
 
     /** Whether the template of an object names a node. */
