@@ -69,7 +69,7 @@ guard:
     # -- Whether the pod label highlander.plexobject.io/guard: "true" guards a workload (docs/guard/label.md). Pods without it never reach the
     #    webhooks. Needs Kubernetes 1.30; left out on older ones.
     enabled: true
-    # -- The controllers' port that the API server must reach.
+    # -- The controllers' port that the API server must reach. The firewall of a private GKE cluster allows 10250.
     port: 9443
     # -- Have cert-manager make the webhooks' certificate, instead of each controller its own.
     certManager: false
@@ -227,6 +227,8 @@ tolerations: []
 # -- Empty: on different nodes and in different zones where there are enough.
 affinity: {}
 priorityClassName: ""
+# -- Whether controllers that serve the label get a PriorityClass of their own if priorityClassName is empty. It preempts no pod.
+createPriorityClass: true
 terminationGracePeriodSeconds: 30
 # -- More environment variables, as in a container's env.
 extraEnv: []

@@ -7,6 +7,13 @@
 {{- default 9443 ((.Values.guard).label).port }}
 {{- end }}
 
+{{/* The name of the PriorityClass that the chart creates for such controllers; empty if it creates none. */}}
+{{- define "k8-highlander.ownPriorityClass" -}}
+{{- if and (include "k8-highlander.label" .) (not .Values.priorityClassName) (include "k8-highlander.onByDefault" .Values.createPriorityClass) -}}
+highlander.{{ .Release.Namespace }}.{{ include "k8-highlander.fullname" . }}
+{{- end }}
+{{- end }}
+
 {{/* The name of a group's Service for them, in at most 63 characters. */}}
 {{- define "k8-highlander.webhookService" -}}
 {{- if gt (len .name) 55 }}{{ trunc 46 .name }}-{{ sha256sum .name | trunc 8 }}{{ else }}{{ .name }}{{ end }}-webhook

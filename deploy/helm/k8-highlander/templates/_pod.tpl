@@ -30,7 +30,7 @@ spec:
   enableServiceLinks: false
   # On SIGTERM leadership is handed over first.
   terminationGracePeriodSeconds: {{ $values.terminationGracePeriodSeconds }}
-  {{- with $values.priorityClassName }}
+  {{- with $values.priorityClassName | default (include "k8-highlander.ownPriorityClass" $root) }}
   priorityClassName: {{ . }}
   {{- end }}
   securityContext:

@@ -31,8 +31,10 @@ spec:
 {{- $_ := set $object.metadata "labels" (merge (fromYaml $labels) (default dict $object.metadata.labels)) }}
 {{- range $webhook := $object.webhooks }}
 {{- $_ := set $webhook "clientConfig" (dict "service" (dict "namespace" $.Release.Namespace "name" $service)) }}
+{{- /* AKS would edit the namespaceSelector, and the next server-side apply would conflict with that. */}}
+{{- $_ := set $object.metadata "annotations" (dict "admissions.enforcer/disabled" "true") }}
 {{- if $certManager }}
-{{- $_ := set $object.metadata "annotations" (dict "cert-manager.io/inject-ca-from" (printf "%s/%s" $.Release.Namespace $service)) }}
+{{- $_ := set $object.metadata.annotations "cert-manager.io/inject-ca-from" (printf "%s/%s" $.Release.Namespace $service) }}
 {{- end }}
 {{- if not $.Values.allNamespaces }}
 {{- if eq $object.kind "ValidatingWebhookConfiguration" }}
@@ -50,6 +52,19 @@ spec:
 {{- if $certManager }}
 {{- include "k8-highlander.webhookCertificate" (dict "root" $ "service" $service) }}
 {{- end }}
+{{- end }}
+{{- with include "k8-highlander.ownPriorityClass" . }}
+---
+apiVersion: scheduling.k8s.io/v1
+kind: PriorityClass
+metadata:
+  name: {{ . }}
+  labels:
+    {{- $labels | nindent 4 }}
+description: Labelled pods are created only while a Highlander controller runs.
+value: 1000000000
+# They are scheduled first after a cold start, but an upgrade evicts no program for them.
+preemptionPolicy: Never
 {{- end }}
 {{- $role := printf "%s:%s:webhook" .Release.Namespace (include "k8-highlander.fullname" .) }}
 {{- if .Values.rbac.create }}

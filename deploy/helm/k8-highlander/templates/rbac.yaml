@@ -134,6 +134,12 @@ rules:
   - apiGroups: ["apps"]
     resources: ["replicasets/scale"]
     verbs: ["patch"]
+  {{- if include "k8-highlander.label" . }}
+  # To end the back-off of a labelled Deployment whose pod is missing.
+  - apiGroups: ["apps"]
+    resources: ["replicasets"]
+    verbs: ["patch"]
+  {{- end }}
   # To expand the claims of persistent sets, and to replace one that was never bound.
   - apiGroups: [""]
     resources: ["persistentvolumeclaims"]

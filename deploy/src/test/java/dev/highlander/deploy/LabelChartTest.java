@@ -9,6 +9,7 @@ import io.fabric8.kubernetes.client.dsl.base.PatchContext;
 import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -63,6 +64,22 @@ class LabelChartTest {
         assertThat(admin.admissionRegistration().v1().mutatingWebhookConfigurations().withName(NAME).require()
                 .getWebhooks()
                 .getFirst().getClientConfig().getCaBundle()).isEqualTo("abcd");
+    }
+
+    @Test
+    void theControllersHaveAPriorityUnlessTheValuesSayOtherwise() {
+        HelmRelease release = HelmRelease.install(cluster, "k8-highlander", "system", Map.of());
+        assertThat(admin.raw("/apis/scheduling.k8s.io/v1/priorityclasses/" + priorityClass())).contains("1000000000",
+                "Never");
+        release.upgrade(Map.of("createPriorityClass", "false"));
+        assertThat(priorityClass()).isNull();
+        release.upgrade(Map.of("createPriorityClass", "true", "priorityClassName", "own"));
+        assertThat(priorityClass()).isEqualTo("own");
+    }
+
+    private @Nullable String priorityClass() {
+        return admin.apps().deployments().inNamespace("system").withName("k8-highlander").require().getSpec()
+                .getTemplate().getSpec().getPriorityClassName();
     }
 
     private static String set(String label, String annotations) {
