@@ -1,6 +1,7 @@
 package dev.highlander.app.roles;
 
 import dev.highlander.app.UserError;
+import dev.highlander.app.internal.home.HomeDirectory;
 import dev.highlander.controlplane.apiserver.http.pki.ClusterPki;
 import dev.highlander.controlplane.apiserver.http.pki.Credential;
 import dev.highlander.controlplane.apiserver.http.pki.PkiException;
@@ -57,7 +58,7 @@ public final class KubeconfigCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        Path data = dataDirectory != null ? dataDirectory : Path.of(System.getProperty("user.home"), ".highlander");
+        Path data = dataDirectory != null ? dataDirectory : HomeDirectory.current().data();
         if (!Files.exists(data.resolve("pki").resolve("ca.key"))) {
             throw new UserError("there is no cluster CA in " + data.resolve("pki")
                     + "; run this on the API server's machine, or set --data-dir");

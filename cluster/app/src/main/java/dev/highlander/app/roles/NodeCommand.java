@@ -3,6 +3,8 @@ package dev.highlander.app.roles;
 import dev.highlander.app.Configuration;
 import dev.highlander.app.UserError;
 import dev.highlander.app.Version;
+import dev.highlander.app.internal.home.HomeDirectory;
+import dev.highlander.app.internal.shutdown.ForcedStop;
 import dev.highlander.app.lifecycle.Closing;
 import dev.highlander.app.lifecycle.Foreground;
 import dev.highlander.app.lifecycle.Output;
@@ -40,6 +42,7 @@ import java.time.InstantSource;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -116,7 +119,7 @@ public final class NodeCommand implements Callable<Integer> {
                 String name = name(tls.chain().getFirst());
                 Path directory = dataDirectory != null
                         ? dataDirectory
-                        : Path.of(System.getProperty("user.home"), ".highlander-node-" + name);
+                        : HomeDirectory.current().resolve(".highlander-node-" + name);
                 Files.createDirectories(directory);
                 LocalNodes self = new LocalNodes(clock);
                 HttpServer door = closing.add("door", door(tls, name, self));
@@ -136,8 +139,9 @@ public final class NodeCommand implements Callable<Integer> {
                 output.line("Highlander " + Version.text() + ": node " + name + " (" + containers.version() + ") of "
                         + client.getMasterUrl() + ", door " + address + ":" + door.port());
                 stop.await();
-                output.line("stopping: the containers are given their time to finish");
-                agent.drain(grace);
+                CompletionStage<?> forced = ForcedStop.onNextInterrupt();
+output.line("stopping: the containers are given their time to finish; Ctrl-C kills them");
+agent.drain(grace, line -> output.leadership(clock.instant(), name + " is " + line), forced);
             }
         });
     }

@@ -2,6 +2,7 @@ package dev.highlander.app.up;
 
 import dev.highlander.app.UserError;
 import dev.highlander.app.Version;
+import dev.highlander.app.internal.home.HomeDirectory;
 import dev.highlander.app.lifecycle.Closing;
 import dev.highlander.app.lifecycle.Foreground;
 import dev.highlander.app.lifecycle.Output;
@@ -97,7 +98,7 @@ public final class ApiServerCommand implements Callable<Integer> {
         return Foreground.run(stop -> {
             try (DataDirectory directory = DataDirectory.take(dataDirectory != null
                     ? dataDirectory
-                    : Path.of(System.getProperty("user.home"), ".highlander"));
+                    : HomeDirectory.current().data());
                     Closing closing = new Closing()) {
                 HttpServer server = start(closing, directory, storage, address, limits);
                 output.line("Highlander " + Version.text() + ": API server at https://" + bind + ":" + server.port()

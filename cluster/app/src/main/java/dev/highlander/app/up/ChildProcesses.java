@@ -200,7 +200,23 @@ final class ChildProcesses implements AutoCloseable {
         }
     }
 
-    /** Ends them, all at once: each hands over what it leads while there is somebody left. Idempotent. */
+    /** Tells them not to wait for anything when they stop; see {@link Supervised}. */
+void forceStop() {
+for (Member member : members) {
+synchronized (member) {
+try {
+if (member.process != null) {
+member.process.getOutputStream().write('\n');
+member.process.getOutputStream().flush();
+}
+} catch (IOException e) {
+member.log.write("cannot force it to stop: " + e);
+}
+}
+}
+}
+
+/** Ends them, all at once: each hands over what it leads while there is somebody left. Idempotent. */
     @Override
     public void close() {
         closing = true;

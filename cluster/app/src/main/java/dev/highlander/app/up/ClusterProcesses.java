@@ -11,6 +11,7 @@ import dev.highlander.app.node.ServiceRangeOption;
 import dev.highlander.app.roles.Access;
 import dev.highlander.app.up.ChildProcesses.Part;
 import dev.highlander.controlplane.apiserver.http.pki.ClusterPki;
+import dev.highlander.controlplane.node.ShutdownGrace;
 import dev.highlander.controlplane.node.network.ServiceRange;
 import dev.highlander.controlplane.node.pressure.Thresholds;
 import dev.highlander.ownership.time.SystemTime;
@@ -50,21 +51,22 @@ final class ClusterProcesses implements AutoCloseable {
     /** Shorter than any lease or patience of the cluster: nobody shall take a node for dead that comes back. */
     private static final Duration PAUSE = Duration.ofSeconds(1);
     private static final Duration TO_END = Duration.ofSeconds(15);
-    /** A node gives its containers 45 s. */
-    private static final Duration NODE_TO_END = Duration.ofSeconds(60);
+    private static final Duration NODE_TO_END = ShutdownGrace.UNLIMITED.total();
 
     private final Closing closing;
     private final Output output;
     private final Path home;
     private final String server;
     private final List<String> table;
+private final ChildProcesses nodes;
 
-    private ClusterProcesses(Closing closing, Output output, Path home, String server, List<String> table) {
+    private ClusterProcesses(Closing closing, Output output, Path home, String server, List<String> table, ChildProcesses nodes) {
         this.closing = closing;
         this.output = output;
         this.home = home;
         this.server = server;
         this.table = table;
+this.nodes = nodes;
     }
 
     /**
@@ -130,10 +132,10 @@ final class ClusterProcesses implements AutoCloseable {
             FormerNodes.end(home, own.path(),
                     IntStream.rangeClosed(1, size.nodes).mapToObj(FormerNodes::name).collect(Collectors.toSet()),
                     () -> KubernetesClients.open(Kubeconfigs.read(kubeconfig)));
-            keep("nodes", table, nodes(pki, server));
+            ChildProcesses nodes = keep("nodes", table, nodes(pki, server));
             keep("singleton controllers", table, new ControllerParts(config, file, kubeconfig).of(size.controllers,
                     home.resolve("raft"), renewals, InstantSource.system()));
-            return new ClusterProcesses(closing, output, home, server.toString(), table);
+            return new ClusterProcesses(closing, output, home, server.toString(), table, nodes);
         }
 
         private ChildProcesses keep(String what, List<String> table, List<Part> parts) throws IOException {
@@ -183,7 +185,9 @@ final class ClusterProcesses implements AutoCloseable {
                 List<String> words = new ArrayList<>(List.of("node", "--kubeconfig", kubeconfig.toString(), "--port",
                         "0", "--data-dir", own.resolve(name).toString(), ServiceRangeOption.NAME,
                         size.services.toString(), "--eviction-hard", Thresholds.OF_A_DESKTOP.toString()));
-                words.addAll(size.runtime.arguments());
+                words.addAll(List.of("--shutdown-grace-period", Long.toString(ShutdownGrace.UNLIMITED.total().toSeconds()),
+"--shutdown-grace-period-critical-pods", Long.toString(ShutdownGrace.UNLIMITED.critical().toSeconds())));
+words.addAll(size.runtime.arguments());
                 parts.add(new Part(name, "runs pods", words, false, PAUSE, NODE_TO_END));
             }
             return parts;
@@ -225,10 +229,15 @@ final class ClusterProcesses implements AutoCloseable {
                 String.join("\n", commands).indent(2)));
     }
 
-    /** Ends all processes: singletons' controllers first, then the nodes with what they run, the API server last. Idempotent. */
+    /** Makes the nodes kill their containers instead of waiting for them. */
+void forceStop() {
+nodes.forceStop();
+}
+
+/** Ends all processes: singletons' controllers first, then the nodes with what they run, the API server last. Idempotent. */
     @Override
     public void close() {
-        output.line("stopping: the containers are given their time to finish");
+        output.line(Running.STOPPING);
         closing.close();
         output.line("stopped");
     }

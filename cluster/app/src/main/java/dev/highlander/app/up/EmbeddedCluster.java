@@ -31,6 +31,7 @@ import dev.highlander.controlplane.client.LocalClients;
 import dev.highlander.controlplane.controllers.Controllers;
 import dev.highlander.controlplane.controllers.defaults.ApiServiceController;
 import dev.highlander.controlplane.controllers.volume.LocalVolumes;
+import dev.highlander.controlplane.node.NodeAgent;
 import dev.highlander.controlplane.node.fleet.SimulatedFleet;
 import dev.highlander.controlplane.node.network.ServiceRange;
 import dev.highlander.controlplane.node.runtime.ContainerRuntime;
@@ -72,7 +73,6 @@ final class EmbeddedCluster implements AutoCloseable {
     /** Of the heap, for the bodies of requests in flight. */
     private static final int PART_FOR_REQUESTS = 8;
 
-    private static final Duration DRAIN = Duration.ofSeconds(45);
     /** The garbage collector follows every resource there is, which takes a while that the first pods need not wait for. */
     private static final Duration COLLECTING = Duration.ofSeconds(1);
 
@@ -306,9 +306,9 @@ final class EmbeddedCluster implements AutoCloseable {
         return kubeconfig;
     }
 
-    /** Ends the node's processes within their grace; the pods stay bound, and run again after the next start. */
-    void drain() throws InterruptedException {
-        nodes.drain(DRAIN);
+    /** This machine's node; empty if the nodes are simulated. */
+Optional<NodeAgent> agent() {
+return nodes.agent();
     }
 
     @Override

@@ -12,7 +12,6 @@ import dev.highlander.ownership.time.TimeSource;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.function.Function;
@@ -60,8 +59,7 @@ sealed interface Nodes extends AutoCloseable {
     /** The agent whose containers can be looked into; empty where there are none. */
     Optional<NodeAgent> agent();
 
-    /** Ends the processes within their grace; the pods stay bound, and run again after the next start. */
-    void drain(Duration bound) throws InterruptedException;
+    
 
     @Override
     void close();
@@ -78,10 +76,7 @@ sealed interface Nodes extends AutoCloseable {
             return Optional.of(running);
         }
 
-        @Override
-        public void drain(Duration bound) throws InterruptedException {
-            running.drain(bound);
-        }
+        
 
         @Override
         public void close() {
@@ -109,10 +104,7 @@ sealed interface Nodes extends AutoCloseable {
             return Optional.empty();
         }
 
-        @Override
-        public void drain(Duration bound) {
-            // Nothing runs.
-        }
+        
 
         @Override
         public void close() {

@@ -9,6 +9,8 @@ import dev.highlander.app.controller.SingletonController;
 import dev.highlander.app.internal.admission.LocalWebhook;
 import dev.highlander.app.lifecycle.Closing;
 import dev.highlander.app.lifecycle.Output;
+import dev.highlander.controlplane.node.NodeAgent;
+import dev.highlander.controlplane.node.ShutdownGrace;
 import dev.highlander.ownership.fence.FileFence;
 import dev.highlander.ownership.time.SystemTime;
 import dev.highlander.ownership.time.TimeSource;
@@ -24,13 +26,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /** Everything that {@code up} has started. */
 final class Running implements AutoCloseable {
-    private static final Duration FIRST_PODS = Duration.ofSeconds(30);
+    static final String STOPPING = "stopping: each program has its grace period to finish; Ctrl-C kills them now";
+
+private static final Duration FIRST_PODS = Duration.ofSeconds(30);
     /** How much later at most the rest may begin so that the first pods run sooner. */
     private static final Duration HEAD_START = Duration.ofMillis(700);
 
@@ -195,10 +201,19 @@ final class Running implements AutoCloseable {
 
     /** Ends the workloads' processes, each within its grace, before anything else is closed. */
     void stop() throws InterruptedException {
-        output.line("stopping: the workloads' processes are given their time to finish");
-        controller.ifPresent(RunningController::close);
-        processes.ifPresent(ChildProcesses::close);
-        cluster.drain();
+stop(new CompletableFuture<>());
+}
+
+/** The same, but kills them when {@code forced} completes. The pods stay bound, and run again after the next start. */
+void stop(CompletionStage<?> forced) throws InterruptedException {
+Optional<NodeAgent> agent = cluster.agent();
+agent.ifPresent(NodeAgent::prepareDrain);
+output.line(STOPPING);
+controller.ifPresent(RunningController::close);
+processes.ifPresent(ChildProcesses::close);
+if (agent.isPresent()) {
+agent.get().drain(ShutdownGrace.UNLIMITED, output::line, forced);
+}
     }
 
     @Override

@@ -1,6 +1,7 @@
 package dev.highlander.app.up;
 
 import dev.highlander.app.UserError;
+import dev.highlander.app.internal.home.HomeDirectory;
 import dev.highlander.controlplane.store.StoreException;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
@@ -37,7 +38,7 @@ public final class StoreCommand implements Runnable {
     /** What all of them are given, and how they fail. */
     abstract static class Action implements Callable<Integer> {
         @Option(names = "--data-dir", paramLabel = "DIR", description = "The cluster's data directory. Default: ~/.highlander.")
-        Path home = Path.of(System.getProperty("user.home"), ".highlander");
+        Path home = HomeDirectory.current().data();
 
         @Spec
         CommandSpec spec;

@@ -2,6 +2,8 @@ package dev.highlander.app.up;
 
 import dev.highlander.app.ConfigOptions;
 import dev.highlander.app.UserError;
+import dev.highlander.app.internal.home.HomeDirectory;
+import dev.highlander.app.internal.shutdown.ForcedStop;
 import dev.highlander.app.lifecycle.Foreground;
 import dev.highlander.app.lifecycle.Output;
 import dev.highlander.app.node.PodRangeOption;
@@ -185,6 +187,7 @@ public final class UpCommand implements Callable<Integer> {
 
     private void serve(Running running, CountDownLatch stop) throws IOException, InterruptedException {
         running.announce();
+Systemd.notifyReady();
         try {
             if (train) {
                 running.exercise();
@@ -192,7 +195,8 @@ public final class UpCommand implements Callable<Integer> {
                 stop.await();
             }
         } finally {
-            running.stop(); // also after an exercise that failed: its pods would run on, and nobody know of them
+            // Also after a failed exercise, whose pods would otherwise keep running.
+running.stop(ForcedStop.onNextInterrupt());
         }
     }
 
@@ -214,7 +218,9 @@ public final class UpCommand implements Callable<Integer> {
                     loaded.config(),
                     loaded.file(), own, home, output)) {
                 output.release(processes::announce);
-                stop.await();
+Systemd.notifyReady();
+stop.await();
+var _ = ForcedStop.onNextInterrupt().thenRun(processes::forceStop);
             }
         }
     }
@@ -249,6 +255,6 @@ public final class UpCommand implements Callable<Integer> {
     }
 
     private Path directory() {
-        return dataDirectory != null ? dataDirectory : Path.of(System.getProperty("user.home"), ".highlander");
+        return dataDirectory != null ? dataDirectory : HomeDirectory.current().data();
     }
 }

@@ -26,6 +26,8 @@ import java.time.InstantSource;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -92,7 +94,7 @@ final class AgentParts implements AutoCloseable {
         this.drained = new Drained(options.directory().resolve("drained"));
         ContainerStarter starter = new ContainerStarter(runtime, references, options.network(), volumes, reports, hooks,
                 clock,
-                System.getProperty("user.home", "/"), this::changed);
+                home(), this::changed);
         ContainerKeeper keeper = new ContainerKeeper(runtime, prober, stops, reports, time, clock, this::changed);
         this.reconciler = new PodReconciler(runtime, addresses.getFirst(), hostPorts, clock, epochs, starter, keeper,
                 reports, volumes,
@@ -142,11 +144,11 @@ final class AgentParts implements AutoCloseable {
     }
 
     /** Ends all containers and reports them; nothing is started from here on. */
-    public void drain(ShutdownGrace grace) throws InterruptedException {
+    public void drain(ShutdownGrace grace, Consumer<String> progress, CompletionStage<?> forced) throws InterruptedException {
         stopDeciding();
         self.leave();
         heartbeat.enqueue(Duty.STATUS);
-        new Drain(runtime, prober, drained, this::byUid, reconciler, time).run(grace);
+        new Drain(runtime, prober, drained, this::byUid, reconciler, time, progress, forced).run(grace);
     }
 
     @Override
@@ -162,7 +164,7 @@ final class AgentParts implements AutoCloseable {
         prober.close();
     }
 
-    private void stopDeciding() {
+    void stopDeciding() {
         beginning.interrupt();
         controller.close();
     }
@@ -223,7 +225,12 @@ final class AgentParts implements AutoCloseable {
         }
     }
 
-    private Collection<Pod> known() {
+    private static String home() {
+String home = System.getenv().getOrDefault("HOME", "");
+return home.startsWith("/") ? home : System.getProperty("user.home", "/");
+}
+
+private Collection<Pod> known() {
         return pods.list();
     }
 

@@ -6,6 +6,9 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 
 /**
  * A node: registers itself, keeps its lease, runs the pods bound to it, and reports them.
@@ -51,16 +54,31 @@ public final class NodeAgent implements AutoCloseable {
         return parts.usage();
     }
 
-    /**
+    /** Starts and restarts no container from now on, because a drain is about to follow. */
+public void prepareDrain() {
+parts.stopDeciding();
+}
+
+/**
      * Ends all containers of the node, each within its grace, and reports them; then closes. The pods stay bound: an agent that
      * comes back starts again what should run, without counting this as a crash.
      *
      * @param grace how long this may take; what still lives then is ended by force
      */
     public void drain(ShutdownGrace grace) throws InterruptedException {
-        parts.drain(grace);
-        close();
-    }
+        drain(grace, _ -> {}, new CompletableFuture<>());
+}
+
+/**
+ * The same, for a user who waits.
+ *
+ * @param progress gets a line now and then with the pods that still run
+ * @param forced when it completes, they are killed
+ */
+public void drain(ShutdownGrace grace, Consumer<String> progress, CompletionStage<?> forced) throws InterruptedException {
+parts.drain(grace, progress, forced);
+close();
+}
 
     /** The same, with the usual part of the time for critical pods. */
     public void drain(Duration total) throws InterruptedException {

@@ -30,6 +30,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -228,10 +229,17 @@ final class PodReconciler implements Reconciler<PodUid> {
                 preparation, refusal,
                 preparation.isEmpty() && refusal.isEmpty(), record.startTime(), address,
                 runtime.address(record.uid()).orElse(address), scheme,
-                Lacks.of(pod, runtime.lacks()), excused, clock.instant());
+                Lacks.of(pod, runtime.lacks()), interrupted(containers), clock.instant());
     }
 
-    /** Does what was decided; true when something was started, so that a second look pays. */
+    /** The exited containers that a shutdown has stopped, through this agent or directly. */
+Set<Attempt> interrupted(Map<String, ContainerHistory> containers) {
+return containers.values().stream().map(ContainerHistory::current).filter(ContainerState.Exited.class::isInstance)
+.map(ContainerState::attempt).filter(attempt -> excused.contains(attempt) || runtime.wasInterrupted(attempt))
+.collect(Collectors.toSet());
+}
+
+/** Does what was decided; true when something was started, so that a second look pays. */
     private boolean perform(PodPlan plan, Pod pod, PodWork work) throws InterruptedException {
         boolean started = false;
         for (Action action : plan.actions()) {

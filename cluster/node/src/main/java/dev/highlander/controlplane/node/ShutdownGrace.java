@@ -11,7 +11,10 @@ import java.time.Duration;
  * @param critical the part of it that is kept for critical pods, those whose priority is that of {@code system-cluster-critical} or higher
  */
 public record ShutdownGrace(Duration total, Duration critical) {
-    private static final int CRITICAL = 2_000_000_000;
+    /** So long that only each pod's own grace period counts. */
+public static final ShutdownGrace UNLIMITED = within(Duration.ofDays(365));
+
+private static final int CRITICAL = 2_000_000_000;
 
     /** Checks the parts. */
     public ShutdownGrace {

@@ -68,7 +68,12 @@ final class Stops implements AutoCloseable {
         return true;
     }
 
-    /** Gives up all that are under way; the containers stay as they are. */
+    /** Kills the containers that are being stopped. */
+synchronized void endGracePeriods() {
+running.values().forEach(stop -> stop.shorten(Duration.ZERO));
+}
+
+/** Gives up all that are under way; the containers stay as they are. */
     @Override
     public synchronized void close() {
         closed = true;

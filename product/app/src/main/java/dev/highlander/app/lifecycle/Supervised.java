@@ -1,5 +1,6 @@
 package dev.highlander.app.lifecycle;
 
+import dev.highlander.app.internal.shutdown.ForcedStop;
 import java.io.IOException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -42,11 +43,12 @@ public final class Supervised {
         }
     }
 
-    /** Nothing is ever written to us: the end of the pipe is the end of whoever held it. */
+    /** A byte forces a stop that is in progress. The end of the pipe is the end of whoever held it. */
     private static void awaitOrphaned() {
         try {
             int read = System.in.read();
             while (read >= 0) {
+ForcedStop.request();
                 read = System.in.read();
             }
         } catch (IOException _) {

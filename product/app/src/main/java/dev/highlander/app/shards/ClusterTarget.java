@@ -1,6 +1,7 @@
 package dev.highlander.app.shards;
 
 import dev.highlander.app.controller.Clusters;
+import dev.highlander.app.internal.home.HomeDirectory;
 import dev.highlander.app.internal.kubectl.KubectlPlugin;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.File;
@@ -39,7 +40,7 @@ final class ClusterTarget {
     }
 
     /** The kubeconfig; nothing if this is a pod that was told none. */
-    Optional<Path> file(Map<String, String> environment, Path home) {
+    Optional<Path> file(Map<String, String> environment, Path accountHome) {
         if (kubeconfig != null) {
             return Optional.of(kubeconfig);
         }
@@ -48,7 +49,8 @@ final class ClusterTarget {
         if (told.isPresent() || Files.isReadable(SERVICE_ACCOUNT)) {
             return told;
         }
-        return Stream.of(home.resolve(".kube/config"), home.resolve(".highlander/kubeconfig")).filter(Files::isReadable)
+        HomeDirectory home = HomeDirectory.of(environment, accountHome);
+return Stream.of(home.resolve(".kube/config"), home.resolve(".highlander/kubeconfig")).filter(Files::isReadable)
                 .findFirst();
     }
 

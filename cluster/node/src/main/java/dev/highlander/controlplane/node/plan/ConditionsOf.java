@@ -49,7 +49,7 @@ final class ConditionsOf {
         all.add(condition("Initialized", initialized(phase, inits)));
         all.add(condition("Ready", containersReady.holds() ? gates() : containersReady));
         all.add(condition("ContainersReady", containersReady));
-        view.refusal().filter(why -> why.reason().equals(Evictions.REASON)).ifPresentOrElse(
+        view.refusal().filter(why -> why.reason().equals(Evictions.REASON) || why.reason().equals(PodView.TERMINATED)).ifPresentOrElse(
                 why -> all.add(condition(DISRUPTION, new Verdict(true, "TerminationByKubelet", why.message()))),
                 () -> find(DISRUPTION).ifPresent(all::add));
         before.stream().filter(condition -> !OWN.contains(condition.getType())).forEach(all::add);

@@ -3,8 +3,10 @@ package dev.highlander.controlplane.node.plan;
 import dev.highlander.controlplane.node.runtime.Attempt;
 import dev.highlander.controlplane.node.runtime.ContainerHistory;
 import dev.highlander.controlplane.node.runtime.ContainerState;
+import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -33,18 +35,27 @@ public record PodView(Pod pod, Map<String, ContainerHistory> containers, Map<Str
         Instant startTime, String address, String podAddress,
         String scheme, String lacks, Set<Attempt> excused, Instant now) {
 
-    /** A container that a node shutdown stopped has not completed. If its restart policy does not bring it back, the pod fails, as under a kubelet. */
+    /** The reason of a pod that a shutdown has failed. */
+static final String TERMINATED = "Terminated";
+
+/** A container that a node shutdown stopped has not completed. If its restart policy does not bring it back, the pod fails, as under a kubelet. */
     PodView failedIfInterrupted() {
         String policy = pod.getSpec().getRestartPolicy();
-        boolean interrupted = !excused.isEmpty() && refusal.isEmpty() && pod.getSpec().getContainers().stream()
-                .flatMap(container -> Stream.ofNullable(containers.get(container.getName())))
-                .anyMatch(history -> history.current() instanceof ContainerState.Exited exited
-                        && excused.contains(exited.attempt())
-                        && ("Never".equals(policy) || ("OnFailure".equals(policy) && exited.exitCode() == 0)));
+        String initPolicy = "Never".equals(policy) ? policy : "OnFailure";
+boolean interrupted = !excused.isEmpty() && refusal.isEmpty()
+&& (pod.getSpec().getContainers().stream().anyMatch(main -> staysInterrupted(main, policy))
+|| Stream.ofNullable(pod.getSpec().getInitContainers()).flatMap(List::stream)
+.anyMatch(init -> !Lifecycle.sidecar(init) && staysInterrupted(init, initPolicy)));
         return interrupted
                 ? new PodView(pod, containers, health, obstacles, preparation,
-                        Optional.of(new Refusal("Terminated", "Pod was stopped because its node shut down.")), prepared,
+                        Optional.of(new Refusal(TERMINATED, "Pod was stopped because its node shut down.")), prepared,
                         startTime, address, podAddress, scheme, lacks, excused, now)
                 : this;
     }
+
+    private boolean staysInterrupted(Container container, String policy) {
+ContainerHistory history = containers.get(container.getName());
+return history != null && history.current() instanceof ContainerState.Exited exited && excused.contains(exited.attempt())
+&& ("Never".equals(policy) || ("OnFailure".equals(policy) && exited.exitCode() == 0));
+}
 }

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <table>
  * <caption>Files, in the order in which they appear</caption>
- * <tr><td>{@code init, launch, enter, streak}</td><td>written before the directory gets its name, so always whole</td></tr>
+ * <tr><td>{@code relay, init, launch, enter, streak}</td><td>written before the directory gets its name, so always whole</td></tr>
  * <tr><td>{@code reads, terminal}</td><td>written with them: that the container can be spoken to, and has a terminal</td></tr>
  * <tr><td>{@code claim}</td><td>made once, by a link: the supervisor's process, start time, session and boot; or "void", by an
  * agent that makes sure that nobody will ever run it</td></tr>
@@ -27,6 +28,8 @@ import org.jspecify.annotations.Nullable;
  * <tr><td>{@code stdin, stdin.end}</td><td>pipes: what the container reads, and the word that nothing more will come</td></tr>
  * <tr><td>{@code stdout, stderr}</td><td>raw output; {@code log/} is what the agent made of it</td></tr>
  * <tr><td>{@code problem}</td><td>why the command could not be run, from the launch script; else empty</td></tr>
+ * <tr><td>{@code stopping}</td><td>by the agent: it has sent SIGTERM to the main process</td></tr>
+ * <tr><td>{@code interrupted}</td><td>by the supervisor: a shutdown has sent it SIGTERM</td></tr>
  * <tr><td>{@code exit}</td><td>the exit code, by the supervisor</td></tr>
  * <tr><td>{@code ended}</td><td>by the agent, by a rename, once nothing of the attempt lives: how it ended</td></tr>
  * </table>
@@ -70,7 +73,13 @@ record AttemptDirectory(Attempt attempt, Path path) {
                 : Optional.of(new Claim(number(words[0]), number(words[1]), number(words[2]), words[3]));
     }
 
-    boolean claimed() {
+    /** Selects the supervisor and the processes around it. In an attempt that 0.5.0 started, the command shares their session. */
+Predicate<ProcStat> supervising(Claim claim) {
+return Files.exists(file("relay")) ? process -> process.session() == claim.session()
+: process -> process.pid() == claim.pid() || process.pid() == claim.session();
+}
+
+boolean claimed() {
         return Files.exists(file("claim"));
     }
 

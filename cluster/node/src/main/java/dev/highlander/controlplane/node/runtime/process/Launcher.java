@@ -27,10 +27,12 @@ final class Launcher {
     /** Mounting may hang (a network file system); a start that takes longer is given up. */
     private static final int START_SECONDS = 30;
     private static final String INIT = ShellResource.read("init.sh");
+    private static final String RELAY = ShellResource.read("relay.sh");
 
     private final Machine machine;
     private final PodDirectories directories;
     private final OwnNetworks networks;
+    private final TokenMountPoint tokenMountPoint = new TokenMountPoint(TokenMountPoint.PATH);
     private final Optional<HiddenDirectory> hidden;
 
     Launcher(Machine machine, PodDirectories directories, Optional<HiddenDirectory> hidden) {
@@ -51,12 +53,16 @@ final class Launcher {
         FileTree.delete(draft);
         Files.createDirectory(draft);
         List<Path> groups = machine.cgroups().create(launch.attempt(), launch.limits());
-        MountPlan mounts = MountPlanner.plan(isolation.mounts() ? launch.mounts() : List.of(),
+        if (isolation.mounts()) {
+tokenMountPoint.createFor(launch.mounts());
+}
+MountPlan mounts = MountPlanner.plan(isolation.mounts() ? launch.mounts() : List.of(),
                 directories.folders().pods());
         if (GuardLinks.areNeeded(isolation, launch.mounts())) {
             new GuardLinks(draft).create(launch.mounts());
         }
-        Files.writeString(draft.resolve("init"), INIT);
+        Files.writeString(draft.resolve("relay"), RELAY);
+Files.writeString(draft.resolve("init"), INIT);
         String hiding = isolation.mounts() && hidden.isPresent() ? hidden.get().script(directory.path(), mounts) : "";
         write(draft.resolve("launch"),
                 LaunchScript.launch(launch, directory.path(), isolation, groups, mounts, hiding));
@@ -75,7 +81,7 @@ final class Launcher {
         if (launch.console().terminal() && machine.tools().terminals()) {
             Files.createFile(draft.resolve("terminal"));
         }
-        giveTo(launch.runAs(), List.of(draft.resolve("work"), draft.resolve("stdout"), draft.resolve("stderr")));
+        giveTo(launch.runAs(), draft.resolve("work"));
         Files.move(draft, directory.path(), StandardCopyOption.ATOMIC_MOVE);
         return directory;
     }
@@ -89,7 +95,7 @@ final class Launcher {
             throws StartRefused, IOException, InterruptedException {
         // A child of ours that outlives us. A detached one (setsid -f) would take our ear with it: Java stops reading from a process
         // when it ends, although others still hold its output.
-        List<String> words = new ArrayList<>(List.of("setsid"));
+        List<String> words = new ArrayList<>(List.of("setsid", "sh", directory.file("relay").toString(), directory.path().toString()));
         words.addAll(networks.entrance(launch.attempt().pod()));
         words.addAll(isolation(launch).unshare());
         words.addAll(List.of("sh", directory.file("init").toString(), directory.path().toString()));
@@ -168,15 +174,13 @@ final class Launcher {
         }
     }
 
-    private static void giveTo(RunAs runAs, List<Path> files) throws IOException {
-        for (Path file : files) {
-            if (runAs.uid().isPresent()) {
-                Files.setAttribute(file, "unix:uid", (int) runAs.uid().getAsLong());
-            }
-            if (runAs.gid().isPresent()) {
-                Files.setAttribute(file, "unix:gid", (int) runAs.gid().getAsLong());
-            }
-        }
+    private static void giveTo(RunAs runAs, Path file) throws IOException {
+if (runAs.uid().isPresent()) {
+Files.setAttribute(file, "unix:uid", (int) runAs.uid().getAsLong());
+}
+if (runAs.gid().isPresent()) {
+Files.setAttribute(file, "unix:gid", (int) runAs.gid().getAsLong());
+}
     }
 
     /** Scripts hold secrets: nobody else may read them. */

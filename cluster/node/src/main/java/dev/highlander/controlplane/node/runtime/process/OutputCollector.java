@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Turns the raw output of one attempt into its log.
  *
- * <p>A container writes straight into two files, so nothing stands between it and the disk that could block it or die under it.
+ * <p>The relay (relay.sh) appends a container's output to two files, whether or not an agent runs.
  * The collector reads them when they grow, stamps what is new with the file's time of modification, and gives the disk back by
  * punching holes behind itself. While no agent runs the raw files only grow; the next agent's collector goes on at the cursor.
  */
@@ -33,7 +33,11 @@ final class OutputCollector implements LogSource {
     /** At most this much is read in one turn, so that others get theirs. */
     private static final long TURN = 4L << 20;
 
-    /** The bound covers a wake-up that was missed. */
+    /** How much of a stream may be in its pipe and its relay. */
+private static final long IN_FLIGHT = 192 * 1024;
+/** How long one stream's relay is assumed to lag behind the other's at most. */
+private static final Duration RELAY_LAG = Duration.ofMillis(250);
+/** The bound covers a wake-up that was missed. */
     private static final Duration PATIENCE = Duration.ofSeconds(1);
 
     private final AttemptDirectory directory;
@@ -46,10 +50,16 @@ final class OutputCollector implements LogSource {
     private long version;
     private final List<OutputFollower> followers = new ArrayList<>();
     private boolean visited;
+/** Whether the last turn may have left something. */
+private boolean more;
+private @Nullable Deferred deferred;
     /** A late wake-up must not make the log's directory again when the pod's is just being deleted. */
     private boolean finished;
 
-    OutputCollector(AttemptDirectory directory) {
+    /** Standard error up to {@code errorEnd} waits until standard output is collected up to {@code outputEnd}, or its burst ends. */
+private record Deferred(long errorEnd, long outputEnd) {}
+
+OutputCollector(AttemptDirectory directory) {
         this.directory = directory;
         this.output = new RawFile(directory.file("stdout"), false);
         this.error = new RawFile(directory.file("stderr"), true);
@@ -210,28 +220,17 @@ final class OutputCollector implements LogSource {
                 return false;
             }
             LogWriter writer = writer();
-            if (!output.grown() && !error.grown() && !last) {
+            if (!output.grown() && !error.grown() && !last && !more) {
                 return false;
             }
             news.signalAll(); // followers want half lines, too
-            long read = 0;
-            boolean more = true;
-            while (more && read < TURN) {
-                long before = output.offset + error.offset;
-                for (RawFile raw : olderFirst()) {
-                    raw.take(writer, last);
-                }
-                long taken = output.offset + error.offset - before;
-                more = taken > 0;
-                read += Math.max(taken, 0);
-                if (more) {
-                    writer.commit(output.offset, error.offset);
-                }
-            }
-            output.reclaim(writer, needed(false));
+            long before = output.offset + error.offset;
+takeTurn(writer, last);
+more = output.offset + error.offset > before;
+output.reclaim(writer, needed(false));
             error.reclaim(writer, needed(true));
-            if (read > 0) {
-                version++;
+            if (more) {
+version++;
                 news.signalAll();
             }
             return more;
@@ -249,9 +248,40 @@ final class OutputCollector implements LogSource {
                 .mapToLong(OutputFollower::position).min().orElse(Long.MAX_VALUE);
     }
 
-    /** Between two looks only the time of the last write tells which stream was first. */
-    private List<RawFile> olderFirst() throws IOException {
-        return output.modified().isAfter(error.modified()) ? List.of(error, output) : List.of(output, error);
+    /** The order between the streams is not recorded. In doubt an error comes later, so that the log's tail has it. */
+private void takeTurn(LogWriter writer, boolean last) throws IOException {
+long errorEnd = error.size();
+long outputEnd = output.size();
+boolean burst = outputEnd - output.offset > LineCutter.LONGEST;
+if (!burst) {
+deferred = null;
+if (error.modified().plus(RELAY_LAG).isBefore(output.modified())) {
+take(error, errorEnd, writer, last);
+}
+take(output, outputEnd, writer, last);
+take(error, errorEnd, writer, last);
+return;
+}
+if (deferred == null && errorEnd > error.offset) {
+deferred = new Deferred(errorEnd, outputEnd + IN_FLIGHT);
+}
+take(output, outputEnd, writer, last);
+if (deferred != null && output.offset >= deferred.outputEnd()) {
+take(error, deferred.errorEnd(), writer, last);
+deferred = null;
+}
+}
+
+private void take(RawFile raw, long end, LogWriter writer, boolean last) throws IOException {
+long limit = raw.offset + TURN;
+while (raw.offset < limit) {
+long before = raw.offset;
+raw.take(writer, end, last);
+if (raw.offset == before) {
+return;
+}
+writer.commit(output.offset, error.offset);
+}
     }
 
     private LogWriter writer() throws IOException {
@@ -282,11 +312,15 @@ final class OutputCollector implements LogSource {
             this.error = error;
         }
 
-        boolean grown() throws IOException {
-            FileChannel open = open();
-            long size = open == null ? 0 : open.size();
+        long size() throws IOException {
+FileChannel open = open();
+return open == null ? 0 : open.size();
+}
+
+boolean grown() throws IOException {
+            long size = size();
             if (size < offset) {
-                // The container truncated its own output ("> /dev/stdout" in a script does that): begin again.
+                // A container that 0.5.0 started has the file itself, and "> /dev/stdout" truncates it.
                 offset = 0;
                 reclaimed = 0;
             }
@@ -299,12 +333,12 @@ final class OutputCollector implements LogSource {
             return Files.exists(path) ? Files.getLastModifiedTime(path).toInstant() : Instant.MIN;
         }
 
-        void take(LogWriter log, boolean last) throws IOException {
+        void take(LogWriter log, long end, boolean last) throws IOException {
             FileChannel open = open();
             if (open == null) {
                 return;
             }
-            long waiting = open.size() - offset;
+            long waiting = end - offset;
             if (waiting <= 0) {
                 return;
             }

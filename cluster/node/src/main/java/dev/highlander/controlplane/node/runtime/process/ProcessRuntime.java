@@ -305,6 +305,11 @@ public final class ProcessRuntime implements ContainerRuntime {
     }
 
     @Override
+public boolean wasInterrupted(Attempt attempt) {
+return Files.exists(directories.attempt(attempt).file("interrupted"));
+}
+
+@Override
     public void kill(Attempt attempt) throws IOException, InterruptedException {
         AttemptDirectory directory = directories.attempt(attempt);
         if (Files.exists(directory.path()) && !directory.ended()) {
@@ -380,9 +385,9 @@ public final class ProcessRuntime implements ContainerRuntime {
         if (claim.isEmpty() || directory.ended() || !supervision.supervised(directory)) {
             return Optional.empty();
         }
-        Collection<ProcStat> tree = ProcessTree.find(attempt, claim.get(), machine.cgroups().processes(attempt))
+        Collection<ProcStat> tree = ProcessTree.find(directory, claim.get(), machine.cgroups().processes(attempt))
                 .stream()
-                .filter(process -> process.pid() != claim.get().pid() && process.pid() != claim.get().session())
+                .filter(directory.supervising(claim.get()).negate())
                 .toList();
         long pages = tree.stream().mapToLong(ProcStat::pages).sum();
         long ticks = tree.stream().mapToLong(ProcStat::cpuTicks).sum();

@@ -1,6 +1,5 @@
 package dev.highlander.controlplane.node.runtime.process;
 
-import dev.highlander.controlplane.node.runtime.Attempt;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -13,7 +12,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * All processes of an attempt, found by every trace they may carry: the supervisor's session, the control group, the mark in
+ * All processes of an attempt, found by every trace they may carry: the supervisor's or the command's session, the control group, the mark in
  * their environment, and being the child of one of them. A process must shed all four to be overlooked; where process numbers
  * are private even that does not help it, as the kernel ends all of them with the supervisor.
  */
@@ -21,16 +20,20 @@ final class ProcessTree {
     private ProcessTree() {}
 
     /** The living processes of an attempt, the supervisor's among them. */
-    static Collection<ProcStat> find(Attempt attempt, AttemptDirectory.Claim claim, Collection<Long> grouped)
+    static Collection<ProcStat> find(AttemptDirectory directory, AttemptDirectory.Claim claim, Collection<Long> grouped)
             throws IOException {
         List<ProcStat> all = ProcStat.all().stream().filter(ProcStat::alive).toList();
         Map<Long, List<ProcStat>> children = all.stream().collect(Collectors.groupingBy(ProcStat::parent));
-        byte[] mark = (LaunchScript.MARK + "=" + attempt).getBytes(StandardCharsets.UTF_8);
-        Set<ProcStat> found = new HashSet<>();
+        byte[] mark = (LaunchScript.MARK + "=" + directory.attempt()).getBytes(StandardCharsets.UTF_8);
+        // A process with the command's pid and another start time leads somebody else's session.
+long commandSession = directory.mainProcess()
+.filter(main -> all.stream().noneMatch(process -> process.pid() == main.pid() && process.start() != main.start()))
+.map(AttemptDirectory.MainProcess::pid).orElse(claim.session());
+Set<ProcStat> found = new HashSet<>();
         for (ProcStat process : all) {
-            // A process that began before the supervisor can't be its offspring, whatever its session's number says.
-            boolean ours = process.start() >= claim.start() - 1 && (process.session() == claim.session()
-                    || grouped.contains(process.pid()) || marked(process.pid(), mark));
+            // Of the processes that began before the supervisor, only the relay belongs to the attempt.
+            boolean ours = process.session() == claim.session() || (process.start() >= claim.start() - 1 && (process.session() == commandSession
+                    || grouped.contains(process.pid()) || marked(process.pid(), mark)));
             if (ours) {
                 addWithChildren(process, children, found);
             }

@@ -8,13 +8,13 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Collection;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -59,17 +59,22 @@ final class Supervision {
 
     /** Sends SIGTERM to the main process, as other runtimes do; its children learn of it from it. */
     void terminate(AttemptDirectory directory) throws IOException {
-        if (supervised(directory)) {
-            directory.mainProcess().ifPresent(main -> ProcessTree.terminate(main.pid(), main.start()));
-        }
+if (!Files.isDirectory(directory.path()) || !supervised(directory)) {
+return;
+}
+try {
+Files.writeString(directory.file("stopping"), "");
+} catch (IOException e) {
+log.debug("container {} is not marked as stopping: {}", directory.attempt(), e.toString());
+}
+directory.mainProcess().ifPresent(main -> ProcessTree.terminate(main.pid(), main.start()));
     }
 
     /** Sends SIGKILL to everything, and settles. */
     void kill(AttemptDirectory directory, OutputCollector output) throws IOException, InterruptedException {
         Optional<AttemptDirectory.Claim> claim = directory.claim();
         if (claim.isPresent() && claim.get().boot().equals(machine.boot())) {
-            // The supervisor last, so that it can write down how the main process ended; and its parent only with it.
-            killAll(directory, claim.get(), true);
+            killAll(directory, claim.get());
         }
         settle(directory, output);
     }
@@ -113,7 +118,7 @@ final class Supervision {
         boolean sameBoot = claim.isPresent() && claim.get().boot().equals(machine.boot());
         if (sameBoot) {
             awaitSupervisor(claim.get());
-            killAll(directory, claim.get(), false);
+            killAll(directory, claim.get());
         }
         output.finish();
         long memoryKills = sameBoot ? machine.cgroups().memoryKills(attempt) : 0;
@@ -131,20 +136,20 @@ final class Supervision {
         }
     }
 
-    private void killAll(AttemptDirectory directory, AttemptDirectory.Claim claim, boolean supervisorLast)
+    /** The supervisor and the relay get a moment to exit by themselves, after recording the exit code and the last output. */
+private void killAll(AttemptDirectory directory, AttemptDirectory.Claim claim)
             throws IOException, InterruptedException {
         Attempt attempt = directory.attempt();
         Deadline deadline = new Deadline(LAST_BREATH);
-        Deadline patience = new Deadline(supervisorLast ? Duration.ofSeconds(2) : Duration.ZERO);
+        Deadline spared = new Deadline(Duration.ofSeconds(2));
+Predicate<ProcStat> supervising = directory.supervising(claim);
         while (true) {
-            Collection<ProcStat> found = ProcessTree.find(attempt, claim, machine.cgroups().processes(attempt));
+            Collection<ProcStat> found = ProcessTree.find(directory, claim, machine.cgroups().processes(attempt));
             if (found.isEmpty()) {
                 return;
             }
-            List<ProcStat> now = patience.passed()
-                    ? List.copyOf(found)
-                    : found.stream().filter(p -> p.pid() != claim.pid() && p.pid() != claim.session()).toList();
-            now.forEach(ProcessTree::kill);
+            boolean spare = !spared.passed() && found.stream().anyMatch(process -> process.pid() == claim.session());
+found.stream().filter(process -> !spare || !supervising.test(process)).forEach(ProcessTree::kill);
             if (deadline.passed()) {
                 throw new IOException(
                         "processes " + found.stream().map(ProcStat::pid).sorted().toList() + " of container " + attempt

@@ -1,5 +1,6 @@
 # The supervisor of one attempt of one container; argument: the attempt's directory. Standard output: a pipe on which the
 # launch script says "ok". It owns the attempt, starts it, and writes down how it ended, whether or not an agent is there.
+# Descriptors 4 and 5 are the pipes for the command's output; see relay.sh.
 # Only paths relative to the directory are used after the start: a volume may hide every other way to it.
 cd "$1" || exit 125
 
@@ -19,21 +20,34 @@ ln "claim.$pid" claim 2>/dev/null || exit 126
 input=/dev/null
 if [ -e reads ]; then
     mkfifo stdin stdin.end || exit 125
-    ( exec 7>stdin && read -r word < stdin.end ) >/dev/null 2>&1 </dev/null &
+    ( exec 7>stdin && read -r word < stdin.end ) >/dev/null 2>&1 </dev/null 4>&- 5>&- &
     input=stdin
 fi
 
 # 4. Run it in the foreground: in the background a shell would make it deaf to SIGINT and SIGQUIT. Caught signals are default
 #    ones again in the child; ignored ones would stay ignored.
 #    A subshell that becomes the command, so that what this shell says of its end ("Killed") does not land in its output.
-trap : HUP INT QUIT TERM USR1 USR2 ALRM
+#    The agent signals only the command, whose own session keeps its "kill 0" from us. So SIGTERM here means a shutdown.
+trap : HUP INT QUIT USR1 USR2 ALRM
+trap 'true > interrupted' TERM
+# Whichever user the command becomes may open /dev/stdout.
+chmod 666 /proc/self/fd/4 /proc/self/fd/5
+IFS=' .' read -r seconds hundredths rest < /proc/uptime
+began=$seconds$hundredths
 if [ -e terminal ]; then
     # It stands between the terminal and the files, and passes on the exit code.
-    ( exec script -qefc 'stty echo; exec sh ./launch' /dev/null 3>&1 >>stdout 2>>stderr <"$input" )
+    ( exec setsid script -qefc 'stty echo; exec sh ./launch' /dev/null 3>&1 >&4 2>&5 4>&- 5>&- <"$input" )
 else
-    ( exec sh ./launch 3>&1 >>stdout 2>>stderr <"$input" )
+    ( exec setsid sh ./launch 3>&1 >&4 2>&5 4>&- 5>&- <"$input" )
 fi
 code=$?
 
 # 5. One small write, which names its own end: a reader takes half of it for nothing.
 echo "$code end" > exit
+
+# 6. A shutdown signals one process after the other, and the command may have exited before our turn: stay for a moment.
+#    Not if that would delay a stop that the agent asked for, or what follows a short command such as an init container.
+IFS=' .' read -r seconds hundredths rest < /proc/uptime
+case $code in
+0 | 143) [ -e stopping ] || [ -e interrupted ] || [ $(($seconds$hundredths - began)) -lt 50 ] || sleep 0.2 ;;
+esac
