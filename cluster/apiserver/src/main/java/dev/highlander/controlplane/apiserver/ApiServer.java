@@ -13,6 +13,8 @@ import dev.highlander.controlplane.apiserver.endpoint.Endpoints;
 import dev.highlander.controlplane.apiserver.health.HealthChecks;
 import dev.highlander.controlplane.apiserver.http.Handler;
 import dev.highlander.controlplane.apiserver.identity.ServiceAccountTokens;
+import dev.highlander.controlplane.apiserver.internal.allocation.AbandonedClaims;
+import dev.highlander.controlplane.apiserver.internal.allocation.DuplicateAddresses;
 import dev.highlander.controlplane.apiserver.kinds.Registry;
 import dev.highlander.controlplane.apiserver.kinds.builtin.BuiltInKinds;
 import dev.highlander.controlplane.apiserver.kinds.custom.CustomKinds;
@@ -99,9 +101,11 @@ public final class ApiServer implements AutoCloseable {
             options.proxy().publish(registry, own);
         }
         Handler handler = Endpoints.wire(registry, verbs, cluster, health, tokens, authorizer, roles,
-                new Consistency(store), options,
+                new Consistency(store, definitions::awaitServed), options,
                 new RequestMetrics(options.metrics(), options.time()), others, available);
         List<AutoCloseable> parts = new ArrayList<>(List.of(available.start(store), definitions, reviewers, others));
+        parts.add(AbandonedClaims.follow(store, options.time()));
+        parts.add(new DuplicateAddresses(cluster, registry, own, options.clock()).follow(store));
         if (options.authority() != null) {
             parts.add(RequestSigner.follow(store, registry, own, options.authority(), options.clock()));
         }

@@ -16,6 +16,7 @@ import dev.highlander.controlplane.apiserver.objects.Result;
 import dev.highlander.controlplane.apiserver.objects.WriteRequest;
 import dev.highlander.controlplane.apiserver.request.DeleteOptions;
 import dev.highlander.controlplane.apiserver.request.ListOptions;
+import dev.highlander.controlplane.apiserver.request.RequestInfo;
 import dev.highlander.controlplane.apiserver.request.WriteOptions;
 import dev.highlander.controlplane.apiserver.status.StatusException;
 import dev.highlander.controlplane.store.CompactedException;
@@ -63,8 +64,8 @@ final class DefinitionKeeper implements AutoCloseable {
     /** Of each definition what others are compared with. Only the keeper's own thread uses it. */
     private final Map<String, ObjectNode> heads = new HashMap<>();
     private volatile boolean closed;
-    // Guarded by this: up to where definitions have been dealt with.
-    private Revision seen = Revision.ZERO;
+    // Written under this: up to where definitions have been dealt with.
+    private volatile Revision seen = Revision.ZERO;
 
     private DefinitionKeeper(Store store, LiveRegistry registry, CustomKinds customKinds, ObjectVerbs verbs,
             InstantSource clock) {
@@ -95,6 +96,26 @@ final class DefinitionKeeper implements AutoCloseable {
         if (kind.groupVersion().equals(GROUP_VERSION) && !closed) {
             // Not until everything is seen that there is by now: others may be writing all the time.
             awaitSeen(written instanceof Result.Stored(Entry entry, _) ? entry.modified() : store.view().revision());
+        }
+    }
+
+    /** Waits until the registry reflects the stored CRD that a request is about, which another server may just have written. */
+    void awaitServed(RequestInfo request) {
+        View view = store.view();
+        Revision needed = Revision.ZERO;
+        if (request instanceof RequestInfo.Resource resource) {
+            if (resource.kind().custom()) {
+                Entry definition = view
+                        .get(new Key(COLLECTION, "", resource.kind().plural() + "." + resource.kind().group()));
+                needed = definition == null ? view.revision() : definition.modified();
+            }
+        } else {
+            for (Entry definition : view.range(Range.collection(COLLECTION))) {
+                needed = definition.modified().isAfter(needed) ? definition.modified() : needed;
+            }
+        }
+        if (needed.isAfter(seen)) {
+            awaitSeen(needed);
         }
     }
 
@@ -149,6 +170,9 @@ final class DefinitionKeeper implements AutoCloseable {
                 closed = true;
                 return;
             }
+            // Deletions may have been missed, or the database rolled back.
+            heads.keySet().stream().filter(name -> view.get(new Key(COLLECTION, "", name)) == null)
+                    .forEach(registry::remove);
             heads.clear();
             // All heads first: a name is free only if nobody has it. Whole definitions are large, and read again instead of being kept.
             for (Entry entry : view.range(Range.collection(COLLECTION))) {

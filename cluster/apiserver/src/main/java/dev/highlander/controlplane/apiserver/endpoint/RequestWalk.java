@@ -26,6 +26,7 @@ import dev.highlander.controlplane.apiserver.request.RequestInfo;
 import dev.highlander.controlplane.apiserver.request.RequestReader;
 import dev.highlander.controlplane.apiserver.status.ApiStatus;
 import dev.highlander.controlplane.apiserver.status.StatusException;
+import dev.highlander.controlplane.store.Revision;
 import java.io.IOException;
 import java.util.Set;
 import org.slf4j.Logger;
@@ -93,21 +94,41 @@ public final class RequestWalk implements Handler {
     }
 
     private void walk(Exchange exchange, Answer answer, RequestMetrics.Timer timer) throws IOException {
-        User asking = authenticator.authenticate(exchange);
+        Revision known = consistency.revision();
+        User asking = authenticate(exchange);
         Registry.Snapshot snapshot = registry.snapshot();
         RequestInfo request = elsewhere(RequestReader.read(exchange, snapshot), snapshot);
         timer.request(request);
-        User user = impersonation.of(asking, exchange);
         Runnable leave = flow.enter(asking, exchange, request);
         try (BodyBudget.Share share = bodies.share()) {
             exchange.meterBody(share);
             consistency.await(request);
+            // Another server may have revoked the token, or changed the CRD.
+            User user = impersonation
+                    .of(known.equals(consistency.revision()) ? asking : authenticator.authenticate(exchange), exchange);
+            if (registry.snapshot().version() != snapshot.version()) {
+                snapshot = registry.snapshot();
+                request = elsewhere(RequestReader.read(exchange, snapshot), snapshot);
+            }
             authorize(user, request);
             fence.check(exchange, request);
             shards.check(exchange, request);
             answer(request, snapshot, user, exchange, answer);
         } finally {
             leave.run();
+        }
+    }
+
+    private User authenticate(Exchange exchange) {
+        try {
+            return authenticator.authenticate(exchange);
+        } catch (StatusException e) {
+            if (exchange.header("Authorization") == null) {
+                throw e;
+            }
+            // Another server may just have created the token's service account or pod.
+            consistency.catchUp();
+            return authenticator.authenticate(exchange);
         }
     }
 

@@ -1,5 +1,7 @@
 package dev.highlander.controlplane.apiserver.objects;
 
+import dev.highlander.controlplane.apiserver.internal.allocation.AddressClaims;
+import dev.highlander.controlplane.apiserver.internal.allocation.Allocations;
 import dev.highlander.controlplane.apiserver.status.ApiStatus;
 import dev.highlander.controlplane.store.Change;
 import dev.highlander.controlplane.store.Document;
@@ -8,7 +10,10 @@ import dev.highlander.controlplane.store.Key;
 import dev.highlander.controlplane.store.Outcome;
 import dev.highlander.controlplane.store.Store;
 import dev.highlander.controlplane.store.StoreException;
+import java.time.InstantSource;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import org.jspecify.annotations.Nullable;
 
 /** Hands changes to the store and waits for what becomes of them. */
 final class Commits {
@@ -17,14 +22,12 @@ final class Commits {
 
     private final Store store;
     private final StorageQuota quota;
+    private final AddressClaims claims;
 
-    Commits(Store store) {
-        this(store, new StorageQuota(store, StorageQuota.NONE));
-    }
-
-    Commits(Store store, StorageQuota quota) {
+    Commits(Store store, StorageQuota quota, InstantSource clock) {
         this.store = store;
         this.quota = quota;
+        this.claims = new AddressClaims(store, clock, Commits::await);
     }
 
     /** Creates an object within the storage quota; otherwise as {@link #commit}. */
@@ -33,7 +36,7 @@ final class Commits {
         if (document.size() <= MAX_OBJECT_BYTES && store.view().get(key) == null) {
             quota.check(request, null, document, false);
         }
-        return commit(Change.create(key, document));
+        return write(Change.create(key, document), null);
     }
 
     /** Replaces an object within the storage quota; otherwise as {@link #commit}. */
@@ -41,7 +44,14 @@ final class Commits {
         if (document.size() <= MAX_OBJECT_BYTES) {
             quota.check(request, current, document, deleting);
         }
-        return commit(Change.update(current.key(), current.modified(), document));
+        return write(Change.update(current.key(), current.modified(), document), current);
+    }
+
+    private Outcome write(Change change, @Nullable Entry current) {
+        checkSize(change);
+        return change.key().collection().equals(Allocations.SERVICES)
+                ? claims.commit(change, current)
+                : await(store.commit(change));
     }
 
     Store store() {
@@ -55,14 +65,23 @@ final class Commits {
      *     failed, 504 if it does not answer or the waiting thread is interrupted; then the change may or may not come to be
      */
     Outcome commit(Change change) {
+        checkSize(change);
+        return await(store.commit(change));
+    }
+
+    private static void checkSize(Change change) {
         if (change.next() != null && change.next().size() > MAX_OBJECT_BYTES) {
             throw new ApiStatus(413, "RequestEntityTooLarge",
                     "Request entity too large: the object is " + change.next().size()
                             + " bytes, the limit of the store is " + MAX_OBJECT_BYTES,
                     null).exception();
         }
+    }
+
+    /** Waits for a commit, and fails as {@link #commit} does. */
+    static Outcome await(CompletableFuture<Outcome> commit) {
         try {
-            return store.commit(change).get();
+            return commit.get();
         } catch (ExecutionException e) {
             if (e.getCause() instanceof StoreException failure) {
                 if (failure.isUndecided()) {
@@ -71,7 +90,7 @@ final class Commits {
                 }
                 throw ApiStatus.serviceUnavailable("the store cannot take writes: " + failure.getMessage(), 1);
             }
-            throw new IllegalStateException("committing " + change.key() + " failed", e.getCause());
+            throw new IllegalStateException("a commit failed", e.getCause());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw ApiStatus.timeout("the store has not taken the write in time; it may still do so", 1);

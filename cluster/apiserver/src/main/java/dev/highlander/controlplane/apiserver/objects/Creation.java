@@ -1,6 +1,7 @@
 package dev.highlander.controlplane.apiserver.objects;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.highlander.controlplane.apiserver.internal.allocation.Allocations;
 import dev.highlander.controlplane.apiserver.json.Metadata;
 import dev.highlander.controlplane.apiserver.kinds.Kind;
 import dev.highlander.controlplane.apiserver.status.ApiStatus;
@@ -16,6 +17,8 @@ final class Creation {
     private static final int SUFFIX_LENGTH = 5;
     private static final int GENERATED_NAME_BASE_LIMIT = 58;
     private static final int GENERATED_NAME_TRIES = 8;
+    /** A Service may lose its cluster IP or a node port to a concurrent request, and then chooses again. */
+    private static final int SERVICE_TRIES = 100;
 
     private final Commits commits;
     private final ObjectRules rules;
@@ -36,7 +39,8 @@ final class Creation {
     Result create(WriteRequest request, ObjectNode object) {
         Metadata metadata = prepare(request, object);
         boolean generated = metadata.name().isEmpty() && !metadata.text("generateName").isEmpty();
-        int tries = generated ? GENERATED_NAME_TRIES : 1;
+        boolean service = request.kind().storage().collection().equals(Allocations.SERVICES);
+        int tries = service ? SERVICE_TRIES : generated ? GENERATED_NAME_TRIES : 1;
         for (int attempt = 1;; attempt++) {
             ObjectNode candidate = attempt == tries ? object : object.deepCopy();
             if (generated) {
@@ -47,8 +51,15 @@ final class Creation {
             if (result != null) {
                 return result;
             }
+            String name = Metadata.of(candidate).name();
+            boolean nameTaken = !service
+                    || commits.store().view().get(Reading.key(request.kind(), request.namespace(), name)) != null;
+            if (nameTaken && (!generated || attempt == tries)) {
+                throw alreadyExists(request.kind(), name, generated);
+            }
             if (attempt == tries) {
-                throw alreadyExists(request.kind(), Metadata.of(candidate).name(), generated);
+                throw ApiStatus.serviceUnavailable("concurrent requests took each address chosen for Service " + name,
+                        1);
             }
         }
     }
@@ -56,7 +67,7 @@ final class Creation {
     /**
      * Creates a decoded object that has a name.
      *
-     * @return the result, or null if the name is taken
+     * @return the result, or null if the name or an address is taken
      * @throws dev.highlander.controlplane.apiserver.status.StatusException as {@link #create}
      */
     @Nullable
@@ -78,7 +89,7 @@ final class Creation {
         return metadata;
     }
 
-    /** The result, or null if the name is taken. */
+    /** The result, or null if the name or an address is taken. */
     private @Nullable Result commit(WriteRequest request, ObjectNode object) {
         Kind kind = request.kind();
         Key key = Reading.key(kind, request.namespace(), Metadata.of(object).name());

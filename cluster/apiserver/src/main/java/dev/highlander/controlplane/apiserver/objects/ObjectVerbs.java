@@ -49,7 +49,7 @@ public final class ObjectVerbs {
     public ObjectVerbs(Store store, StorageQuota quota, AdmissionChain admission, InstantSource clock,
             RandomGenerator random, BiConsumer<Kind, Result> written) {
         this.written = written;
-        Commits commits = new Commits(store, quota);
+        Commits commits = new Commits(store, quota, clock);
         this.rules = new ObjectRules(admission, clock);
         this.reading = new Reading(store, clock);
         this.watching = new Watching(store, reading);

@@ -16,24 +16,22 @@ import java.util.List;
 /** The quotas in the store. Their counts are the server's own: writing them passes no admission, and nobody comes to own the fields. */
 public final class StoredQuotas implements QuotaBook {
     private final Store store;
-    private final Commits commits;
 
     /** Reads and writes {@code store}. */
     public StoredQuotas(Store store) {
         this.store = store;
-        this.commits = new Commits(store);
     }
 
     @Override
     public List<Page> of(String namespace) {
         List<Page> pages = new ArrayList<>();
         for (Entry entry : store.view().range(Range.namespace("resourcequotas", namespace))) {
-            pages.add(new StoredPage(entry, Json.readObject(entry.bytes()), commits));
+            pages.add(new StoredPage(entry, Json.readObject(entry.bytes()), store));
         }
         return pages;
     }
 
-    private record StoredPage(Entry entry, ObjectNode quota, Commits commits) implements Page {
+    private record StoredPage(Entry entry, ObjectNode quota, Store store) implements Page {
         @Override
         public boolean write(ObjectNode used) {
             ObjectNode next = quota.deepCopy();
@@ -41,7 +39,8 @@ public final class StoredQuotas implements QuotaBook {
             SplitObject split = SplitObject.encode(next);
             // What selectors ask of a quota is not in its status.
             Document document = new Document(split.head(), split.tail(), entry.document().index());
-            return commits.commit(Change.update(entry.key(), entry.modified(), document)) instanceof Outcome.Committed;
+            return Commits.await(
+                    store.commit(Change.update(entry.key(), entry.modified(), document))) instanceof Outcome.Committed;
         }
     }
 }

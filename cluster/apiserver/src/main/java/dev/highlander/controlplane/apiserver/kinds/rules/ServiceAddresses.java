@@ -14,7 +14,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.IntUnaryOperator;
 import java.util.function.Predicate;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,8 +58,8 @@ public record ServiceAddresses(int firstAddress, int addresses, int firstPort, i
         boolean balanced = type.equals("LoadBalancer")
                 && (!Tree.has(spec, "allocateLoadBalancerNodePorts")
                         || Tree.flag(spec, "allocateLoadBalancerNodePorts"));
-        if (type.equals("NodePort") || balanced) {
-            nodePorts(Tree.list(spec, "ports"), portTaken, random, problems);
+        if (isOpen(spec)) {
+            nodePorts(Tree.list(spec, "ports"), type.equals("NodePort") || balanced, portTaken, random, problems);
         }
         if (ServiceRules.needsHealthCheck(spec)) {
             healthCheckPort(spec, portTaken, random, problems);
@@ -162,7 +161,8 @@ public record ServiceAddresses(int firstAddress, int addresses, int firstPort, i
         return null;
     }
 
-    private void nodePorts(ArrayNode list, Predicate<Integer> taken, IntUnaryOperator random, Problems problems) {
+    private void nodePorts(ArrayNode list, boolean allocate, Predicate<Integer> taken, IntUnaryOperator random,
+            Problems problems) {
         Set<Integer> own = new HashSet<>();
         for (int i = 0; i < list.size(); i++) {
             int wanted = (int) Tree.number(list.get(i), "nodePort");
@@ -179,16 +179,11 @@ public record ServiceAddresses(int firstAddress, int addresses, int firstPort, i
                 problems.invalid(path, list.get(i).path("nodePort"), "provided port is already allocated");
             }
         }
-        for (JsonNode port : list) {
-            if (port instanceof ObjectNode open && Tree.number(open, "nodePort") == 0) {
-                int start = random.applyAsInt(ports);
-                for (int i = 0; i < ports; i++) {
-                    int candidate = firstPort + (start + i) % ports;
-                    if (!taken.test(candidate) && own.add(candidate)) {
-                        open.put("nodePort", candidate);
-                        break;
-                    }
-                }
+        for (int i = 0; allocate && i < list.size(); i++) {
+            if (list.get(i) instanceof ObjectNode open && Tree.number(open, "nodePort") == 0) {
+                int free = freePort(taken.or(own::contains), random, PORTS.index(i).field("nodePort"), problems);
+                own.add(free);
+                open.put("nodePort", free);
             }
         }
     }
@@ -200,14 +195,25 @@ public record ServiceAddresses(int firstAddress, int addresses, int firstPort, i
                         .anyMatch(port -> Tree.number(port, "nodePort") == number));
         int wanted = (int) Tree.number(spec, "healthCheckNodePort");
         if (wanted == 0) {
-            int start = random.applyAsInt(ports);
-            IntStream.range(0, ports).map(i -> firstPort + (start + i) % ports).filter(number -> !used.test(number))
-                    .findFirst()
-                    .ifPresent(number -> spec.put("healthCheckNodePort", number));
+            spec.put("healthCheckNodePort",
+                    freePort(used, random, FieldPath.of("spec", "healthCheckNodePort"), problems));
         } else if (wanted < firstPort || wanted >= firstPort + ports || used.test(wanted)) {
             problems.invalid(FieldPath.of("spec", "healthCheckNodePort"), spec.path("healthCheckNodePort"),
                     "must be a free port in the range " + firstPort + "-" + (firstPort + ports - 1));
         }
+    }
+
+    /** Zero, with a problem, if there is none. */
+    private int freePort(Predicate<Integer> taken, IntUnaryOperator random, FieldPath path, Problems problems) {
+        int start = random.applyAsInt(ports);
+        for (int i = 0; i < ports; i++) {
+            int candidate = firstPort + (start + i) % ports;
+            if (!taken.test(candidate)) {
+                return candidate;
+            }
+        }
+        problems.invalid(path, "", "failed to allocate a nodePort: range is full");
+        return 0;
     }
 
     private static String text(int address) {
