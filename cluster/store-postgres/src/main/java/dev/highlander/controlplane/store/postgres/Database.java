@@ -3,10 +3,15 @@ package dev.highlander.controlplane.store.postgres;
 import dev.highlander.controlplane.store.StoreException;
 import dev.highlander.postgres.Connections;
 import dev.highlander.postgres.Schemas;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.PGConnection;
@@ -19,9 +24,12 @@ final class Database {
 
     private final PostgresStoreConfig config;
     private volatile String schema;
+    /** The last one used, to keep it out of messages. */
+    private volatile String password;
 
     Database(PostgresStoreConfig config) {
         this.config = config;
+        this.password = config.properties().getOrDefault("password", "");
         this.schema = Objects.requireNonNullElse(config.schema(), "public");
     }
 
@@ -42,14 +50,30 @@ final class Database {
     }
 
     /** Connections that pass any pooler: their statements have no names. */
-    PGSimpleDataSource source(Duration timeout) {
+    PGSimpleDataSource source(Duration timeout) throws SQLException {
+        Map<String, String> properties = properties();
         try {
-            PGSimpleDataSource source = Connections.source(config.url(), config.properties(), timeout);
+            PGSimpleDataSource source = Connections.source(config.url(), properties, timeout);
             source.setPrepareThreshold(0);
             return source;
         } catch (SQLException e) {
             throw new IllegalArgumentException("properties: " + masked(String.valueOf(e.getMessage())), e);
         }
+    }
+
+    private Map<String, String> properties() throws SQLException {
+        Map<String, String> properties = new HashMap<>(config.properties());
+        Path file = config.passwordFile();
+        try {
+            String current = file == null ? "" : Files.readString(file).strip();
+            if (!current.isEmpty()) {
+                password = current;
+                properties.put("password", current);
+            }
+        } catch (IOException e) {
+            throw new SQLException("the password file " + file + " cannot be read", "08001", e);
+        }
+        return properties;
     }
 
     /**
@@ -150,7 +174,7 @@ final class Database {
     }
 
     private String masked(String text) {
-        String password = config.properties().getOrDefault("password", "");
-        return password.length() < SHORTEST_SECRET ? text : text.replace(password, "***");
+        String secret = password;
+        return secret.length() < SHORTEST_SECRET ? text : text.replace(secret, "***");
     }
 }

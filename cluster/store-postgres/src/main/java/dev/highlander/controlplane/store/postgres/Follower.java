@@ -21,7 +21,10 @@ final class Follower implements AutoCloseable {
     private static final Duration SHORTEST_PAUSE = Duration.ofMillis(20);
     private static final Duration LONGEST_PAUSE = Duration.ofSeconds(1);
 
-    /** Is told where the log is, whenever a connection has been made: it may have moved to another server. */
+    /** A connection to a pooler outlives the server behind it. */
+    private static final int LOOKS_PER_PLACE = 64;
+
+    /** Is told where the log is, on each new connection and now and then: it may have moved to another server. */
     interface PlaceListener {
         void at(String place);
     }
@@ -44,6 +47,8 @@ final class Follower implements AutoCloseable {
     private boolean news;
     private boolean closed;
 
+    // Only used by whoever looks.
+    private long looks;
     // Set once, before the thread starts.
     private PlaceListener places = _ -> {};
     private LastSeen lastSeen = new LastSeen(null, System::nanoTime);
@@ -210,7 +215,7 @@ final class Follower implements AutoCloseable {
 
     /** Takes all that is new. */
     private void look() throws SQLException {
-        if (line.open()) {
+        if (line.open() || ++looks % LOOKS_PER_PLACE == 0) {
             places.at(line.call(table::place));
         }
         while (true) {

@@ -50,7 +50,9 @@ final class LogTable {
         holds = "select from " + log + " where revision = ? and batch = ?";
         lost = "select (select max(revision) from " + log + ") where not exists (select from " + log
                 + " where revision = ? and batch = ?) and exists (select from " + log + " where revision <= ?)";
-        place = "select " + database.qualified("highlander_place_1") + "()";
+        // A physical copy has the original's system identifier, but its server has another start time.
+        place = "select " + database.qualified("highlander_place_1")
+                + "() || '-' || extract(epoch from pg_postmaster_start_time())";
     }
 
     /** What became of a batch. */

@@ -1,6 +1,7 @@
 package dev.highlander.controlplane.store.postgres;
 
 import io.lettuce.core.RedisURI;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
@@ -14,6 +15,7 @@ public final class PostgresStoreConfig {
 
     private final String url;
     private final Map<String, String> properties;
+    private final @Nullable Path passwordFile;
     private final @Nullable String schema;
     private final @Nullable RedisURI events;
     private final int carriedBytes;
@@ -25,6 +27,7 @@ public final class PostgresStoreConfig {
 
     private PostgresStoreConfig(Builder builder) {
         url = builder.url;
+        passwordFile = builder.passwordFile;
         schema = builder.schema;
         events = builder.events;
         carriedBytes = builder.carriedBytes;
@@ -63,6 +66,11 @@ public final class PostgresStoreConfig {
     /** The driver's properties, with the password. */
     Map<String, String> properties() {
         return properties;
+    }
+
+    @Nullable
+    Path passwordFile() {
+        return passwordFile;
     }
 
     /** Null if the search path decides. */
@@ -111,6 +119,7 @@ public final class PostgresStoreConfig {
     public static final class Builder {
         private final String url;
         private final Map<String, String> properties = new TreeMap<>();
+        private @Nullable Path passwordFile;
         private @Nullable String schema;
         private @Nullable RedisURI events;
         private int carriedBytes = 64 * 1024;
@@ -135,6 +144,12 @@ public final class PostgresStoreConfig {
             if (!value.isEmpty()) {
                 properties.put("password", value);
             }
+            return this;
+        }
+
+        /** A file with the password, read for each new connection. Unless it is empty, it wins over {@link #password}. */
+        public Builder passwordFile(Path value) {
+            passwordFile = value;
             return this;
         }
 
