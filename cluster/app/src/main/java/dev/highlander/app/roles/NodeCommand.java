@@ -140,8 +140,8 @@ public final class NodeCommand implements Callable<Integer> {
                         + client.getMasterUrl() + ", door " + address + ":" + door.port());
                 stop.await();
                 CompletionStage<?> forced = ForcedStop.onNextInterrupt();
-output.line("stopping: the containers are given their time to finish; Ctrl-C kills them");
-agent.drain(grace, line -> output.leadership(clock.instant(), name + " is " + line), forced);
+                output.line("stopping: the containers are given their time to finish; Ctrl-C kills them");
+                agent.drain(grace, line -> output.leadership(clock.instant(), name + " is " + line), forced);
             }
         });
     }

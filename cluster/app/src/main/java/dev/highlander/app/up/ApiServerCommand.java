@@ -123,15 +123,17 @@ public final class ApiServerCommand implements Callable<Integer> {
     }
 
     private HttpServer start(Closing closing, DataDirectory directory, Storage storage,
-            InetSocketAddress address, FlowLimits limits) throws IOException {
+            InetSocketAddress address, FlowLimits limits) throws IOException, InterruptedException {
         InstantSource clock = InstantSource.system();
         SystemTime time = closing.add("time", new SystemTime("apiserver-timer"));
         ServiceRange services = serviceRange.range();
         names.add(services.apiServer());
-        ClusterPki keys = keys(pki != null ? pki : directory.resolve("pki"), clock);
+        Path keyFolder = pki != null ? pki : directory.resolve("pki");
+        ClusterPki keys = keys(keyFolder, clock);
         PrometheusRegistry metrics = new PrometheusRegistry();
         Store store = closing.add("store", storage.open(directory,
                 EmbeddedCluster.storeOptions(Runtime.getRuntime().maxMemory()).observedBy(new StoreMetrics(metrics))));
+        ClusterKeys.of(keys).bind(store, keyFolder, sharedStore.replaceKeys);
         AllNodes ways = closing.add("ways to nodes", new AllNodes(new LocalNodes(clock), keys));
         ApiServer api = closing.add("API server",
                 ApiServer.over(store, EmbeddedCluster.options(keys, services, ways, metrics, time, clock)

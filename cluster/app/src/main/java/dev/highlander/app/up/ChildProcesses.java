@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -52,8 +53,14 @@ final class ChildProcesses implements AutoCloseable {
      * @param vital whether nothing goes on without it: a mistake that keeps it from starting is {@link #mistake told}, not tried again
      * @param pause how long after its end it is started again
      * @param toEnd how long it may take to end when it is told to
+     * @param environment variables besides those of this process
      */
-    record Part(String id, String place, List<String> arguments, boolean vital, Duration pause, Duration toEnd) {}
+    record Part(String id, String place, List<String> arguments, boolean vital, Duration pause, Duration toEnd,
+            Map<String, String> environment) {
+        Part(String id, String place, List<String> arguments, boolean vital, Duration pause, Duration toEnd) {
+            this(id, place, arguments, vital, pause, toEnd, Map.of());
+        }
+    }
 
     /** A part and its process. */
     private static final class Member {
@@ -130,7 +137,9 @@ final class ChildProcesses implements AutoCloseable {
             line.addAll(InheritedFlags.get());
             line.addAll(List.of(Supervised.OPTION, "-cp", System.getProperty("java.class.path"), Main.class.getName()));
             line.addAll(member.part.arguments());
-            Process process = new ProcessBuilder(line).redirectErrorStream(true).start();
+            ProcessBuilder builder = new ProcessBuilder(line).redirectErrorStream(true);
+            builder.environment().putAll(member.part.environment());
+            Process process = builder.start();
             member.process = process;
             member.starts++;
             member.startedAt = time.nanos();
@@ -201,22 +210,22 @@ final class ChildProcesses implements AutoCloseable {
     }
 
     /** Tells them not to wait for anything when they stop; see {@link Supervised}. */
-void forceStop() {
-for (Member member : members) {
-synchronized (member) {
-try {
-if (member.process != null) {
-member.process.getOutputStream().write('\n');
-member.process.getOutputStream().flush();
-}
-} catch (IOException e) {
-member.log.write("cannot force it to stop: " + e);
-}
-}
-}
-}
+    void forceStop() {
+        for (Member member : members) {
+            synchronized (member) {
+                try {
+                    if (member.process != null) {
+                        member.process.getOutputStream().write('\n');
+                        member.process.getOutputStream().flush();
+                    }
+                } catch (IOException e) {
+                    member.log.write("cannot force it to stop: " + e);
+                }
+            }
+        }
+    }
 
-/** Ends them, all at once: each hands over what it leads while there is somebody left. Idempotent. */
+    /** Ends them, all at once: each hands over what it leads while there is somebody left. Idempotent. */
     @Override
     public void close() {
         closing = true;

@@ -58,15 +58,16 @@ final class ClusterProcesses implements AutoCloseable {
     private final Path home;
     private final String server;
     private final List<String> table;
-private final ChildProcesses nodes;
+    private final ChildProcesses nodes;
 
-    private ClusterProcesses(Closing closing, Output output, Path home, String server, List<String> table, ChildProcesses nodes) {
+    private ClusterProcesses(Closing closing, Output output, Path home, String server, List<String> table,
+            ChildProcesses nodes) {
         this.closing = closing;
         this.output = output;
         this.home = home;
         this.server = server;
         this.table = table;
-this.nodes = nodes;
+        this.nodes = nodes;
     }
 
     /**
@@ -78,9 +79,10 @@ this.nodes = nodes;
      * @param runtime what runs the containers
      * @param services the addresses of services
      * @param storageQuota the limit on the size of all objects, in bytes
+     * @param replaceKeys whether to replace other keys that the store has recorded
      */
-    record Size(int apiPort, int nodes, int controllers, RuntimeChoice runtime, ServiceRange services,
-            long storageQuota) {}
+    record Size(int apiPort, int nodes, ControllerGroup controllers, RuntimeChoice runtime, ServiceRange services,
+            long storageQuota, boolean replaceKeys) {}
 
     /**
      * Starts everything, and returns when all processes have been started.
@@ -113,7 +115,7 @@ this.nodes = nodes;
             ChildProcesses api = keep("API server", table, List.of(new Part("apiserver", server + "/",
                     List.of("apiserver", "--data-dir", home.toString(), "--api-port", Integer.toString(port),
                             ServiceRangeOption.NAME, size.services.toString(), StorageQuotaOption.NAME,
-                            Long.toString(size.storageQuota)),
+                            Long.toString(size.storageQuota), ClusterKeys.REPLACE + "=" + size.replaceKeys),
                     true, API_PAUSE, TO_END)));
             Path kubeconfig = home.resolve("kubeconfig");
             await(api, server, kubeconfig);
@@ -122,8 +124,11 @@ this.nodes = nodes;
                 Definitions.install(client, CustomResources.GROUP);
             }
 
+            KubernetesClient watcher = closing.add("client", KubernetesClients.open(Kubeconfigs.read(kubeconfig)));
+            closing.add("events", EventLines.watch(watcher, InstantSource.system(), output));
+            closing.add("exits", ExitLines.watch(watcher, InstantSource.system(), output));
             ClusterPki pki = ClusterPki.open(home.resolve("pki"), List.of(), InstantSource.system());
-            int standing = Math.max(1, size.controllers);
+            int standing = Math.max(1, size.controllers.count());
             List<Part> parts = new ArrayList<>();
             parts.addAll(elected("scheduler", standing, pki, server, List.of()));
             parts.addAll(elected("controller-manager", standing, pki, server,
@@ -133,7 +138,7 @@ this.nodes = nodes;
                     IntStream.rangeClosed(1, size.nodes).mapToObj(FormerNodes::name).collect(Collectors.toSet()),
                     () -> KubernetesClients.open(Kubeconfigs.read(kubeconfig)));
             ChildProcesses nodes = keep("nodes", table, nodes(pki, server));
-            keep("singleton controllers", table, new ControllerParts(config, file, kubeconfig).of(size.controllers,
+            keep("singleton controllers", table, new ControllerParts(config, file, kubeconfig, size.controllers).of(
                     home.resolve("raft"), renewals, InstantSource.system()));
             return new ClusterProcesses(closing, output, home, server.toString(), table, nodes);
         }
@@ -185,9 +190,11 @@ this.nodes = nodes;
                 List<String> words = new ArrayList<>(List.of("node", "--kubeconfig", kubeconfig.toString(), "--port",
                         "0", "--data-dir", own.resolve(name).toString(), ServiceRangeOption.NAME,
                         size.services.toString(), "--eviction-hard", Thresholds.OF_A_DESKTOP.toString()));
-                words.addAll(List.of("--shutdown-grace-period", Long.toString(ShutdownGrace.UNLIMITED.total().toSeconds()),
-"--shutdown-grace-period-critical-pods", Long.toString(ShutdownGrace.UNLIMITED.critical().toSeconds())));
-words.addAll(size.runtime.arguments());
+                words.addAll(
+                        List.of("--shutdown-grace-period", Long.toString(ShutdownGrace.UNLIMITED.total().toSeconds()),
+                                "--shutdown-grace-period-critical-pods",
+                                Long.toString(ShutdownGrace.UNLIMITED.critical().toSeconds())));
+                words.addAll(size.runtime.arguments());
                 parts.add(new Part(name, "runs pods", words, false, PAUSE, NODE_TO_END));
             }
             return parts;
@@ -230,11 +237,11 @@ words.addAll(size.runtime.arguments());
     }
 
     /** Makes the nodes kill their containers instead of waiting for them. */
-void forceStop() {
-nodes.forceStop();
-}
+    void forceStop() {
+        nodes.forceStop();
+    }
 
-/** Ends all processes: singletons' controllers first, then the nodes with what they run, the API server last. Idempotent. */
+    /** Ends all processes: singletons' controllers first, then the nodes with what they run, the API server last. Idempotent. */
     @Override
     public void close() {
         output.line(Running.STOPPING);

@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
 
 /**
  * The singleton controllers of {@code up --controllers N} as processes of their own. Three and more agree by Raft on who acts. Two could not
- * outvote each other, so that the end of one would stop both: they agree by a Lease in the cluster.
+ * outvote each other, so that the end of one would stop both: they agree by a Lease in the cluster. Flags may name another store.
  */
 final class ControllerParts {
     /** Long enough to see that another has taken over. */
@@ -28,6 +28,7 @@ final class ControllerParts {
     private final HighlanderConfig config;
     private final Optional<Path> file;
     private final Path kubeconfig;
+    private final ControllerGroup group;
 
     /**
      * Controllers that all do the same.
@@ -36,30 +37,32 @@ final class ControllerParts {
      * @param file where they read it; none for what is built in
      * @param kubeconfig the way to the cluster
      */
-    ControllerParts(HighlanderConfig config, Optional<Path> file, Path kubeconfig) {
+    ControllerParts(HighlanderConfig config, Optional<Path> file, Path kubeconfig, ControllerGroup group) {
         this.config = config;
         this.file = file;
         this.kubeconfig = kubeconfig;
+        this.group = group;
     }
 
     /**
      * What to start.
      *
-     * @param count how many
      * @param folder where they keep what they must remember, and their certificates for each other
      * @param renewals keeps those certificates valid
      * @throws IOException if a file can't be written
      */
-    List<Part> of(int count, Path folder, Renewals renewals, InstantSource clock) throws IOException {
+    List<Part> of(Path folder, Renewals renewals, InstantSource clock) throws IOException {
+        int count = group.count();
         List<Integer> consoles = config.port() == 0
                 ? FreePorts.find(count)
                 : IntStream.range(config.port(), config.port() + count).boxed().toList();
-        if (count >= MAJORITY_OF_MORE) {
+        if (count >= MAJORITY_OF_MORE && !group.usesConfiguredStore()) {
             return byRaft(consoles, folder, renewals, clock);
         }
         List<Part> parts = new ArrayList<>();
         for (int i = 0; i < count; i++) {
-            parts.add(part(i, consoles.get(i), List.of("--storage-type", "lease")));
+            parts.add(part(i, consoles.get(i),
+                    group.usesConfiguredStore() ? List.of() : List.of("--storage-type", "lease")));
         }
         return parts;
     }
@@ -107,7 +110,8 @@ final class ControllerParts {
         arguments.addAll(ownership);
         arguments.addAll(ConsoleEntrance.flags(config.console()));
         file.ifPresent(path -> arguments.addAll(List.of("--config", path.toString())));
-        return new Part(id(index), ConsoleEntrance.url(config.console(), port), arguments, false, PAUSE, TO_END);
+        return new Part(id(index), ConsoleEntrance.url(config.console(), port), arguments, false, PAUSE, TO_END,
+                group.environment());
     }
 
     /** The log of each knows the others by their ports, so these stay as they are. */

@@ -156,6 +156,7 @@ final class EmbeddedCluster implements AutoCloseable {
             Store store = closing.add("store", options.storage().open(directory, limits));
             LocalNodes reachable = new LocalNodes(clock);
             ClusterPki pki = Aside.of(keys);
+            ClusterKeys.of(pki).bind(store, directory.resolve("pki"), options.replaceKeys());
             AllNodes ways = closing.add("ways to nodes", new AllNodes(reachable, pki));
             ApiServer api = closing.add("API server", ApiServer.over(store,
                     options(pki, options.services(), ways, metrics, time, clock)
@@ -307,8 +308,8 @@ final class EmbeddedCluster implements AutoCloseable {
     }
 
     /** This machine's node; empty if the nodes are simulated. */
-Optional<NodeAgent> agent() {
-return nodes.agent();
+    Optional<NodeAgent> agent() {
+        return nodes.agent();
     }
 
     @Override

@@ -59,8 +59,6 @@ sealed interface Nodes extends AutoCloseable {
     /** The agent whose containers can be looked into; empty where there are none. */
     Optional<NodeAgent> agent();
 
-    
-
     @Override
     void close();
 
@@ -75,8 +73,6 @@ sealed interface Nodes extends AutoCloseable {
         public Optional<NodeAgent> agent() {
             return Optional.of(running);
         }
-
-        
 
         @Override
         public void close() {
@@ -103,8 +99,6 @@ sealed interface Nodes extends AutoCloseable {
         public Optional<NodeAgent> agent() {
             return Optional.empty();
         }
-
-        
 
         @Override
         public void close() {

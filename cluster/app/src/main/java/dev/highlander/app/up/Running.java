@@ -36,7 +36,7 @@ import java.util.function.Supplier;
 final class Running implements AutoCloseable {
     static final String STOPPING = "stopping: each program has its grace period to finish; Ctrl-C kills them now";
 
-private static final Duration FIRST_PODS = Duration.ofSeconds(30);
+    private static final Duration FIRST_PODS = Duration.ofSeconds(30);
     /** How much later at most the rest may begin so that the first pods run sooner. */
     private static final Duration HEAD_START = Duration.ofMillis(700);
 
@@ -75,7 +75,7 @@ private static final Duration FIRST_PODS = Duration.ofSeconds(30);
      * @param controllers how many controllers look after the cluster: none, one in this process, or several in their own
      */
     static Running start(HighlanderConfig config, Optional<Path> file, DataDirectory directory, ClusterOptions options,
-            int controllers, Output output) throws IOException, InterruptedException {
+            ControllerGroup controllers, Output output) throws IOException, InterruptedException {
         Closing closing = new Closing();
         try {
             return start(closing, config, file, directory, options, controllers, output);
@@ -86,14 +86,15 @@ private static final Duration FIRST_PODS = Duration.ofSeconds(30);
     }
 
     private static Running start(Closing closing, HighlanderConfig config, Optional<Path> file,
-            DataDirectory directory, ClusterOptions options, int controllers,
+            DataDirectory directory, ClusterOptions options, ControllerGroup group,
             Output output)
             throws IOException, InterruptedException {
+        int controllers = group.count();
         SystemTime time = closing.add("time", new SystemTime("up-timer"));
         InstantSource clock = InstantSource.system();
         // Unless objects are shared, the data directory's lock makes sure that no other process acts here: epochs may simply go on.
         // They are read before the cluster's start has every processor busy.
-        Optional<OwnershipStore> own = options.storage().isShared() || controllers != 1
+        Optional<OwnershipStore> own = options.storage().isShared() || controllers != 1 || group.usesConfiguredStore()
                 ? Optional.empty()
                 : Optional.of(closing.add("ownership",
                         OwnershipStores.inProcess(SingletonController.lease(config.tenant()),
@@ -109,21 +110,37 @@ private static final Duration FIRST_PODS = Duration.ofSeconds(30);
         CountDownLatch firstPods = new CountDownLatch(1);
         Optional<RunningController> controller = Optional.empty();
         Optional<ChildProcesses> processes = Optional.empty();
+        if (controllers > 0) {
+            closing.add("exits", ExitLines.watch(client, clock, output));
+        }
         if (controllers > 1) {
+            closing.add("events", EventLines.watch(client, clock, output));
             processes = Optional.of(closing.add("controllers", ChildProcesses.start(
-                    new ControllerParts(config, file, cluster.kubeconfig()).of(controllers, directory.resolve("raft"),
+                    new ControllerParts(config, file, cluster.kubeconfig(), group).of(directory.resolve("raft"),
                             closing.add("renewals", new Renewals(time)), clock),
                     directory.resolve("logs"), time, output)));
         } else if (controllers == 1) {
+            EventLines events = new EventLines(output);
+            closing.add("warnings", WorkloadWarnings.redirect(events, clock));
             OwnershipStore store = own.orElseGet(
-                    () -> closing.add("ownership", OwnershipStores.inCluster(config, client, time, clock)));
+                    () -> closing.add("ownership",
+                            group.usesConfiguredStore()
+                                    ? OwnershipStores.open(config, () -> client, time, clock)
+                                    : OwnershipStores.inCluster(config, client, time, clock)));
             controller = Optional.of(closing.add("controller", RunningController.start(
                     new RunningController.Place(client, true, store, cluster::trouble), config, time, clock, event -> {
-                        output.event(event);
+                        // A reload is printed by follow().
+                        if (!event.reason().startsWith("Configuration")) {
+                            events.print(event);
+                        }
                         if (event.reason().equals("Started")) {
                             firstPods.countDown();
                         }
-                    }, _ -> {})));
+                    }, said -> {
+                        if (group.usesConfiguredStore()) {
+                            output.leadership(clock.instant(), config.id() + " " + said);
+                        }
+                    })));
         }
         if (controller.isPresent() && !config.workloads().isEmpty()) {
             // A start has every processor busy: what somebody waits for comes first.
@@ -201,19 +218,19 @@ private static final Duration FIRST_PODS = Duration.ofSeconds(30);
 
     /** Ends the workloads' processes, each within its grace, before anything else is closed. */
     void stop() throws InterruptedException {
-stop(new CompletableFuture<>());
-}
+        stop(new CompletableFuture<>());
+    }
 
-/** The same, but kills them when {@code forced} completes. The pods stay bound, and run again after the next start. */
-void stop(CompletionStage<?> forced) throws InterruptedException {
-Optional<NodeAgent> agent = cluster.agent();
-agent.ifPresent(NodeAgent::prepareDrain);
-output.line(STOPPING);
-controller.ifPresent(RunningController::close);
-processes.ifPresent(ChildProcesses::close);
-if (agent.isPresent()) {
-agent.get().drain(ShutdownGrace.UNLIMITED, output::line, forced);
-}
+    /** The same, but kills them when {@code forced} completes. The pods stay bound, and run again after the next start. */
+    void stop(CompletionStage<?> forced) throws InterruptedException {
+        Optional<NodeAgent> agent = cluster.agent();
+        agent.ifPresent(NodeAgent::prepareDrain);
+        output.line(STOPPING);
+        controller.ifPresent(RunningController::close);
+        processes.ifPresent(ChildProcesses::close);
+        if (agent.isPresent()) {
+            agent.get().drain(ShutdownGrace.UNLIMITED, output::line, forced);
+        }
     }
 
     @Override

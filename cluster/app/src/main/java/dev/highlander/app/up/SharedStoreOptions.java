@@ -25,7 +25,7 @@ final class SharedStoreOptions {
     @Nullable
     String store;
 
-    @Option(names = "--store-password-file", paramLabel = "FILE", description = "The file with the database's password.")
+    @Option(names = "--store-password-file", paramLabel = "FILE", description = "The file with the database's password; read for each new connection.")
     @Nullable
     Path passwordFile;
 
@@ -35,6 +35,9 @@ final class SharedStoreOptions {
 
     @Option(names = ACCEPT_LOSS, description = "Start even though the database has lost changes that this server had seen, and accept their loss.")
     boolean acceptLoss;
+
+    @Option(names = ClusterKeys.REPLACE, description = "Start even though the store has recorded other keys, and record this server's. Tokens and kubeconfigs of the old keys stop working.")
+    boolean replaceKeys;
 
     /**
      * The database that was named; empty if none was.
@@ -74,9 +77,14 @@ final class SharedStoreOptions {
             Map<String, String> environment) {
         try {
             PostgresUrl database = PostgresUrl.parse(url, environment);
-            return PostgresStoreConfig.builder(database.jdbcUrl()).properties(database.properties())
-                    .password(environment.getOrDefault(PASSWORD, ""))
-                    .password(passwordFile == null ? "" : Files.readString(passwordFile).strip());
+            PostgresStoreConfig.Builder builder = PostgresStoreConfig.builder(database.jdbcUrl())
+                    .properties(database.properties()).password(environment.getOrDefault(PASSWORD, ""));
+            if (passwordFile == null) {
+                return builder;
+            }
+            builder.password(Files.readString(passwordFile).strip());
+            // A pipe can be read only once.
+            return Files.isRegularFile(passwordFile) ? builder.passwordFile(passwordFile) : builder;
         } catch (IllegalArgumentException e) {
             throw new UserError(String.valueOf(e.getMessage()).replaceFirst("^databaseURL", option));
         } catch (IOException e) {

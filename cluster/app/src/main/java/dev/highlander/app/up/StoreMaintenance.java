@@ -3,6 +3,7 @@ package dev.highlander.app.up;
 import dev.highlander.app.UserError;
 import dev.highlander.controlplane.store.Revision;
 import dev.highlander.controlplane.store.StoreException;
+import dev.highlander.controlplane.store.View;
 import dev.highlander.controlplane.store.backup.Backup;
 import dev.highlander.controlplane.store.backup.Contents;
 import java.io.IOException;
@@ -13,6 +14,7 @@ import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * What {@code highlander store} does. Whatever changes a store holds the data directory's lock, keeps a copy of what it replaces, and
@@ -56,7 +58,7 @@ final class StoreMaintenance {
     /** Returns whether a backup file is whole. */
     boolean check(Path file) throws IOException {
         try {
-            Backup backup = Backup.read(file);
+            Backup backup = read(file);
             out.println(file + " is whole: " + describe(Contents.whole(backup.root())) + ", " + backup.keys().size()
                     + " key files");
             return true;
@@ -95,6 +97,7 @@ final class StoreMaintenance {
                     keys.path() + " has no ca.key, and a backup without the cluster's keys would invalidate all"
                             + " tokens and kubeconfigs; give an API server's --data-dir or --pki");
         }
+        requireOwnKeys(contents.root(), files, keys.path(), "give the --data-dir or --pki of one of its API servers");
         Path parent = file.toAbsolutePath().getParent();
         if (parent == null || Files.isDirectory(file) || !Files.isDirectory(parent)) {
             throw new UserError(file + ": expected the name of a file in a directory that exists");
@@ -106,7 +109,7 @@ final class StoreMaintenance {
     }
 
     void restore(Path file, StoreSite site, boolean replace) throws IOException {
-        Backup backup = Backup.read(file);
+        Backup backup = read(file);
         try (DataDirectory _ = DataDirectory.take(home)) {
             site.requireStopped();
             boolean otherKeys = !backup.keys().isEmpty() && !keys.matches(backup.keys());
@@ -144,6 +147,27 @@ final class StoreMaintenance {
             }
             out.println(from + " is left as it was; from now on start "
                     + (to instanceof StoreSite.Database ? "with --store" : "without --store"));
+        }
+    }
+
+    private Backup read(Path file) throws IOException {
+        Backup backup = Backup.read(file);
+        if (!backup.keys().isEmpty()) {
+            requireOwnKeys(backup.root(), backup.keys(), file, "take a new backup with the cluster's --pki");
+        }
+        return backup;
+    }
+
+    private void requireOwnKeys(View objects, Map<String, String> files, Path source, String remedy)
+            throws IOException {
+        ClusterKeys given = ClusterKeys.of(files);
+        Optional<String> mismatch = given.mismatch(objects);
+        if (mismatch.isPresent()) {
+            throw new StoreException("the objects belong to a cluster with another " + mismatch.get()
+                    + " than the one in " + source + "; " + remedy);
+        }
+        if (objects.get(ClusterKeys.RECORD) == null && given.differsFromPublishedCa(objects)) {
+            out.println("warning: the cluster has published another CA than the one in " + source + "; " + remedy);
         }
     }
 

@@ -3,6 +3,7 @@ package dev.highlander.app.up;
 import dev.highlander.app.ConfigOptions;
 import dev.highlander.app.UserError;
 import dev.highlander.app.internal.home.HomeDirectory;
+import dev.highlander.app.internal.log.BriefExceptions;
 import dev.highlander.app.internal.shutdown.ForcedStop;
 import dev.highlander.app.lifecycle.Foreground;
 import dev.highlander.app.lifecycle.Output;
@@ -18,11 +19,13 @@ import dev.highlander.resources.config.StorageType;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -39,6 +42,7 @@ import picocli.CommandLine.Spec;
         "  highlander up --pod-cidr 10.244.0.0/16         a network for each pod, as root",
         "  highlander up --simulated-nodes 1000           a large cluster, for trying operators",
         "  highlander up --nodes 3 --controllers 2        each component in its own process",
+        "  highlander up --controllers 2 --redis-addr localhost:6379    a failover through Redis",
         "  highlander up --store postgres://me@db/cluster  objects in PostgreSQL: one cluster on many machines",
         "", "Exit code 0 after a clean stop, 1 if something failed, 2 for a usage or configuration error."})
 public final class UpCommand implements Callable<Integer> {
@@ -84,6 +88,9 @@ public final class UpCommand implements Callable<Integer> {
 
     @Mixin
     SharedStoreOptions sharedStore = new SharedStoreOptions();
+
+    @Mixin
+    ElectionOptions election = new ElectionOptions();
 
     @Mixin
     StorageQuotaOption quota = new StorageQuotaOption();
@@ -139,11 +146,20 @@ public final class UpCommand implements Callable<Integer> {
         RuntimeChoice containers = podRange.choose(runtimeKind(), services);
         boolean quickstartOnly = config == null && shared.isEmpty()
                 && (ephemeral || QuickstartMarker.holdsNothingElse(directory()));
-        Map<String, String> defaults = config == null && !quickstartOnly ? Map.of("--prune", "false") : Map.of();
+        ControllerGroup group = election.group(controllers);
+        if (shared.isPresent() && group.usesConfiguredStore()) {
+            throw new UserError(
+                    "with --store, all controllers elect by a Lease in the shared cluster; for another lease store,"
+                            + " add --controllers 0 and run \"highlander controller\"");
+        }
+        Map<String, String> defaults = new HashMap<>(group.flags());
+        if (config == null && !quickstartOnly) {
+            defaults.put("--prune", "false");
+        }
         LoadedConfig loaded = options.load(configFile(), defaults);
         Output output = new Output(spec.commandLine().getOut());
         loaded.warnings().forEach(warning -> output.line(warning.toString()));
-        if (!defaults.isEmpty() && !loaded.config().prune()) {
+        if (defaults.containsKey("--prune") && !loaded.config().prune()) {
             output.line("no --config: workloads of another file that ran here are left as they are; "
                     + "give that file to run them, or --prune to remove them");
         }
@@ -151,7 +167,10 @@ public final class UpCommand implements Callable<Integer> {
 
         return Foreground.run(stop -> {
             output.hold(); // the banner comes before any event
-            unusedStoreNotice(loaded.config().storageType(), controllers).ifPresent(output::line);
+            BriefExceptions.begin(LoggerFactory.getILoggerFactory());
+            if (!group.usesConfiguredStore()) {
+                unusedStoreNotice(loaded.config().storageType(), controllers).ifPresent(output::line);
+            }
             try {
                 if (nodes > 0) {
                     runProcesses(defaults, withToken, quickstartOnly, containers, output, stop);
@@ -163,8 +182,9 @@ public final class UpCommand implements Callable<Integer> {
                     Map<String, String> flags = withToken ? ConsoleToken.addTo(defaults, directory) : defaults;
                     LoadedConfig chosen = withToken ? options.load(configFile(), flags) : loaded;
                     try (Running running = Running.start(chosen.config(), chosen.file(), directory,
-                            new ClusterOptions(apiPort, storage, simulation, containers, services, quota.bytes()),
-                            controllers, output)) {
+                            new ClusterOptions(apiPort, storage, simulation, containers, services, quota.bytes(),
+                                    sharedStore.replaceKeys),
+                            group, output)) {
                         running.follow(chosen, () -> options.load(configFile(), flags));
                         serve(running, stop);
                     }
@@ -182,12 +202,15 @@ public final class UpCommand implements Callable<Integer> {
         }
         return Optional.of("up elects its controller by itself, and ignores storageType ("
                 + configured + (configured == StorageType.REDIS ? ", the default" : "")
-                + "); to use that store, add --controllers 0 and run \"highlander controller\"");
+                + "); to use that store, add "
+                + (configured.spansClusters()
+                        ? "--storage-type " + configured
+                        : "--controllers 0 and run \"highlander controller\""));
     }
 
     private void serve(Running running, CountDownLatch stop) throws IOException, InterruptedException {
         running.announce();
-Systemd.notifyReady();
+        Systemd.notifyReady();
         try {
             if (train) {
                 running.exercise();
@@ -196,7 +219,7 @@ Systemd.notifyReady();
             }
         } finally {
             // Also after a failed exercise, whose pods would otherwise keep running.
-running.stop(ForcedStop.onNextInterrupt());
+            running.stop(ForcedStop.onNextInterrupt());
         }
     }
 
@@ -213,14 +236,14 @@ running.stop(ForcedStop.onNextInterrupt());
                     .ifPresent(file -> output.line("the consoles need a token from " + file));
             Path home = ephemeral ? own.resolve("cluster") : directory().toRealPath();
             try (ClusterProcesses processes = ClusterProcesses.start(
-                    new ClusterProcesses.Size(apiPort, nodes, controllers, containers, serviceRange.range(),
-                            quota.bytes()),
+                    new ClusterProcesses.Size(apiPort, nodes, election.group(controllers), containers,
+                            serviceRange.range(), quota.bytes(), sharedStore.replaceKeys),
                     loaded.config(),
                     loaded.file(), own, home, output)) {
                 output.release(processes::announce);
-Systemd.notifyReady();
-stop.await();
-var _ = ForcedStop.onNextInterrupt().thenRun(processes::forceStop);
+                Systemd.notifyReady();
+                stop.await();
+                var _ = ForcedStop.onNextInterrupt().thenRun(processes::forceStop);
             }
         }
     }

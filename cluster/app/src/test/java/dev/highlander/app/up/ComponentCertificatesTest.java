@@ -110,7 +110,7 @@ class ComponentCertificatesTest {
                 ConfigReader.read("c.yaml", "port: 0", new ConfigSources(Optional.empty(), Map.of(), Map.of(), "host"))
                         .config(),
                 Optional.empty(),
-                folder.resolve("kubeconfig")).of(3, raft, renewals, time.clock())).hasSize(3);
+                folder.resolve("kubeconfig"), ControllerGroup.of(3)).of(raft, renewals, time.clock())).hasSize(3);
 
         reachTheLastMonth();
 

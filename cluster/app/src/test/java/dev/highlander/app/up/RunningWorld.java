@@ -23,6 +23,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -38,7 +39,7 @@ public final class RunningWorld implements AutoCloseable {
         Supplier<LoadedConfig> configuration = () -> Configuration.load(file, Map.of("--port", "0", "--id", "tester"));
         LoadedConfig loaded = configuration.get();
         running = Running.start(loaded.config(), Optional.of(file), directory,
-                ClusterOptions.passing(services), 1,
+                ClusterOptions.passing(services), ControllerGroup.of(1),
                 new Output(new PrintWriter(said)));
         running.follow(loaded, configuration);
         running.announce();
@@ -86,6 +87,11 @@ public final class RunningWorld implements AutoCloseable {
     /** What was printed so far. */
     String said() {
         return said.toString();
+    }
+
+    /** Begins as {@link #close} does, and kills the programs when {@code forced} completes. */
+    void stop(CompletionStage<?> forced) throws InterruptedException {
+        running.stop(forced);
     }
 
     /** Ends all as after Ctrl-C. */

@@ -48,7 +48,8 @@ class SharedStoreTest {
             running = Running.start(
                     Configuration.load(file, Map.of("--port", "0", "--id", folder.getFileName().toString())).config(),
                     Optional.of(file), directory,
-                    ClusterOptions.passing(TestServices.RANGE).keptIn(new Storage.Shared(database)), 1,
+                    ClusterOptions.passing(TestServices.RANGE).keptIn(new Storage.Shared(database)),
+                    ControllerGroup.of(1),
                     new Output(new PrintWriter(new StringWriter())));
             client = new KubernetesClientBuilder()
                     .withConfig(Config.fromKubeconfig(directory.resolve("kubeconfig").toFile())).build();
@@ -85,6 +86,8 @@ class SharedStoreTest {
                     .builder("jdbc:postgresql://127.0.0.1:" + postgres.port() + "/postgres")
                     .properties(Map.of("user", "postgres")).build();
             Member one = new Member(folder.resolve("one"), database);
+            new KeyFolder(folder.resolve("other/data/pki"))
+                    .replaceWith(new KeyFolder(folder.resolve("one/data/pki")).read());
             try (Member other = new Member(folder.resolve("other"), database)) {
                 ConfigMap map = new ConfigMapBuilder().withNewMetadata().withName("shared").withNamespace("default")
                         .endMetadata().addToData("count", "0").build();

@@ -6,9 +6,13 @@ import static org.awaitility.Awaitility.await;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
@@ -38,5 +42,41 @@ class StopTest {
         assertThat(List.copyOf(log.list)).extracting(ILoggingEvent::getFormattedMessage).isEmpty();
         assertThat(world.said().lines().toList()).endsWith("stopped")
                 .anySatisfy(line -> assertThat(line).startsWith("stopping:"));
+    }
+
+    @Test
+    void upPrintsResultsOnceAndWaitsForAProgramUntilItIsForced(@TempDir Path folder) throws Exception {
+        Path ready = folder.resolve("ready");
+        CompletableFuture<Boolean> forced = new CompletableFuture<>();
+        try (RunningWorld world = RunningWorld.start(folder, """
+                storageType: memory
+                workloads:
+                  processes:
+                    - {name: bad, image: none, command: [sh, -c, "exit 3"], maxRestarts: 0}
+                    - name: db
+                      image: none
+                      command: [sh, -c, "trap '' TERM; touch %s; sleep 900"]
+                      terminationGracePeriod: 10m
+                """.formatted(ready))) {
+            await().atMost(Duration.ofSeconds(60))
+                    .until(() -> Files.exists(ready) && world.said().contains("RestartLimitReached"));
+            FutureTask<Boolean> stop = new FutureTask<>(() -> {
+                world.stop(forced);
+                return true;
+            });
+            Thread.ofVirtual().start(stop);
+            try {
+                await().atMost(Duration.ofSeconds(60))
+                        .until(() -> world.said().contains("waiting for default/db-pod (up to 599 s)"));
+                assertThat(stop).isNotDone();
+            } finally {
+                forced.complete(true);
+                stop.get(60, TimeUnit.SECONDS);
+            }
+
+            assertThat(world.said()).contains("main exited with code 3").doesNotContain("NodeReady", "Scheduled");
+            assertThat(world.said().lines().filter(line -> line.contains("RestartLimitReached"))).singleElement()
+                    .asString().contains("process default/bad");
+        }
     }
 }

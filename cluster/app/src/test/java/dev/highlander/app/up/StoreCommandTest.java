@@ -17,6 +17,7 @@ import dev.highlander.controlplane.store.Range;
 import dev.highlander.controlplane.store.Revision;
 import dev.highlander.controlplane.store.Store;
 import dev.highlander.controlplane.store.StoreOptions;
+import dev.highlander.controlplane.store.backup.Backup;
 import dev.highlander.controlplane.store.journal.JournalDirectory;
 import dev.highlander.controlplane.store.journal.JournalStore;
 import dev.highlander.controlplane.store.postgres.PostgresLog;
@@ -136,6 +137,31 @@ class StoreCommandTest {
         refuses("give --replace", "restore", file);
         succeeds("restore", file, "--replace");
         assertThat(JournalDirectory.read(copies("store.replaced").getFirst()).root().revision()).isEqualTo(used);
+    }
+
+    @Test
+    void aStoreRefusesServersAndBackupsWithOtherKeysUntilTheyAreReplaced() throws Exception {
+        Path ownFolder = home().resolve("pki");
+        Path otherFolder = folder.resolve("other");
+        ClusterKeys own = ClusterKeys.of(ClusterPki.open(ownFolder, List.of(), InstantSource.system()));
+        ClusterKeys other = ClusterKeys.of(ClusterPki.open(otherFolder, List.of(), InstantSource.system()));
+        Path file = folder.resolve("backup.zip");
+        try (Store store = journal()) {
+            own.bind(store, ownFolder, false);
+            own.bind(store, ownFolder, false);
+            assertThatThrownBy(() -> other.bind(store, otherFolder, false)).hasMessageContainingAll("another CA",
+                    "--replace-keys");
+            assertThatThrownBy(() -> new ClusterKeys(own.ca(), other.serviceAccounts()).bind(store, otherFolder, false))
+                    .hasMessageContaining("another service account key");
+            refuses("another CA", "backup", file.toString(), "--pki", otherFolder.toString());
+            succeeds("backup", file.toString());
+
+            other.bind(store, otherFolder, true);
+            assertThatThrownBy(() -> own.bind(store, ownFolder, false)).hasMessageContaining("another CA");
+        }
+        new Backup(Backup.read(file).root(), new KeyFolder(otherFolder).read()).write(file);
+        assertThat(run("check", file.toString())).isOne();
+        refuses("another CA", "restore", file.toString(), "--replace");
     }
 
     @Test

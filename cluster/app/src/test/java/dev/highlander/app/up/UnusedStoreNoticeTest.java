@@ -9,7 +9,7 @@ class UnusedStoreNoticeTest {
     @Test
     void upSaysWhenItIgnoresTheConfiguredStore() {
         assertThat(UpCommand.unusedStoreNotice(StorageType.REDIS, 1)).get().asString()
-                .contains("ignores storageType (redis, the default)", "--controllers 0");
+                .contains("ignores storageType (redis, the default)", "--storage-type redis");
         assertThat(UpCommand.unusedStoreNotice(StorageType.REDIS, 0)).isEmpty();
         assertThat(UpCommand.unusedStoreNotice(StorageType.MEMORY, 1)).isEmpty();
     }

@@ -144,7 +144,8 @@ final class AgentParts implements AutoCloseable {
     }
 
     /** Ends all containers and reports them; nothing is started from here on. */
-    public void drain(ShutdownGrace grace, Consumer<String> progress, CompletionStage<?> forced) throws InterruptedException {
+    public void drain(ShutdownGrace grace, Consumer<String> progress, CompletionStage<?> forced)
+            throws InterruptedException {
         stopDeciding();
         self.leave();
         heartbeat.enqueue(Duty.STATUS);
@@ -226,11 +227,11 @@ final class AgentParts implements AutoCloseable {
     }
 
     private static String home() {
-String home = System.getenv().getOrDefault("HOME", "");
-return home.startsWith("/") ? home : System.getProperty("user.home", "/");
-}
+        String home = System.getenv().getOrDefault("HOME", "");
+        return home.startsWith("/") ? home : System.getProperty("user.home", "/");
+    }
 
-private Collection<Pod> known() {
+    private Collection<Pod> known() {
         return pods.list();
     }
 

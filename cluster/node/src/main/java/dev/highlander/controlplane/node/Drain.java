@@ -35,8 +35,8 @@ import org.slf4j.LoggerFactory;
 final class Drain {
     private static final Logger log = LoggerFactory.getLogger(Drain.class);
     private static final Duration MARGIN = Duration.ofSeconds(5);
-private static final Duration FIRST_REPORT = Duration.ofSeconds(1);
-private static final Duration REPORT_INTERVAL = Duration.ofSeconds(10);
+    private static final Duration FIRST_REPORT = Duration.ofSeconds(1);
+    private static final Duration REPORT_INTERVAL = Duration.ofSeconds(10);
 
     private final ContainerRuntime runtime;
     private final Prober prober;
@@ -44,8 +44,8 @@ private static final Duration REPORT_INTERVAL = Duration.ofSeconds(10);
     private final Function<PodUid, Optional<Pod>> pods;
     private final PodReconciler reconciler;
     private final TimeSource time;
-private final Consumer<String> progress;
-private final CompletionStage<?> forced;
+    private final Consumer<String> progress;
+    private final CompletionStage<?> forced;
 
     Drain(ContainerRuntime runtime, Prober prober, Drained drained, Function<PodUid, Optional<Pod>> pods,
             PodReconciler reconciler, TimeSource time, Consumer<String> progress, CompletionStage<?> forced) {
@@ -55,26 +55,26 @@ private final CompletionStage<?> forced;
         this.pods = pods;
         this.reconciler = reconciler;
         this.time = time;
-this.progress = progress;
-this.forced = forced;
+        this.progress = progress;
+        this.forced = forced;
     }
 
     /** A container to end. */
     private record Doomed(Attempt attempt, String pod, @Nullable Container container, boolean sidecar, boolean critical,
             Duration grace) {
-Duration graceWithin(Duration bound) {
-return grace.compareTo(bound) < 0 ? grace : bound;
-}
-}
+        Duration graceWithin(Duration bound) {
+            return grace.compareTo(bound) < 0 ? grace : bound;
+        }
+    }
 
     void run(ShutdownGrace grace) throws InterruptedException {
         List<Doomed> all = new ArrayList<>();
         try {
-List<Attempt> attempts = new ArrayList<>();
-for (ObservedPod observed : runtime.list()) {
+            List<Attempt> attempts = new ArrayList<>();
+            for (ObservedPod observed : runtime.list()) {
                 addLiving(observed, all);
-// What the previous shutdown stopped may not have been reported yet.
-attempts.addAll(reconciler.interrupted(observed.containers()));
+                // What the previous shutdown stopped may not have been reported yet.
+                attempts.addAll(reconciler.interrupted(observed.containers()));
             }
             all.forEach(doomed -> attempts.add(doomed.attempt()));
             reconciler.excuse(attempts);
@@ -95,7 +95,8 @@ attempts.addAll(reconciler.interrupted(observed.containers()));
                 Container container = pod.stream().flatMap(known -> ClientReferences.containers(known).stream())
                         .filter(known -> known.getName().equals(entry.getKey())).findFirst().orElse(null);
                 boolean sidecar = container != null && "Always".equals(container.getRestartPolicy());
-                all.add(new Doomed(entry.getValue().current().attempt(), observed.record().namespace() + "/" + observed.record().name(), container, sidecar,
+                all.add(new Doomed(entry.getValue().current().attempt(),
+                        observed.record().namespace() + "/" + observed.record().name(), container, sidecar,
                         pod.filter(ShutdownGrace::isCritical).isPresent(), observed.record().grace()));
             }
         }
@@ -110,42 +111,43 @@ attempts.addAll(reconciler.interrupted(observed.containers()));
     }
 
     private void endTogether(List<Doomed> doomed, Duration bound) throws InterruptedException {
-if (doomed.isEmpty()) {
-return;
-}
-Map<Attempt, Doomed> running = new ConcurrentHashMap<>();
-doomed.forEach(one -> running.put(one.attempt(), one));
-CountDownLatch ended = new CountDownLatch(doomed.size());
-try (Stops stops = new Stops(runtime, new Hooks(prober), attempt -> {
-running.remove(attempt);
-ended.countDown();
-})) {
-doomed.forEach(one -> stops.begin(one.attempt(), one.container(), one.graceWithin(bound),
-(reason, message) -> log.warn("container {}: {} {}", one.attempt(), reason, message)));
-var _ = forced.thenRun(stops::endGracePeriods);
-await(ended, running.values(), bound);
-}
-}
+        if (doomed.isEmpty()) {
+            return;
+        }
+        Map<Attempt, Doomed> running = new ConcurrentHashMap<>();
+        doomed.forEach(one -> running.put(one.attempt(), one));
+        CountDownLatch ended = new CountDownLatch(doomed.size());
+        try (Stops stops = new Stops(runtime, new Hooks(prober), attempt -> {
+            running.remove(attempt);
+            ended.countDown();
+        })) {
+            doomed.forEach(one -> stops.begin(one.attempt(), one.container(), one.graceWithin(bound),
+                    (reason, message) -> log.warn("container {}: {} {}", one.attempt(), reason, message)));
+            var _ = forced.thenRun(stops::endGracePeriods);
+            await(ended, running.values(), bound);
+        }
+    }
 
-private void await(CountDownLatch ended, Collection<Doomed> running, Duration bound) throws InterruptedException {
-Duration waited = Duration.ZERO;
-for (Duration step = FIRST_REPORT; !ended.await(step.toMillis(), TimeUnit.MILLISECONDS); step = REPORT_INTERVAL) {
-waited = waited.plus(step);
-Map<String, Duration> left = new TreeMap<>();
-for (Doomed one : running) {
-left.put(one.pod(), one.graceWithin(bound).minus(waited));
-}
-if (left.isEmpty()) {
-return;
-}
-if (left.values().stream().allMatch(rest -> rest.plus(MARGIN).isNegative())) {
-log.warn("some pods have not ended: {}", left.keySet());
-return;
-}
-progress.accept(left.entrySet().stream()
-.map(pod -> pod.getKey() + " (up to " + Math.max(0, pod.getValue().toSeconds()) + " s)")
-.collect(Collectors.joining(", ", "waiting for ", "")));
-}
+    private void await(CountDownLatch ended, Collection<Doomed> running, Duration bound) throws InterruptedException {
+        Duration waited = Duration.ZERO;
+        for (Duration step = FIRST_REPORT; !ended.await(step.toMillis(),
+                TimeUnit.MILLISECONDS); step = REPORT_INTERVAL) {
+            waited = waited.plus(step);
+            Map<String, Duration> left = new TreeMap<>();
+            for (Doomed one : running) {
+                left.put(one.pod(), one.graceWithin(bound).minus(waited));
+            }
+            if (left.isEmpty()) {
+                return;
+            }
+            if (left.values().stream().allMatch(rest -> rest.plus(MARGIN).isNegative())) {
+                log.warn("some pods have not ended: {}", left.keySet());
+                return;
+            }
+            progress.accept(left.entrySet().stream()
+                    .map(pod -> pod.getKey() + " (up to " + Math.max(0, pod.getValue().toSeconds()) + " s)")
+                    .collect(Collectors.joining(", ", "waiting for ", "")));
+        }
     }
 
     /** The last word on a pod while there is somebody to hear it; the next agent will say the same. */

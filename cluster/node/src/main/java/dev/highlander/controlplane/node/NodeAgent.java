@@ -55,11 +55,11 @@ public final class NodeAgent implements AutoCloseable {
     }
 
     /** Starts and restarts no container from now on, because a drain is about to follow. */
-public void prepareDrain() {
-parts.stopDeciding();
-}
+    public void prepareDrain() {
+        parts.stopDeciding();
+    }
 
-/**
+    /**
      * Ends all containers of the node, each within its grace, and reports them; then closes. The pods stay bound: an agent that
      * comes back starts again what should run, without counting this as a crash.
      *
@@ -67,18 +67,19 @@ parts.stopDeciding();
      */
     public void drain(ShutdownGrace grace) throws InterruptedException {
         drain(grace, _ -> {}, new CompletableFuture<>());
-}
+    }
 
-/**
- * The same, for a user who waits.
- *
- * @param progress gets a line now and then with the pods that still run
- * @param forced when it completes, they are killed
- */
-public void drain(ShutdownGrace grace, Consumer<String> progress, CompletionStage<?> forced) throws InterruptedException {
-parts.drain(grace, progress, forced);
-close();
-}
+    /**
+     * The same, for a user who waits.
+     *
+     * @param progress gets a line now and then with the pods that still run
+     * @param forced when it completes, they are killed
+     */
+    public void drain(ShutdownGrace grace, Consumer<String> progress, CompletionStage<?> forced)
+            throws InterruptedException {
+        parts.drain(grace, progress, forced);
+        close();
+    }
 
     /** The same, with the usual part of the time for critical pods. */
     public void drain(Duration total) throws InterruptedException {

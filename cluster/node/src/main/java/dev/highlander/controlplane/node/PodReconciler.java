@@ -233,13 +233,15 @@ final class PodReconciler implements Reconciler<PodUid> {
     }
 
     /** The exited containers that a shutdown has stopped, through this agent or directly. */
-Set<Attempt> interrupted(Map<String, ContainerHistory> containers) {
-return containers.values().stream().map(ContainerHistory::current).filter(ContainerState.Exited.class::isInstance)
-.map(ContainerState::attempt).filter(attempt -> excused.contains(attempt) || runtime.wasInterrupted(attempt))
-.collect(Collectors.toSet());
-}
+    Set<Attempt> interrupted(Map<String, ContainerHistory> containers) {
+        return containers.values().stream().map(ContainerHistory::current)
+                .filter(ContainerState.Exited.class::isInstance)
+                .map(ContainerState::attempt)
+                .filter(attempt -> excused.contains(attempt) || runtime.wasInterrupted(attempt))
+                .collect(Collectors.toSet());
+    }
 
-/** Does what was decided; true when something was started, so that a second look pays. */
+    /** Does what was decided; true when something was started, so that a second look pays. */
     private boolean perform(PodPlan plan, Pod pod, PodWork work) throws InterruptedException {
         boolean started = false;
         for (Action action : plan.actions()) {

@@ -12,9 +12,9 @@ import java.time.Duration;
  */
 public record ShutdownGrace(Duration total, Duration critical) {
     /** So long that only each pod's own grace period counts. */
-public static final ShutdownGrace UNLIMITED = within(Duration.ofDays(365));
+    public static final ShutdownGrace UNLIMITED = within(Duration.ofDays(365));
 
-private static final int CRITICAL = 2_000_000_000;
+    private static final int CRITICAL = 2_000_000_000;
 
     /** Checks the parts. */
     public ShutdownGrace {

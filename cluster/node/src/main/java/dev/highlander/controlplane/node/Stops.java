@@ -69,11 +69,11 @@ final class Stops implements AutoCloseable {
     }
 
     /** Kills the containers that are being stopped. */
-synchronized void endGracePeriods() {
-running.values().forEach(stop -> stop.shorten(Duration.ZERO));
-}
+    synchronized void endGracePeriods() {
+        running.values().forEach(stop -> stop.shorten(Duration.ZERO));
+    }
 
-/** Gives up all that are under way; the containers stay as they are. */
+    /** Gives up all that are under way; the containers stay as they are. */
     @Override
     public synchronized void close() {
         closed = true;

@@ -20,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -103,6 +104,23 @@ class ProcessNodeTest {
         world.comeBack();
         Pod after = world.awaitPod("web", pod -> NodeWorld.ready(pod) && NodeWorld.main(pod).getRestartCount() == 1);
         assertThat(NodeWorld.main(after).getLastState().getTerminated().getExitCode()).isZero();
+    }
+
+    @Test
+    void aProgramThatAShutdownSignalsDirectlyHasNotSucceeded() throws Exception {
+        world.create(NodeWorld.pod("run", "trap 'echo bye; exit 0' TERM; echo up; while :; do sleep 0.05; done")
+                .editSpec().withRestartPolicy("Never").endSpec());
+        String uid = world.awaitReady("run").getMetadata().getUid();
+        await().until(() -> world.log("run").contains("up"));
+        ProcessHandle relay = ProcessHandle.current().children()
+                .filter(child -> child.info().commandLine().orElse("").contains(uid)).findFirst().orElseThrow();
+
+        Stream.concat(Stream.of(relay), relay.descendants()).toList().forEach(ProcessHandle::destroy);
+
+        Pod failed = world.awaitPhase("run", "Failed");
+        assertThat(failed.getStatus().getReason()).isEqualTo("Terminated");
+        assertThat(NodeWorld.main(failed).getState().getTerminated().getExitCode()).isZero();
+        assertThat(world.log("run")).contains("bye");
     }
 
     @Test

@@ -115,6 +115,11 @@ public final class RecentEvents implements AutoCloseable {
                 }).start();
     }
 
+    /** Follows all events of a cluster, and passes the new ones to a listener that must not block. */
+    public static RecentEvents ofCluster(KubernetesClient client, InstantSource clock, Consumer<EventView> listener) {
+        return new RecentEvents(client, clock, Scope.ALL, listener);
+    }
+
     List<EventView> newestFirst() {
         synchronized (recent) {
             return Stream.concat(recent.stream(), recentOfPods.stream())

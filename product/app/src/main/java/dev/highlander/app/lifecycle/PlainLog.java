@@ -3,12 +3,14 @@ package dev.highlander.app.lifecycle;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
-import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
+import ch.qos.logback.classic.PatternLayout;
 import ch.qos.logback.classic.spi.Configurator;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.ConsoleAppender;
+import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import ch.qos.logback.core.joran.spi.ConsoleTarget;
 import ch.qos.logback.core.spi.ContextAwareBase;
+import dev.highlander.app.internal.log.BriefExceptions;
 import java.util.Map;
 
 /**
@@ -46,9 +48,14 @@ public final class PlainLog extends ContextAwareBase implements Configurator {
         if (System.getProperty(OTHER_CONFIGURATION) != null) {
             return ExecutionStatus.INVOKE_NEXT_IF_ANY;
         }
-        PatternLayoutEncoder lines = new PatternLayoutEncoder();
+        PatternLayout layout = new PatternLayout();
+        layout.setContext(context);
+        layout.getInstanceConverterMap().put("end", BriefExceptions::new);
+        layout.setPattern("%d{HH:mm:ss.SSS} %-5level %-20logger{0} %replace(%msg){'[\\p{Cc}&&[^\\n\\t]]', '?'}%end");
+        layout.start();
+        LayoutWrappingEncoder<ILoggingEvent> lines = new LayoutWrappingEncoder<>();
         lines.setContext(context);
-        lines.setPattern("%d{HH:mm:ss.SSS} %-5level %-20logger{0} %replace(%msg){'[\\p{Cc}&&[^\\n\\t]]', '?'}%n");
+        lines.setLayout(layout);
         lines.start();
         ConsoleAppender<ILoggingEvent> errors = new ConsoleAppender<>();
         errors.setContext(context);

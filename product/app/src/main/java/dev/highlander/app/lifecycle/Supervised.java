@@ -48,7 +48,7 @@ public final class Supervised {
         try {
             int read = System.in.read();
             while (read >= 0) {
-ForcedStop.request();
+                ForcedStop.request();
                 read = System.in.read();
             }
         } catch (IOException _) {

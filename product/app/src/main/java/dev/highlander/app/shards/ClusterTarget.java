@@ -50,7 +50,7 @@ final class ClusterTarget {
             return told;
         }
         HomeDirectory home = HomeDirectory.of(environment, accountHome);
-return Stream.of(home.resolve(".kube/config"), home.resolve(".highlander/kubeconfig")).filter(Files::isReadable)
+        return Stream.of(home.resolve(".kube/config"), home.resolve(".highlander/kubeconfig")).filter(Files::isReadable)
                 .findFirst();
     }
 

@@ -49,9 +49,10 @@ final class ConditionsOf {
         all.add(condition("Initialized", initialized(phase, inits)));
         all.add(condition("Ready", containersReady.holds() ? gates() : containersReady));
         all.add(condition("ContainersReady", containersReady));
-        view.refusal().filter(why -> why.reason().equals(Evictions.REASON) || why.reason().equals(PodView.TERMINATED)).ifPresentOrElse(
-                why -> all.add(condition(DISRUPTION, new Verdict(true, "TerminationByKubelet", why.message()))),
-                () -> find(DISRUPTION).ifPresent(all::add));
+        view.refusal().filter(why -> why.reason().equals(Evictions.REASON) || why.reason().equals(PodView.TERMINATED))
+                .ifPresentOrElse(
+                        why -> all.add(condition(DISRUPTION, new Verdict(true, "TerminationByKubelet", why.message()))),
+                        () -> find(DISRUPTION).ifPresent(all::add));
         before.stream().filter(condition -> !OWN.contains(condition.getType())).forEach(all::add);
         if (!view.lacks().isEmpty()) {
             all.add(condition(COMPLETE, new Verdict(false, "MachineLacksFeatures", view.lacks())));

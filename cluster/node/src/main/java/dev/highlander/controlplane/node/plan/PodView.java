@@ -36,16 +36,16 @@ public record PodView(Pod pod, Map<String, ContainerHistory> containers, Map<Str
         String scheme, String lacks, Set<Attempt> excused, Instant now) {
 
     /** The reason of a pod that a shutdown has failed. */
-static final String TERMINATED = "Terminated";
+    static final String TERMINATED = "Terminated";
 
-/** A container that a node shutdown stopped has not completed. If its restart policy does not bring it back, the pod fails, as under a kubelet. */
+    /** A container that a node shutdown stopped has not completed. If its restart policy does not bring it back, the pod fails, as under a kubelet. */
     PodView failedIfInterrupted() {
         String policy = pod.getSpec().getRestartPolicy();
         String initPolicy = "Never".equals(policy) ? policy : "OnFailure";
-boolean interrupted = !excused.isEmpty() && refusal.isEmpty()
-&& (pod.getSpec().getContainers().stream().anyMatch(main -> staysInterrupted(main, policy))
-|| Stream.ofNullable(pod.getSpec().getInitContainers()).flatMap(List::stream)
-.anyMatch(init -> !Lifecycle.sidecar(init) && staysInterrupted(init, initPolicy)));
+        boolean interrupted = !excused.isEmpty() && refusal.isEmpty()
+                && (pod.getSpec().getContainers().stream().anyMatch(main -> staysInterrupted(main, policy))
+                        || Stream.ofNullable(pod.getSpec().getInitContainers()).flatMap(List::stream)
+                                .anyMatch(init -> !Lifecycle.sidecar(init) && staysInterrupted(init, initPolicy)));
         return interrupted
                 ? new PodView(pod, containers, health, obstacles, preparation,
                         Optional.of(new Refusal(TERMINATED, "Pod was stopped because its node shut down.")), prepared,
@@ -54,8 +54,9 @@ boolean interrupted = !excused.isEmpty() && refusal.isEmpty()
     }
 
     private boolean staysInterrupted(Container container, String policy) {
-ContainerHistory history = containers.get(container.getName());
-return history != null && history.current() instanceof ContainerState.Exited exited && excused.contains(exited.attempt())
-&& ("Never".equals(policy) || ("OnFailure".equals(policy) && exited.exitCode() == 0));
-}
+        ContainerHistory history = containers.get(container.getName());
+        return history != null && history.current() instanceof ContainerState.Exited exited
+                && excused.contains(exited.attempt())
+                && ("Never".equals(policy) || ("OnFailure".equals(policy) && exited.exitCode() == 0));
+    }
 }

@@ -97,10 +97,10 @@ public interface ContainerRuntime extends AutoCloseable {
     /** Asks a container's main process to end (SIGTERM); does not wait. Nothing happens when it does not run. */
     void terminate(Attempt attempt) throws IOException;
 
-/** Whether a shutdown of the machine or the service signalled an exited container directly, bypassing the agent. */
-default boolean wasInterrupted(Attempt attempt) {
-return false;
-}
+    /** Whether a shutdown of the machine or the service signalled an exited container directly, bypassing the agent. */
+    default boolean wasInterrupted(Attempt attempt) {
+        return false;
+    }
 
     /** Ends every process of a container (SIGKILL) and waits until none is left. */
     void kill(Attempt attempt) throws IOException, InterruptedException;

@@ -110,6 +110,16 @@ class PodPlanTest {
     }
 
     @Test
+    void anInterruptedInitContainerHasNotDoneItsWork() {
+        PodPlan plan = world.init("migrate").exited("migrate", 0, 0, 0, NOW)
+                .excuse(new Attempt(World.POD, "migrate", 0)).decide();
+
+        assertThat(plan.actions()).isEmpty();
+        assertThat(plan.status().getReason()).isEqualTo("Terminated");
+        assertThat(condition(plan, "DisruptionTarget").getStatus()).isEqualTo("True");
+    }
+
+    @Test
     void restartPoliciesDecideWhetherAContainerComesAgain() {
         assertThat(World.starts(world.policy("OnFailure").exited("main", 0, 0, 1, NOW).decide())).hasSize(1);
         assertThat(world.policy("OnFailure").exited("main", 0, 0, 0, NOW).decide().status().getPhase())

@@ -11,24 +11,25 @@ import java.util.Map;
  * @param account the home directory in the user database
  */
 public record HomeDirectory(Path home, Path account) {
-/** Of this process. */
-public static HomeDirectory current() {
-return of(System.getenv(), Path.of(System.getProperty("user.home")));
-}
+    /** Of this process. */
+    public static HomeDirectory current() {
+        return of(System.getenv(), Path.of(System.getProperty("user.home")));
+    }
 
-/** An unset, empty or relative {@code HOME} stands for the account's. */
-public static HomeDirectory of(Map<String, String> environment, Path account) {
-Path home = Path.of(environment.getOrDefault("HOME", ""));
-return new HomeDirectory(home.isAbsolute() ? home : account, account);
-}
+    /** An unset, empty or relative {@code HOME} stands for the account's. */
+    public static HomeDirectory of(Map<String, String> environment, Path account) {
+        Path home = Path.of(environment.getOrDefault("HOME", ""));
+        return new HomeDirectory(home.isAbsolute() ? home : account, account);
+    }
 
-/** A path in {@code $HOME}, unless it exists only in the account's home. */
-public Path resolve(String name) {
-return (!Files.exists(home.resolve(name)) && Files.exists(account.resolve(name)) ? account : home).resolve(name);
-}
+    /** A path in {@code $HOME}, unless it exists only in the account's home. */
+    public Path resolve(String name) {
+        return (!Files.exists(home.resolve(name)) && Files.exists(account.resolve(name)) ? account : home)
+                .resolve(name);
+    }
 
-/** The embedded cluster's default data directory. */
-public Path data() {
-return resolve(".highlander");
-}
+    /** The embedded cluster's default data directory. */
+    public Path data() {
+        return resolve(".highlander");
+    }
 }

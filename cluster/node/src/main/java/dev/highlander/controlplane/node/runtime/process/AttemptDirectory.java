@@ -74,12 +74,13 @@ record AttemptDirectory(Attempt attempt, Path path) {
     }
 
     /** Selects the supervisor and the processes around it. In an attempt that 0.5.0 started, the command shares their session. */
-Predicate<ProcStat> supervising(Claim claim) {
-return Files.exists(file("relay")) ? process -> process.session() == claim.session()
-: process -> process.pid() == claim.pid() || process.pid() == claim.session();
-}
+    Predicate<ProcStat> supervising(Claim claim) {
+        return Files.exists(file("relay"))
+                ? process -> process.session() == claim.session()
+                : process -> process.pid() == claim.pid() || process.pid() == claim.session();
+    }
 
-boolean claimed() {
+    boolean claimed() {
         return Files.exists(file("claim"));
     }
 

@@ -49,8 +49,8 @@ final class LaunchScript {
                     .append(" || fail 'cannot join its control group'\n");
         }
         script.append("echo \"$pid $start end\" > pid\n");
-// A stop that came before the pid was known had nobody to signal.
-script.append("[ ! -e stopping ] || exit 143\n");
+        // A stop that came before the pid was known had nobody to signal.
+        script.append("[ ! -e stopping ] || exit 143\n");
         if (isolation.processes()) {
             script.append("mount -t proc proc /proc || fail 'cannot mount /proc'\n");
         }

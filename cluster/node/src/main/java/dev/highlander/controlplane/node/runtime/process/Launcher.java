@@ -54,15 +54,15 @@ final class Launcher {
         Files.createDirectory(draft);
         List<Path> groups = machine.cgroups().create(launch.attempt(), launch.limits());
         if (isolation.mounts()) {
-tokenMountPoint.createFor(launch.mounts());
-}
-MountPlan mounts = MountPlanner.plan(isolation.mounts() ? launch.mounts() : List.of(),
+            tokenMountPoint.createFor(launch.mounts());
+        }
+        MountPlan mounts = MountPlanner.plan(isolation.mounts() ? launch.mounts() : List.of(),
                 directories.folders().pods());
         if (GuardLinks.areNeeded(isolation, launch.mounts())) {
             new GuardLinks(draft).create(launch.mounts());
         }
         Files.writeString(draft.resolve("relay"), RELAY);
-Files.writeString(draft.resolve("init"), INIT);
+        Files.writeString(draft.resolve("init"), INIT);
         String hiding = isolation.mounts() && hidden.isPresent() ? hidden.get().script(directory.path(), mounts) : "";
         write(draft.resolve("launch"),
                 LaunchScript.launch(launch, directory.path(), isolation, groups, mounts, hiding));
@@ -95,7 +95,8 @@ Files.writeString(draft.resolve("init"), INIT);
             throws StartRefused, IOException, InterruptedException {
         // A child of ours that outlives us. A detached one (setsid -f) would take our ear with it: Java stops reading from a process
         // when it ends, although others still hold its output.
-        List<String> words = new ArrayList<>(List.of("setsid", "sh", directory.file("relay").toString(), directory.path().toString()));
+        List<String> words = new ArrayList<>(
+                List.of("setsid", "sh", directory.file("relay").toString(), directory.path().toString()));
         words.addAll(networks.entrance(launch.attempt().pod()));
         words.addAll(isolation(launch).unshare());
         words.addAll(List.of("sh", directory.file("init").toString(), directory.path().toString()));
@@ -175,12 +176,12 @@ Files.writeString(draft.resolve("init"), INIT);
     }
 
     private static void giveTo(RunAs runAs, Path file) throws IOException {
-if (runAs.uid().isPresent()) {
-Files.setAttribute(file, "unix:uid", (int) runAs.uid().getAsLong());
-}
-if (runAs.gid().isPresent()) {
-Files.setAttribute(file, "unix:gid", (int) runAs.gid().getAsLong());
-}
+        if (runAs.uid().isPresent()) {
+            Files.setAttribute(file, "unix:uid", (int) runAs.uid().getAsLong());
+        }
+        if (runAs.gid().isPresent()) {
+            Files.setAttribute(file, "unix:gid", (int) runAs.gid().getAsLong());
+        }
     }
 
     /** Scripts hold secrets: nobody else may read them. */

@@ -34,10 +34,10 @@ final class OutputCollector implements LogSource {
     private static final long TURN = 4L << 20;
 
     /** How much of a stream may be in its pipe and its relay. */
-private static final long IN_FLIGHT = 192 * 1024;
-/** How long one stream's relay is assumed to lag behind the other's at most. */
-private static final Duration RELAY_LAG = Duration.ofMillis(250);
-/** The bound covers a wake-up that was missed. */
+    private static final long IN_FLIGHT = 192 * 1024;
+    /** How long one stream's relay is assumed to lag behind the other's at most. */
+    private static final Duration RELAY_LAG = Duration.ofMillis(250);
+    /** The bound covers a wake-up that was missed. */
     private static final Duration PATIENCE = Duration.ofSeconds(1);
 
     private final AttemptDirectory directory;
@@ -50,16 +50,16 @@ private static final Duration RELAY_LAG = Duration.ofMillis(250);
     private long version;
     private final List<OutputFollower> followers = new ArrayList<>();
     private boolean visited;
-/** Whether the last turn may have left something. */
-private boolean more;
-private @Nullable Deferred deferred;
+    /** Whether the last turn may have left something. */
+    private boolean more;
+    private @Nullable Deferred deferred;
     /** A late wake-up must not make the log's directory again when the pod's is just being deleted. */
     private boolean finished;
 
     /** Standard error up to {@code errorEnd} waits until standard output is collected up to {@code outputEnd}, or its burst ends. */
-private record Deferred(long errorEnd, long outputEnd) {}
+    private record Deferred(long errorEnd, long outputEnd) {}
 
-OutputCollector(AttemptDirectory directory) {
+    OutputCollector(AttemptDirectory directory) {
         this.directory = directory;
         this.output = new RawFile(directory.file("stdout"), false);
         this.error = new RawFile(directory.file("stderr"), true);
@@ -225,12 +225,12 @@ OutputCollector(AttemptDirectory directory) {
             }
             news.signalAll(); // followers want half lines, too
             long before = output.offset + error.offset;
-takeTurn(writer, last);
-more = output.offset + error.offset > before;
-output.reclaim(writer, needed(false));
+            takeTurn(writer, last);
+            more = output.offset + error.offset > before;
+            output.reclaim(writer, needed(false));
             error.reclaim(writer, needed(true));
             if (more) {
-version++;
+                version++;
                 news.signalAll();
             }
             return more;
@@ -249,39 +249,39 @@ version++;
     }
 
     /** The order between the streams is not recorded. In doubt an error comes later, so that the log's tail has it. */
-private void takeTurn(LogWriter writer, boolean last) throws IOException {
-long errorEnd = error.size();
-long outputEnd = output.size();
-boolean burst = outputEnd - output.offset > LineCutter.LONGEST;
-if (!burst) {
-deferred = null;
-if (error.modified().plus(RELAY_LAG).isBefore(output.modified())) {
-take(error, errorEnd, writer, last);
-}
-take(output, outputEnd, writer, last);
-take(error, errorEnd, writer, last);
-return;
-}
-if (deferred == null && errorEnd > error.offset) {
-deferred = new Deferred(errorEnd, outputEnd + IN_FLIGHT);
-}
-take(output, outputEnd, writer, last);
-if (deferred != null && output.offset >= deferred.outputEnd()) {
-take(error, deferred.errorEnd(), writer, last);
-deferred = null;
-}
-}
+    private void takeTurn(LogWriter writer, boolean last) throws IOException {
+        long errorEnd = error.size();
+        long outputEnd = output.size();
+        boolean burst = outputEnd - output.offset > LineCutter.LONGEST;
+        if (!burst) {
+            deferred = null;
+            if (error.modified().plus(RELAY_LAG).isBefore(output.modified())) {
+                take(error, errorEnd, writer, last);
+            }
+            take(output, outputEnd, writer, last);
+            take(error, errorEnd, writer, last);
+            return;
+        }
+        if (deferred == null && errorEnd > error.offset) {
+            deferred = new Deferred(errorEnd, outputEnd + IN_FLIGHT);
+        }
+        take(output, outputEnd, writer, last);
+        if (deferred != null && output.offset >= deferred.outputEnd()) {
+            take(error, deferred.errorEnd(), writer, last);
+            deferred = null;
+        }
+    }
 
-private void take(RawFile raw, long end, LogWriter writer, boolean last) throws IOException {
-long limit = raw.offset + TURN;
-while (raw.offset < limit) {
-long before = raw.offset;
-raw.take(writer, end, last);
-if (raw.offset == before) {
-return;
-}
-writer.commit(output.offset, error.offset);
-}
+    private void take(RawFile raw, long end, LogWriter writer, boolean last) throws IOException {
+        long limit = raw.offset + TURN;
+        while (raw.offset < limit) {
+            long before = raw.offset;
+            raw.take(writer, end, last);
+            if (raw.offset == before) {
+                return;
+            }
+            writer.commit(output.offset, error.offset);
+        }
     }
 
     private LogWriter writer() throws IOException {
@@ -313,11 +313,11 @@ writer.commit(output.offset, error.offset);
         }
 
         long size() throws IOException {
-FileChannel open = open();
-return open == null ? 0 : open.size();
-}
+            FileChannel open = open();
+            return open == null ? 0 : open.size();
+        }
 
-boolean grown() throws IOException {
+        boolean grown() throws IOException {
             long size = size();
             if (size < offset) {
                 // A container that 0.5.0 started has the file itself, and "> /dev/stdout" truncates it.

@@ -305,11 +305,11 @@ public final class ProcessRuntime implements ContainerRuntime {
     }
 
     @Override
-public boolean wasInterrupted(Attempt attempt) {
-return Files.exists(directories.attempt(attempt).file("interrupted"));
-}
+    public boolean wasInterrupted(Attempt attempt) {
+        return Files.exists(directories.attempt(attempt).file("interrupted"));
+    }
 
-@Override
+    @Override
     public void kill(Attempt attempt) throws IOException, InterruptedException {
         AttemptDirectory directory = directories.attempt(attempt);
         if (Files.exists(directory.path()) && !directory.ended()) {

@@ -26,14 +26,16 @@ final class ProcessTree {
         Map<Long, List<ProcStat>> children = all.stream().collect(Collectors.groupingBy(ProcStat::parent));
         byte[] mark = (LaunchScript.MARK + "=" + directory.attempt()).getBytes(StandardCharsets.UTF_8);
         // A process with the command's pid and another start time leads somebody else's session.
-long commandSession = directory.mainProcess()
-.filter(main -> all.stream().noneMatch(process -> process.pid() == main.pid() && process.start() != main.start()))
-.map(AttemptDirectory.MainProcess::pid).orElse(claim.session());
-Set<ProcStat> found = new HashSet<>();
+        long commandSession = directory.mainProcess()
+                .filter(main -> all.stream()
+                        .noneMatch(process -> process.pid() == main.pid() && process.start() != main.start()))
+                .map(AttemptDirectory.MainProcess::pid).orElse(claim.session());
+        Set<ProcStat> found = new HashSet<>();
         for (ProcStat process : all) {
             // Of the processes that began before the supervisor, only the relay belongs to the attempt.
-            boolean ours = process.session() == claim.session() || (process.start() >= claim.start() - 1 && (process.session() == commandSession
-                    || grouped.contains(process.pid()) || marked(process.pid(), mark)));
+            boolean ours = process.session() == claim.session()
+                    || (process.start() >= claim.start() - 1 && (process.session() == commandSession
+                            || grouped.contains(process.pid()) || marked(process.pid(), mark)));
             if (ours) {
                 addWithChildren(process, children, found);
             }

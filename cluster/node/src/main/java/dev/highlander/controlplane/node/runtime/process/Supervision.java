@@ -59,15 +59,15 @@ final class Supervision {
 
     /** Sends SIGTERM to the main process, as other runtimes do; its children learn of it from it. */
     void terminate(AttemptDirectory directory) throws IOException {
-if (!Files.isDirectory(directory.path()) || !supervised(directory)) {
-return;
-}
-try {
-Files.writeString(directory.file("stopping"), "");
-} catch (IOException e) {
-log.debug("container {} is not marked as stopping: {}", directory.attempt(), e.toString());
-}
-directory.mainProcess().ifPresent(main -> ProcessTree.terminate(main.pid(), main.start()));
+        if (!Files.isDirectory(directory.path()) || !supervised(directory)) {
+            return;
+        }
+        try {
+            Files.writeString(directory.file("stopping"), "");
+        } catch (IOException e) {
+            log.debug("container {} is not marked as stopping: {}", directory.attempt(), e.toString());
+        }
+        directory.mainProcess().ifPresent(main -> ProcessTree.terminate(main.pid(), main.start()));
     }
 
     /** Sends SIGKILL to everything, and settles. */
@@ -137,19 +137,19 @@ directory.mainProcess().ifPresent(main -> ProcessTree.terminate(main.pid(), main
     }
 
     /** The supervisor and the relay get a moment to exit by themselves, after recording the exit code and the last output. */
-private void killAll(AttemptDirectory directory, AttemptDirectory.Claim claim)
+    private void killAll(AttemptDirectory directory, AttemptDirectory.Claim claim)
             throws IOException, InterruptedException {
         Attempt attempt = directory.attempt();
         Deadline deadline = new Deadline(LAST_BREATH);
         Deadline spared = new Deadline(Duration.ofSeconds(2));
-Predicate<ProcStat> supervising = directory.supervising(claim);
+        Predicate<ProcStat> supervising = directory.supervising(claim);
         while (true) {
             Collection<ProcStat> found = ProcessTree.find(directory, claim, machine.cgroups().processes(attempt));
             if (found.isEmpty()) {
                 return;
             }
             boolean spare = !spared.passed() && found.stream().anyMatch(process -> process.pid() == claim.session());
-found.stream().filter(process -> !spare || !supervising.test(process)).forEach(ProcessTree::kill);
+            found.stream().filter(process -> !spare || !supervising.test(process)).forEach(ProcessTree::kill);
             if (deadline.passed()) {
                 throw new IOException(
                         "processes " + found.stream().map(ProcStat::pid).sorted().toList() + " of container " + attempt

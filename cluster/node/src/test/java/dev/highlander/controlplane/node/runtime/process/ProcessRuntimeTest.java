@@ -89,6 +89,50 @@ class ProcessRuntimeTest {
     }
 
     @Test
+    void reopeningTheStandardStreamsErasesNothingWhileNoAgentRuns() throws Exception {
+        Path go = directory.resolve("go");
+        runtime.start(sh("until [ -e " + go
+                + " ]; do sleep 0.02; done; for i in 1 2; do echo out $i > /dev/stdout; echo err $i > /dev/stderr; done")
+                .build());
+        runtime.close();
+        Files.createFile(go);
+        await().until(() -> withMark().isEmpty());
+
+        restartWith(machine);
+
+        assertThat(log(first, LogOptions.ALL).lines()).containsExactlyInAnyOrder("out 1", "out 2", "err 1", "err 2");
+    }
+
+    @Test
+    void anotherUserMayOpenTheStandardStreams() throws Exception {
+        assumeTrue(machine.root(), "only root can change the user");
+        runtime.start(sh("echo one > /dev/stderr")
+                .runAs(new RunAs(OptionalLong.of(4711), OptionalLong.empty(), List.of(), false)).build());
+
+        assertThat(ended(first).exitCode()).isZero();
+        assertThat(log(first, LogOptions.ALL)).isEqualTo("one\n");
+    }
+
+    @Test
+    void aProgramThatSignalsItsProcessGroupIsNotInterrupted() throws Exception {
+        runtime.start(sh("trap : TERM; kill 0; echo done").build());
+
+        assertThat(ended(first).exitCode()).isZero();
+        assertThat(runtime.wasInterrupted(first)).isFalse();
+    }
+
+    @Test
+    void theTokensMountLeavesRunShared() throws Exception {
+        assumeTrue(machine.root(), "only root can create the mount point");
+        Path lock = Path.of("/var/run", pod + ".lock");
+        Path token = Files.createDirectory(directory.resolve("token"));
+
+        output("touch " + lock, new Mount("token", token, TokenMountPoint.PATH.toString(), true));
+
+        assertThat(Files.deleteIfExists(lock)).isTrue();
+    }
+
+    @Test
     void aFollowerSeesLinesAsTheyComeAndEndsWithTheContainer() throws Exception {
         Path go = directory.resolve("go");
         runtime.start(sh("echo first; while [ ! -e " + go + " ]; do sleep 0.02; done; echo last").build());
