@@ -46,7 +46,9 @@ final class DebianPackage {
             for (String command : List.of("highlander", "kubectl-highlander")) {
                 tar.link("./usr/bin/" + command, "../lib/highlander/bin/highlander");
             }
-            tar.add("./usr/lib/systemd/system/highlander.service", installation.resolve("systemd/highlander.service"));
+            for (String unit : List.of("highlander.service", "highlander-up.service")) {
+                tar.add("./usr/lib/systemd/system/" + unit, installation.resolve("systemd/" + unit));
+            }
             tar.add("./usr/share/bash-completion/completions/highlander",
                     installation.resolve("completions/highlander.bash"));
             tar.add("./usr/share/doc/highlander/copyright", installation.resolve("NOTICE"));
