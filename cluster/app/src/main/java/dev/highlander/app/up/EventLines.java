@@ -63,7 +63,8 @@ final class EventLines {
     private static boolean matters(EventView event) {
         String kind = event.subject().split(" ", 2)[0];
         if (event.warning()) {
-            return true;
+            // Each stop makes the node not ready, which every pod would report.
+            return !event.reason().equals("NodeNotReady");
         }
         if (kind.endsWith("CronJob") && event.reason().equals("Deleted") && event.message().startsWith("Job ")) {
             return false; // pruned history
