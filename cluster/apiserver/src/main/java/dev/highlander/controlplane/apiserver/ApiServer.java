@@ -13,8 +13,6 @@ import dev.highlander.controlplane.apiserver.endpoint.Endpoints;
 import dev.highlander.controlplane.apiserver.health.HealthChecks;
 import dev.highlander.controlplane.apiserver.http.Handler;
 import dev.highlander.controlplane.apiserver.identity.ServiceAccountTokens;
-import dev.highlander.controlplane.apiserver.internal.allocation.AbandonedClaims;
-import dev.highlander.controlplane.apiserver.internal.allocation.DuplicateAddresses;
 import dev.highlander.controlplane.apiserver.kinds.Registry;
 import dev.highlander.controlplane.apiserver.kinds.builtin.BuiltInKinds;
 import dev.highlander.controlplane.apiserver.kinds.custom.CustomKinds;

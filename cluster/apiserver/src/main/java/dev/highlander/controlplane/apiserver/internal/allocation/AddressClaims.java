@@ -43,16 +43,16 @@ import org.slf4j.LoggerFactory;
  * <li>Create a claim for each value that the Service does not have yet. Its key is the value, so only one writer succeeds.
  * <li>Check that no stored Service has one of them. The view now includes whatever an earlier holder of the claim wrote.
  * <li>Write the Service.
- * <li>Delete the claims, unless the write's outcome is unknown. {@link AbandonedClaims} deletes those, and those of a crashed server.
+ * <li>Delete the claims, unless the write's outcome is unknown. {@code AbandonedClaims} deletes those, and those of a crashed server.
  * </ol>
  *
  * <p>So the Services themselves are the record of what is allocated, and a deletion has nothing to release.
  */
 public final class AddressClaims {
     /** No resource has this name, so the API does not serve it. */
-    static final String COLLECTION = "highlander:address-claims";
-    /** A writer uses its claims only in the first third of this; the rest is for its write to land. */
-    static final Duration TTL = Duration.ofSeconds(30);
+    public static final String COLLECTION = "highlander:address-claims";
+    /** A writer uses its claims only in the first third of this; the rest is for its write to complete. */
+    public static final Duration TTL = Duration.ofSeconds(30);
     private static final Logger LOG = LoggerFactory.getLogger(AddressClaims.class);
 
     private final Store store;

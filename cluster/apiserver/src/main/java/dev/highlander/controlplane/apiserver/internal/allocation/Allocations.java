@@ -31,7 +31,7 @@ public record Allocations(String service, Set<String> values) {
     }
 
     /** Of all stored Services. */
-    static List<Allocations> stored(ClusterReader cluster) {
+    public static List<Allocations> stored(ClusterReader cluster) {
         return cluster.summaries(SERVICES, OF);
     }
 

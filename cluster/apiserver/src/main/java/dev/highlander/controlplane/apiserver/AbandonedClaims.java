@@ -1,5 +1,6 @@
-package dev.highlander.controlplane.apiserver.internal.allocation;
+package dev.highlander.controlplane.apiserver;
 
+import dev.highlander.controlplane.apiserver.internal.allocation.AddressClaims;
 import dev.highlander.controlplane.apiserver.objects.ChangeLoop;
 import dev.highlander.controlplane.store.Change;
 import dev.highlander.controlplane.store.Entry;
@@ -14,7 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Deletes the {@link AddressClaims} that this server has seen for their whole TTL. No clocks of different servers are compared. */
-public final class AbandonedClaims implements ChangeLoop.Task {
+final class AbandonedClaims implements ChangeLoop.Task {
     private static final Logger LOG = LoggerFactory.getLogger(AbandonedClaims.class);
 
     private final Store store;
@@ -27,7 +28,7 @@ public final class AbandonedClaims implements ChangeLoop.Task {
     }
 
     /** Runs until it is closed. */
-    public static ChangeLoop follow(Store store, TimeSource time) {
+    static ChangeLoop follow(Store store, TimeSource time) {
         return ChangeLoop.start("abandoned-claims", store, AddressClaims.COLLECTION, new AbandonedClaims(store, time));
     }
 

@@ -1,8 +1,9 @@
-package dev.highlander.controlplane.apiserver.internal.allocation;
+package dev.highlander.controlplane.apiserver;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.highlander.controlplane.apiserver.cluster.ClusterReader;
 import dev.highlander.controlplane.apiserver.identity.User;
+import dev.highlander.controlplane.apiserver.internal.allocation.Allocations;
 import dev.highlander.controlplane.apiserver.json.Json;
 import dev.highlander.controlplane.apiserver.kinds.Registry;
 import dev.highlander.controlplane.apiserver.objects.ChangeLoop;
@@ -23,7 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Records a Warning on each Service that shares a cluster IP or node port with another, as servers up to 0.5.0 allowed. */
-public record DuplicateAddresses(ClusterReader cluster, Registry registry, ObjectVerbs verbs,
+record DuplicateAddresses(ClusterReader cluster, Registry registry, ObjectVerbs verbs,
         InstantSource clock) implements ChangeLoop.Task {
     private static final Logger LOG = LoggerFactory.getLogger(DuplicateAddresses.class);
     /** Events expire, and are then recorded again. */
@@ -32,7 +33,7 @@ public record DuplicateAddresses(ClusterReader cluster, Registry registry, Objec
             Map.of());
 
     /** Runs until it is closed. */
-    public ChangeLoop follow(Store store) {
+    ChangeLoop follow(Store store) {
         return ChangeLoop.start("duplicate-addresses", store, Allocations.SERVICES, this);
     }
 
