@@ -6,6 +6,7 @@ import dev.highlander.app.internal.home.HomeDirectory;
 import dev.highlander.app.internal.log.BriefExceptions;
 import dev.highlander.app.internal.shutdown.ForcedStop;
 import dev.highlander.app.lifecycle.Foreground;
+import dev.highlander.app.lifecycle.Hangup;
 import dev.highlander.app.lifecycle.Output;
 import dev.highlander.app.node.PodRangeOption;
 import dev.highlander.app.node.RuntimeChoice;
@@ -167,6 +168,10 @@ public final class UpCommand implements Callable<Integer> {
 
         return Foreground.run(stop -> {
             output.hold(); // the banner comes before any event
+            if (controllers != 1 || nodes > 0) {
+                // Controllers in other processes watch the file; "systemctl reload" must not stop this one.
+                Hangup.reloads(() -> {});
+            }
             BriefExceptions.begin(LoggerFactory.getILoggerFactory());
             if (!group.usesConfiguredStore()) {
                 unusedStoreNotice(loaded.config().storageType(), controllers).ifPresent(output::line);
