@@ -166,13 +166,13 @@ public final class UpCommand implements Callable<Integer> {
         }
         boolean withToken = requireToken && !loaded.config().console().guarded();
 
+        BriefExceptions.begin(LoggerFactory.getILoggerFactory());
         return Foreground.run(stop -> {
             output.hold(); // the banner comes before any event
             if (controllers != 1 || nodes > 0) {
                 // Controllers in other processes watch the file; "systemctl reload" must not stop this one.
                 Hangup.reloads(() -> {});
             }
-            BriefExceptions.begin(LoggerFactory.getILoggerFactory());
             if (!group.usesConfiguredStore()) {
                 unusedStoreNotice(loaded.config().storageType(), controllers).ifPresent(output::line);
             }

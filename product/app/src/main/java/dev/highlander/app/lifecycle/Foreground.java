@@ -1,10 +1,12 @@
 package dev.highlander.app.lifecycle;
 
+import dev.highlander.app.internal.log.BriefExceptions;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.slf4j.LoggerFactory;
 import picocli.CommandLine.ExitCode;
 
 /**
@@ -43,6 +45,9 @@ public final class Foreground {
     static int run(Job job, StartupWatchdog.Timeouts timeouts) throws IOException, InterruptedException {
         Supervised.begin();
         StartupWatchdog watchdog = StartupWatchdog.watch(Thread.currentThread(), timeouts, System.err::println);
+        if (BriefExceptions.isActive(LoggerFactory.getILoggerFactory())) {
+            watchdog.omitThreadDump();
+        }
         CountDownLatch stop = new StopLatch(watchdog);
         CompletableFuture<Integer> ended = new CompletableFuture<>();
         Thread hook = Thread.ofPlatform().name("stop").unstarted(() -> {

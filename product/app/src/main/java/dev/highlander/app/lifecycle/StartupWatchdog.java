@@ -28,6 +28,7 @@ final class StartupWatchdog {
     private final CountDownLatch finished = new CountDownLatch(1);
     // Guarded by this.
     private boolean interrupted;
+    private volatile boolean threadDump = true;
 
     private StartupWatchdog(Thread starter, Timeouts timeouts, Consumer<String> errors) {
         this.starter = starter;
@@ -45,6 +46,11 @@ final class StartupWatchdog {
             }
         });
         return watchdog;
+    }
+
+    /** Limits each report to one line. */
+    void omitThreadDump() {
+        threadDump = false;
     }
 
     /** Called when the start has succeeded or failed. Clears this watchdog's interrupt, which would disturb an orderly stop. */
@@ -84,8 +90,13 @@ final class StartupWatchdog {
     }
 
     private void report(String event, StackTraceElement[] stack) {
-        errors.accept("highlander: " + event + "; it waits in " + ThreadDump.summary(stack) + ". All threads:");
-        errors.accept(ThreadDump.ofAllThreads());
+        String line = "highlander: " + event + "; it waits in " + ThreadDump.summary(stack);
+        if (threadDump) {
+            errors.accept(line + ". All threads:");
+            errors.accept(ThreadDump.ofAllThreads());
+        } else {
+            errors.accept(line);
+        }
     }
 
     private boolean finishesWithin(Duration timeout) {

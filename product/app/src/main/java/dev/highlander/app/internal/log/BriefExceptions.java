@@ -21,6 +21,11 @@ public final class BriefExceptions extends ThrowableProxyConverter {
         }
     }
 
+    /** Whether stack traces are omitted. */
+    public static boolean isActive(ILoggerFactory loggers) {
+        return loggers instanceof LoggerContext context && context.getProperty(PROPERTY) != null;
+    }
+
     @Override
     public String convert(ILoggingEvent event) {
         if (getContext().getProperty(PROPERTY) == null) {
