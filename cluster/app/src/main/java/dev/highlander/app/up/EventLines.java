@@ -10,8 +10,8 @@ import java.util.Set;
 
 /** Prints the events that tell what happens to the user's workloads. Thread-safe. */
 final class EventLines {
-    /** Of the Normal events of Kubernetes' own components, those that report a start or a result. */
-    private static final Set<String> MILESTONES = Set.of("Pod Pulling", "Pod Started", "Pod Killing", "Job Completed");
+    /** Of the Normal events of Kubernetes' own components, those that report a start or a stop. */
+    private static final Set<String> MILESTONES = Set.of("Pod Pulling", "Pod Started", "Pod Killing");
     private static final Set<String> INFRASTRUCTURE = Set.of("Node", "Lease", "ConfigMap", "PersistentVolume",
             "PersistentVolumeClaim");
     /** What controllers report of each step on the way to a pod. */

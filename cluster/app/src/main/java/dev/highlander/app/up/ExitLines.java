@@ -1,19 +1,19 @@
 package dev.highlander.app.up;
 
+import dev.highlander.resources.custom.Attempt;
+import dev.highlander.workloads.internal.attempt.Attempts;
+import dev.highlander.resources.custom.RunResult;
+import java.util.Optional;
 import dev.highlander.app.lifecycle.Output;
 import dev.highlander.console.model.EventView;
 import dev.highlander.reconcile.informer.Informers;
 import dev.highlander.workloads.render.Marks;
-import io.fabric8.kubernetes.api.model.ContainerStateTerminated;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.informers.ResourceEventHandler;
 import java.time.InstantSource;
-import java.util.List;
-import java.util.Objects;
-import java.util.stream.Stream;
 
-/** Prints how the containers of workloads exit, for which Kubernetes has no event. A cron run's result is its Job's. */
+/** Prints the outcomes of attempts that have no event: successes and interruptions. */
 final class ExitLines implements ResourceEventHandler<Pod> {
     private final InstantSource clock;
     private final Output output;
@@ -38,17 +38,17 @@ final class ExitLines implements ResourceEventHandler<Pod> {
 
     @Override
     public void onUpdate(Pod before, Pod pod) {
-        if (pod.getMetadata().getOwnerReferences().stream().anyMatch(owner -> "Job".equals(owner.getKind()))) {
-            return;
-        }
-        List<Exit> known = exits(before);
-        for (Exit exit : exits(pod)) {
-            if (!known.contains(exit)) {
-                output.event(new EventView(clock.instant(), false, "Exited",
-                        "Pod " + pod.getMetadata().getNamespace() + "/" + pod.getMetadata().getName(), exit.describe(),
-                        1));
+        boolean ofJob = pod.getMetadata().getOwnerReferences().stream()
+                .anyMatch(owner -> "Job".equals(owner.getKind()));
+        Optional<String> known = Attempts.lastEnded(before).map(Attempt::id);
+        Attempts.lastEnded(pod).filter(attempt -> !known.equals(Optional.of(attempt.id()))).ifPresent(attempt -> {
+            if (attempt.result() == RunResult.Succeeded) {
+                print(pod, attempt, "main exited with code 0");
+            } else if (attempt.result() == RunResult.Interrupted && !ofJob) {
+                // Only its Job tells an interrupted run from one that was stopped or has timed out.
+                print(pod, attempt, attempt.message());
             }
-        }
+        });
     }
 
     @Override
@@ -56,20 +56,8 @@ final class ExitLines implements ResourceEventHandler<Pod> {
         // The node reports the exits before it deletes a pod.
     }
 
-    private record Exit(String container, ContainerStateTerminated state) {
-        String describe() {
-            String reason = Objects.requireNonNullElse(state.getReason(), "Error");
-            return container + " exited with code " + state.getExitCode()
-                    + (reason.equals("Completed") || reason.equals("Error") ? "" : " (" + reason + ")")
-                    + (reason.equals("StartError") ? ": " + state.getMessage() : "");
-        }
-    }
-
-    private static List<Exit> exits(Pod pod) {
-        return Stream.ofNullable(pod.getStatus()).flatMap(status -> status.getContainerStatuses().stream())
-                .flatMap(container -> Stream.of(container.getLastState(), container.getState())
-                        .filter(state -> state != null && state.getTerminated() != null)
-                        .map(state -> new Exit(container.getName(), state.getTerminated())))
-                .toList();
+    private void print(Pod pod, Attempt attempt, String message) {
+        output.event(new EventView(clock.instant(), false, attempt.result().name(),
+                "Pod " + pod.getMetadata().getNamespace() + "/" + attempt.pod(), message, 1));
     }
 }
