@@ -3652,6 +3652,18 @@ spec:
                     - Latest
                     - All
                   description: 'Which times run after an outage or a long run: the Latest, by default, or All of them in order.'
+                concurrencyGroup:
+                  type: string
+                  pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                  maxLength: 63
+                  description: Cron jobs of one namespace and tenant that name the same group never run at once. It needs
+                    concurrencyPolicy Forbid.
+                jitter:
+                  type: string
+                  pattern: ^([0-9]+(\.[0-9]+)?(ns|us|µs|ms|s|m|h))+$
+                  maxLength: 32
+                  description: Delays each scheduled run by a fixed offset below this duration, which follows from the job's
+                    name. It must be shorter than the schedule's shortest interval.
               description: The desired state.
             status:
               type: object
