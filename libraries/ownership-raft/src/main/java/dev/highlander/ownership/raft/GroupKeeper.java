@@ -2,6 +2,7 @@ package dev.highlander.ownership.raft;
 
 import dev.highlander.ownership.internal.LibraryThreads;
 import dev.highlander.ownership.raft.internal.ElectionBackoff;
+import dev.highlander.ownership.raft.internal.storage.UnusableLogException;
 import dev.highlander.ownership.raft.membership.Absences;
 import dev.highlander.ownership.raft.membership.Admission;
 import dev.highlander.ownership.raft.membership.GroupReport;
@@ -10,6 +11,7 @@ import dev.highlander.ownership.raft.membership.Origin;
 import dev.highlander.ownership.raft.state.Command;
 import dev.highlander.ownership.raft.state.CommandCodec;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,13 +24,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
-import org.apache.ratis.protocol.ClientId;
-import org.apache.ratis.protocol.GroupManagementRequest;
-import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
-import org.apache.ratis.rpc.CallId;
 import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -60,12 +58,12 @@ final class GroupKeeper implements AutoCloseable {
     private final RaftConfig config;
     private final RaftServer server;
     private final RaftReplica replica;
+    private final GroupStorage storage;
     private final Path folder;
     private final Parameters parameters;
     private final MembershipRules rules;
     private final Duration timeout;
     private final Absences absences = new Absences();
-    private final ClientId self = ClientId.randomId();
     private final long started = System.nanoTime();
     private volatile @Nullable Thread thread;
     private volatile boolean closed;
@@ -87,6 +85,7 @@ final class GroupKeeper implements AutoCloseable {
         this.config = config;
         this.server = server;
         this.replica = replica;
+        this.storage = replica.machine().disk();
         this.folder = folder;
         this.parameters = parameters;
         this.timeout = config.requestTimeout().compareTo(MIN_TIMEOUT) < 0
@@ -99,15 +98,21 @@ final class GroupKeeper implements AutoCloseable {
     /**
      * Goes on where this node's log ends, if it has one. Before it listens: who asks must never hear that a node with a log has none.
      *
-     * @throws IOException if the log can't be read; says what can be done
+     * @throws IOException if the log needs an operator; says what can be done. A failing disk is waited for instead
      */
     void resume() throws IOException {
         origin = Origin.read(folder, id.getUuid());
         if (origin != null) {
-            begin(origin);
-        } else if (Files.isDirectory(logFolder())) {
-            throw new IOException("raft group " + group + ": " + logFolder() + " has a log, but " + id.getUuid()
-                    + ".origin beside it is missing; put it back, or discard this node's log: " + forget());
+            try {
+                open(origin);
+            } catch (UnusableLogException | AccessDeniedException e) {
+                throw e;
+            } catch (IOException e) {
+                storage.fail("log", e);
+            }
+        } else if (Files.isDirectory(storage.directory())) {
+            throw new IOException("raft group " + group + ": " + storage.directory() + " has a log, but " + id.getUuid()
+                    + ".origin beside it is missing; put it back, or, " + storage.remedy());
         }
     }
 
@@ -121,7 +126,8 @@ final class GroupKeeper implements AutoCloseable {
 
     /** What this node waits for before it takes part; empty if for nothing. */
     String waiting() {
-        return waiting;
+        String failure = storage.failure();
+        return failure.isEmpty() ? waiting : failure;
     }
 
     @Override
@@ -145,10 +151,13 @@ final class GroupKeeper implements AutoCloseable {
                 if (origin == null && !out) {
                     admit();
                 } else if (origin != null) {
-                    keep();
+                    keep(origin);
                 }
             } catch (IOException | RaftException e) {
                 waitFor(RaftAdmin.reason(e));
+            } catch (RuntimeException e) {
+                // Ratis throws when its log closes under a query. This thread must live to reopen it.
+                LOG.warn("group={} event=raft-maintenance-failed node={}", group, config.id(), e);
             } catch (InterruptedException e) {
                 return;
             }
@@ -237,8 +246,8 @@ final class GroupKeeper implements AutoCloseable {
 
     private void found(Origin how, String what) throws IOException {
         how.write(folder, id.getUuid());
-        begin(how);
         origin = how;
+        reopen(how);
         waiting = "";
         LOG.info("group={} event=raft-takes-part node={} how=\"{}\"", group, config.id(), what);
     }
@@ -254,18 +263,19 @@ final class GroupKeeper implements AutoCloseable {
 
     // ---- Being in
 
-    private void keep() throws IOException, InterruptedException {
+    private void keep(Origin how) throws IOException, InterruptedException {
         long now = System.nanoTime();
         if (!replica.tooNew().isEmpty()) {
             // Begun again it would end at the same place.
             waitFor(replica.tooNew());
+        } else if (!storage.failure().isEmpty()) {
+            reopen(how);
         } else if (!replica.isOpen()) {
             reconsider();
-        } else if (replica.isAdmittedButStillStarting() && origin != null) {
+        } else if (replica.isAdmittedButStillStarting()) {
             LOG.info("group={} event=raft-begins-again node={} reason=\"its log has caught up with its admission\"",
                     group, config.id());
-            end();
-            begin(origin);
+            reopen(how);
         } else if (replica.leader() != null) {
             heard = true;
             lonely = now;
@@ -323,16 +333,14 @@ final class GroupKeeper implements AutoCloseable {
         if (excluded) {
             leave();
         } else if (!replica.isOpen() && origin != null) {
-            end();
-            begin(origin);
+            reopen(origin);
         }
     }
 
     /** The others have agreed that this node is out: nothing depends any more on what it has known. */
     private void leave() throws IOException {
-        end();
-        Origin.forget(folder, id.getUuid());
-        Path aside = LogFolders.setAside(logFolder(), true);
+        storage.close(server);
+        Path aside = storage.discard();
         origin = null;
         without.clear();
         out = heard;
@@ -341,13 +349,6 @@ final class GroupKeeper implements AutoCloseable {
                 out ? "takes no part until it is started again" : "joins again");
         if (out) {
             waiting = "this node was taken out of the group; it joins again when it is started again";
-        }
-    }
-
-    private void end() throws IOException {
-        if (replica.isThere()) {
-            check(server.groupManagement(GroupManagementRequest.newRemove(self, server.getId(),
-                    CallId.getAndIncrement(), id, false, false)));
         }
     }
 
@@ -431,39 +432,31 @@ final class GroupKeeper implements AutoCloseable {
 
     // ---- Ratis
 
-    private void begin(Origin how) throws IOException {
+    private void reopen(Origin how) {
+        try {
+            storage.close(server);
+            open(how);
+        } catch (IOException e) {
+            if (!closed) {
+                storage.fail("log", e);
+            }
+        }
+    }
+
+    private void open(Origin how) throws IOException {
         RaftGroup members = how.isJoined()
                 // As one that learns: one that counts itself among nobody ends when its leader does.
                 ? RaftGroup.valueOf(id,
                         RaftPeer.newBuilder(RatisSettings.peer(config.self())).setStartupRole(RaftPeerRole.LISTENER)
                                 .build())
                 : RatisSettings.group(group, how.members());
+        replica.machine().reset();
         try {
-            RaftRecovery.last(logFolder());
-            check(server.groupManagement(
-                    GroupManagementRequest.newAdd(self, server.getId(), CallId.getAndIncrement(), members, false)));
-        } catch (IOException | IllegalStateException e) {
-            if (!replica.tooNew().isEmpty()) {
-                throw new IOException("raft group " + group + ": " + logFolder() + ": " + replica.tooNew(), e);
-            }
-            throw new IOException("raft group " + group + ": the log in " + logFolder() + " can't be read: "
-                    + RaftAdmin.reason(e)
-                    + "; if the others have a quorum, discard this node's log so that it rejoins: "
-                    + forget(), e);
-        }
-    }
-
-    private Path logFolder() {
-        return folder.resolve(id.getUuid().toString());
-    }
-
-    private String forget() {
-        return "highlander raft recover --forget --data-dir " + folder + " --group " + group;
-    }
-
-    private static void check(RaftClientReply reply) throws IOException {
-        if (!reply.isSuccess()) {
-            throw new IOException(reply.getException());
+            storage.open(server, members);
+        } catch (IOException e) {
+            throw replica.tooNew().isEmpty()
+                    ? e
+                    : new UnusableLogException("raft group " + group + ": " + storage.directory() + ": " + replica.tooNew());
         }
     }
 }

@@ -14,12 +14,8 @@ import dev.highlander.ownership.raft.state.SnapshotCodec;
 import dev.highlander.ownership.raft.state.Stamp;
 import dev.highlander.ownership.time.TimeSource;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -33,6 +29,7 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientRequest;
@@ -43,7 +40,6 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
-import org.apache.ratis.server.storage.FileInfo;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.SnapshotRetentionPolicy;
 import org.apache.ratis.statemachine.StateMachineStorage;
@@ -53,7 +49,6 @@ import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
 import org.apache.ratis.statemachine.impl.SingleFileSnapshotInfo;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.util.LifeCycle;
-import org.apache.ratis.util.MD5FileUtil;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -66,6 +61,7 @@ final class GroupMachine extends BaseStateMachine {
     private static final Logger LOG = LoggerFactory.getLogger(GroupMachine.class);
 
     private final String group;
+    private final GroupStorage disk;
     private final TimeSource time;
     private final InstantSource wall;
     private final LeaseListeners listeners = new LeaseListeners();
@@ -79,6 +75,7 @@ final class GroupMachine extends BaseStateMachine {
     private final int reads;
     private final AtomicLong leaderChanges = new AtomicLong();
     private final AtomicLong electionsWon = new AtomicLong();
+    private final AtomicLong resets = new AtomicLong();
     private volatile @Nullable String lastLeader;
     private volatile String tooNew = "";
     // Of one life of the group on this node: it remembers the newest snapshot, and another life may have none.
@@ -92,9 +89,10 @@ final class GroupMachine extends BaseStateMachine {
      * @param self the node's id
      * @param reads the newest version of commands and states that it reads
      */
-    GroupMachine(String group, String self, int reads, TimeSource time, InstantSource wall) {
+    GroupMachine(String group, String self, int reads, GroupStorage disk, TimeSource time, InstantSource wall) {
         this.group = group;
         this.reads = reads;
+        this.disk = disk;
         this.self = self;
         this.signs = new LeadershipSigns(self);
         this.time = time;
@@ -115,6 +113,15 @@ final class GroupMachine extends BaseStateMachine {
     /** Who waits on this node for a lease to become free. */
     LeaseListeners listeners() {
         return listeners;
+    }
+
+    GroupStorage disk() {
+        return disk;
+    }
+
+    /** How often the state was emptied to be rebuilt from the log. */
+    long resets() {
+        return resets.get();
     }
 
     long leaderChanges() {
@@ -155,18 +162,15 @@ final class GroupMachine extends BaseStateMachine {
     @Override
     public void initialize(RaftServer server, RaftGroupId id, RaftStorage raftStorage) throws IOException {
         super.initialize(server, id, raftStorage);
+        disk.starting(server.getDivision(id));
         storage = new SimpleStateMachineStorage();
         storage.init(raftStorage);
-        if (getLifeCycleState() == LifeCycle.State.NEW) {
-            getLifeCycle().startAndTransition(this::restore);
-        } else {
-            // Begun again: all that the log holds comes again, too.
-            forget();
-            restore();
-        }
+        reinitialize();
     }
 
-    private void forget() {
+    /** Empties the state before the log is opened again. Ratis notes the applied index before {@link #initialize}, and serves reads up to it. */
+    void reset() {
+        resets.incrementAndGet();
         lock.writeLock().lock();
         try {
             state = new GroupState();
@@ -179,6 +183,7 @@ final class GroupMachine extends BaseStateMachine {
     /** A snapshot is on its way from the leader: nothing is carried out until {@link #reinitialize}. */
     @Override
     public void pause() {
+        disk.installingSnapshot();
         getLifeCycle().transition(LifeCycle.State.PAUSING);
         getLifeCycle().transition(LifeCycle.State.PAUSED);
     }
@@ -186,7 +191,7 @@ final class GroupMachine extends BaseStateMachine {
     @Override
     public void reinitialize() throws IOException {
         restore();
-        if (getLifeCycleState() == LifeCycle.State.PAUSED) {
+        if (getLifeCycleState() != LifeCycle.State.RUNNING) {
             getLifeCycle().transition(LifeCycle.State.STARTING);
             getLifeCycle().transition(LifeCycle.State.RUNNING);
         }
@@ -197,6 +202,29 @@ final class GroupMachine extends BaseStateMachine {
     @Override
     public StateMachineStorage getStateMachineStorage() {
         return storage;
+    }
+
+    @Override
+    public void notifyLogFailed(Throwable cause, @Nullable LogEntryProto entry) {
+        disk.fail("log", cause);
+    }
+
+    @Override
+    public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto members) {
+        disk.verifyMembership(
+                LogEntryProto.newBuilder().setTerm(term).setIndex(index).setConfigurationEntry(members).build());
+    }
+
+    @Override
+    public CompletableFuture<Void> truncate(long from) {
+        disk.truncating(from);
+        return CompletableFuture.completedFuture(null);
+    }
+
+    @Override
+    public CompletableFuture<Void> flush(long upTo) {
+        disk.flushing(upTo);
+        return CompletableFuture.completedFuture(null);
     }
 
     // ---- Commands
@@ -309,7 +337,7 @@ final class GroupMachine extends BaseStateMachine {
                 }
             });
         } catch (IOException e) {
-            LOG.error("group={} event=raft-snapshot-failed next=\"the log grows until one succeeds\"", group, e);
+            disk.fail("snapshot", e);
             return;
         }
         RaftServer.Division division = division();
@@ -330,30 +358,14 @@ final class GroupMachine extends BaseStateMachine {
         } finally {
             lock.readLock().unlock();
         }
-        if (last.getIndex() < 0) {
+        // After a failure, the log may have the only copy of the membership.
+        if (last.getIndex() < 0 || !disk.failure().isEmpty()) {
             return RaftLog.INVALID_LOG_INDEX;
         }
-        Path file = storage.getSnapshotFile(last.getTerm(), last.getIndex()).toPath();
         growth.restart(bytes.length);
-        write(file, bytes);
-        storage.updateLatestSnapshot(new SingleFileSnapshotInfo(
-                new FileInfo(file, MD5FileUtil.computeAndSaveMd5ForFile(file.toFile())), last));
+        storage.updateLatestSnapshot(disk.writeSnapshot(last, bytes));
         LOG.debug("group={} event=raft-snapshot index={} bytes={}", group, last.getIndex(), bytes.length);
         return last.getIndex();
-    }
-
-    /** All of it or nothing, whatever happens meanwhile. */
-    private static void write(Path file, byte[] bytes) throws IOException {
-        Path begun = file.resolveSibling(file.getFileName() + ".begun");
-        try (FileChannel channel = FileChannel.open(begun, StandardOpenOption.CREATE, StandardOpenOption.WRITE,
-                StandardOpenOption.TRUNCATE_EXISTING)) {
-            ByteBuffer left = ByteBuffer.wrap(bytes);
-            while (left.hasRemaining()) {
-                channel.write(left);
-            }
-            channel.force(true);
-        }
-        Files.move(begun, file, StandardCopyOption.ATOMIC_MOVE);
     }
 
     private void restore() throws IOException {

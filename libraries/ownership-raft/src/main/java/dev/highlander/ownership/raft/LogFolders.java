@@ -1,10 +1,12 @@
 package dev.highlander.ownership.raft;
 
+import dev.highlander.ownership.raft.internal.storage.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Folders with logs that are used no more. */
@@ -22,13 +24,7 @@ final class LogFolders {
             return folder;
         }
         if (kept) {
-            int number = 1;
-            Path aside = folder.resolveSibling(folder.getFileName() + ".aside-" + number);
-            while (Files.exists(aside)) {
-                number++;
-                aside = folder.resolveSibling(folder.getFileName() + ".aside-" + number);
-            }
-            return Files.move(folder, aside);
+            return Files.move(folder, unusedName(folder));
         }
         List<Path> all;
         try (Stream<Path> walk = Files.walk(folder)) {
@@ -38,5 +34,23 @@ final class LogFolders {
             Files.delete(each);
         }
         return folder;
+    }
+
+    /** Copies a log before it is changed, and returns the copy. */
+    static Path copyAside(Path folder) throws IOException {
+        Path aside = unusedName(folder);
+        try (Stream<Path> walk = Files.walk(folder)) {
+            for (Path each : walk.toList()) {
+                Files.copy(each, aside.resolve(folder.relativize(each)));
+            }
+        }
+        DurableFiles.syncTree(aside);
+        return aside;
+    }
+
+    private static Path unusedName(Path folder) {
+        return IntStream.iterate(1, number -> number + 1)
+                .mapToObj(number -> folder.resolveSibling(folder.getFileName() + ".aside-" + number))
+                .filter(aside -> !Files.exists(aside)).findFirst().orElseThrow();
     }
 }

@@ -113,14 +113,18 @@ public final class RaftNode implements AutoCloseable {
         RaftProperties properties = RatisSettings.properties(config);
         Parameters parameters = RatisSettings.parameters(tls);
         Map<RaftGroupId, GroupMachine> machines = new ConcurrentHashMap<>();
+        Map<RaftGroupId, GroupStorage> storages = new HashMap<>();
         for (String name : config.groups()) {
-            machines.put(RatisSettings.groupId(name), new GroupMachine(name, config.id(), reads, time, wall));
+            GroupStorage storage = new GroupStorage(name, folder);
+            storages.put(RatisSettings.groupId(name), storage);
+            machines.put(RatisSettings.groupId(name), new GroupMachine(name, config.id(), reads, storage, time, wall));
         }
         Map<RaftGroupId, LeadershipSigns> signs = new HashMap<>();
         machines.forEach((id, machine) -> signs.put(id, machine.signs()));
         GrpcServices.Customizer secured = tls == null ? GrpcServices.Customizer.getDefaultInstance() : tls.server();
         GrpcConfigKeys.Server.setServicesCustomizer(parameters, (builder, types) -> secured.customize(builder, types)
-                .intercept(new SignsFromOthers(signs, time)).intercept(new ReadAhead()));
+                .intercept(new SignsFromOthers(signs, time)).intercept(new ReadAhead())
+                .intercept(new RequestGate(config.id(), storages)));
         // Ratis would begin by itself whatever it finds; here each group is begun by its keeper, once that knows that it may.
         RaftServerConfigKeys.setStorageDir(properties, List.of(folder.resolve("none").toFile()));
         RaftServer server = RaftServer.newBuilder().setServerId(RaftPeerId.valueOf(config.id()))
@@ -235,7 +239,7 @@ public final class RaftNode implements AutoCloseable {
         return replicas.values().stream().map(RaftReplica::status).toList();
     }
 
-    /** What keeps this node from joining a group; empty once it has joined. */
+    /** What keeps this node from taking part in a group, such as a disk that fails; otherwise empty. */
     public String waitingFor(String group) {
         RaftReplica replica = replica(group);
         return keepers.stream().filter(keeper -> keeper.keeps(replica)).map(GroupKeeper::waiting).findFirst()
@@ -264,6 +268,7 @@ public final class RaftNode implements AutoCloseable {
         } catch (IOException e) {
             LOG.warn("event=raft-close-failed node={}", config.id(), e);
         }
+        replicas.values().forEach(replica -> replica.machine().disk().unlock());
     }
 
     /** What Ratis runs of it; closed by itself it is gone for the others as a killed process is. */

@@ -1,40 +1,32 @@
 package dev.highlander.ownership.raft;
 
+import dev.highlander.ownership.Epoch;
+import dev.highlander.ownership.raft.internal.storage.LogLock;
+import dev.highlander.ownership.raft.internal.storage.MembershipFile;
+import dev.highlander.ownership.raft.internal.storage.StoredLog;
+import dev.highlander.ownership.raft.internal.storage.VoteFile;
 import dev.highlander.ownership.raft.membership.Origin;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
-import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.UUID;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
-import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
-import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
-import org.apache.ratis.server.RaftServerConfigKeys.Log.CorruptionPolicy;
-import org.apache.ratis.server.raftlog.segmented.LogSegment;
-import org.apache.ratis.server.raftlog.segmented.LogSegmentPath;
-import org.apache.ratis.util.AtomicFileOutputStream;
-import org.apache.ratis.util.SizeInBytes;
-import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.storage.RaftStorageMetadata;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Disaster recovery on the log of a stopped node, for a group that cannot recover by itself. Each operation breaks an
  * assumption of Raft, so read its description first.
  */
 public final class RaftRecovery {
-    private static final Pattern CLOSED = Pattern.compile("log_([0-9]+)-([0-9]+)");
-    private static final String LOCK = "in_use.lock";
-    private static final String CONFIGURATION = "raft-meta.conf";
-    private static final SizeInBytes LARGEST = SizeInBytes.valueOf("64MB");
+    private static final Logger LOG = LoggerFactory.getLogger(RaftRecovery.class);
 
     private RaftRecovery() {}
 
@@ -51,10 +43,12 @@ public final class RaftRecovery {
         UUID id = RatisSettings.groupId(group).getUuid();
         Path log = folder.resolve(id.toString());
         if (Origin.exists(folder, id) || Files.isDirectory(log)) {
-            requireStopped(log);
-            Path aside = LogFolders.setAside(log, true);
-            Origin.forget(folder, id);
-            return aside;
+            LogLock lock = LogLock.acquire(log);
+            try (lock) {
+                Path aside = LogFolders.setAside(log, true);
+                Origin.forget(folder, id);
+                return aside;
+            }
         }
         throw new IOException(
                 folder + ": no log of group " + group + " here; expected a node's directory, as in raft.dataDir");
@@ -63,7 +57,7 @@ public final class RaftRecovery {
     /**
      * Makes a node the only member, after a quorum is lost for good. Entries that only the others had are lost, and uncommitted
      * ones may be applied. Never start another node with its old log afterwards: {@link #forget} each, or there could be two
-     * leaders.
+     * leaders. Of a damaged log the readable part is kept, and what is dropped is logged.
      *
      * @param folder the node's data directory
      * @param group the group's name
@@ -71,101 +65,43 @@ public final class RaftRecovery {
      * @throws IOException if the node is running, or its log cannot be read
      */
     public static void alone(Path folder, String group, RaftMember self) throws IOException {
-        UUID id = RatisSettings.groupId(group).getUuid();
-        Path log = folder.resolve(id.toString());
-        if (Files.isDirectory(log)) {
-            requireStopped(log);
-            Files.createDirectories(log.resolve("current"));
-            configure(log, self);
-        } else {
-            Files.createDirectories(folder);
-        }
-        new Origin(group, List.of(self)).write(folder, id);
-    }
-
-    /** The newest configuration counts, and it is the one that stands behind the end of the log. */
-    private static void configure(Path log, RaftMember self) throws IOException {
-        LogEntryProto last = last(log);
-        RaftPeerProto peer = RaftPeerProto.newBuilder().setId(ByteString.copyFromUtf8(self.id()))
-                .setAddress(self.address()).setStartupRole(RaftPeerRole.FOLLOWER).build();
-        LogEntryProto entry = LogEntryProto.newBuilder().setTerm(last.getTerm()).setIndex(last.getIndex() + 1)
-                .setConfigurationEntry(RaftConfigurationProto.newBuilder().addPeers(peer)).build();
-        try (OutputStream out = new AtomicFileOutputStream(log.resolve("current").resolve(CONFIGURATION).toFile())) {
-            entry.writeTo(out);
-        }
+        alone(folder, group, self, Epoch.NONE)
+                .forEach(loss -> LOG.warn("group={} event=raft-log-salvaged detail=\"{}\"", group, loss));
     }
 
     /**
-     * Reads a log from end to end, as it is before anything uses it: Ratis, when it meets damage, keeps the log locked.
+     * Like {@link #alone(Path, String, RaftMember)}, for a group without a fence: the lost entries may have granted epochs.
      *
-     * @param log of one group
-     * @return its last entry; index -1 if it is empty
-     * @throws IOException if it is damaged; says where
+     * @param above every later grant has a higher epoch
+     * @return what was damaged and what was dropped, as lines for the operator; empty if the log was sound
      */
-    static LogEntryProto last(Path log) throws IOException {
-        AtomicLong index = new AtomicLong(-1);
-        AtomicLong term = new AtomicLong();
-        try (Stream<Path> snapshots = Files.isDirectory(log.resolve("sm"))
-                ? Files.list(log.resolve("sm"))
-                : Stream.empty()) {
-            for (Path snapshot : snapshots.toList()) {
-                // snapshot.TERM_INDEX
-                String[] words = String.valueOf(snapshot.getFileName()).split("[._]", -1);
-                if (words.length == 3 && words[0].equals("snapshot") && Long.parseLong(words[2]) > index.get()) {
-                    term.set(Long.parseLong(words[1]));
-                    index.set(Long.parseLong(words[2]));
-                }
+    public static List<String> alone(Path folder, String group, RaftMember self, Epoch above) throws IOException {
+        UUID id = RatisSettings.groupId(group).getUuid();
+        Path log = StorageFolder.make(folder).resolve(id.toString());
+        LogLock lock = LogLock.acquire(log);
+        try (lock) {
+            StoredLog stored = StoredLog.read(log, OptionalLong.empty());
+            long last = stored.last().getIndex();
+            List<String> report = new ArrayList<>(stored.damage());
+            if (!report.isEmpty()) {
+                report.add((last < 0 ? "kept no entry" : "kept everything up to entry " + last) + "; dropped "
+                        + (stored.highestIndex() > last
+                                ? "entries " + (last + 1) + " to at least " + stored.highestIndex()
+                                : "any later entries in the damaged files"));
+                report.add("the files as they were are in " + LogFolders.copyAside(log));
             }
-        }
-        if (!Files.isDirectory(log.resolve("current"))) {
-            return LogEntryProto.newBuilder().setIndex(index.get()).setTerm(term.get()).build();
-        }
-        List<Path> files;
-        try (Stream<Path> list = Files.list(log.resolve("current"))) {
-            files = list.toList();
-        }
-        for (Path file : files) {
-            LogSegmentPath segment = LogSegmentPath.matchLogSegment(file);
-            if (segment != null) {
-                read(segment, index, term);
-            }
-        }
-        return LogEntryProto.newBuilder().setIndex(index.get()).setTerm(term.get()).build();
-    }
-
-    private static void read(LogSegmentPath segment, AtomicLong index, AtomicLong term) throws IOException {
-        try {
-            int count = LogSegment.readSegmentFile(segment.getPath().toFile(), segment.getStartEnd(), LARGEST,
-                    CorruptionPolicy.EXCEPTION, null, entry -> {
-                        if (entry.getIndex() > index.get()) {
-                            index.set(entry.getIndex());
-                            term.set(entry.getTerm());
-                        }
-                    });
-            // log_FIRST-LAST, or log_inprogress_FIRST
-            Matcher closed = CLOSED.matcher(String.valueOf(segment.getPath().getFileName()));
-            if (closed.matches()
-                    && count != Long.parseLong(closed.group(2)) - Long.parseLong(closed.group(1)) + 1) {
-                throw new IOException("only " + count + " entries are left");
-            }
-        } catch (IOException | IllegalStateException e) {
-            throw new IOException(
-                    segment.getPath().getFileName() + " after entry " + index.get() + ": " + e.getMessage(), e);
+            stored.rewrite();
+            makeOnlyMember(log, self, stored.last(), Math.max(stored.term(), above.value()));
+            new Origin(group, List.of(self)).write(folder, id);
+            return report;
         }
     }
 
-    private static void requireStopped(Path log) throws IOException {
-        Path lock = log.resolve(LOCK);
-        if (!Files.exists(lock)) {
-            return;
-        }
-        try (FileChannel channel = FileChannel.open(lock, StandardOpenOption.WRITE);
-                FileLock held = channel.tryLock()) {
-            if (held == null) {
-                throw new IOException(log + " is in use; stop the node first");
-            }
-        } catch (OverlappingFileLockException e) {
-            throw new IOException(log + " is in use in this process; stop the node first", e);
-        }
+    /** The newest membership counts, so this one is placed behind the log's end. No epoch is below the term that grants it. */
+    private static void makeOnlyMember(Path log, RaftMember self, TermIndex last, long term) throws IOException {
+        VoteFile.write(log, RaftStorageMetadata.valueOf(term, RaftPeerId.valueOf(self.id())));
+        MembershipFile.write(log, LogEntryProto.newBuilder().setTerm(last.getTerm()).setIndex(last.getIndex() + 1)
+                .setConfigurationEntry(RaftConfigurationProto.newBuilder().addPeers(RatisSettings.peer(self).getRaftPeerProto()))
+                .build());
     }
 }

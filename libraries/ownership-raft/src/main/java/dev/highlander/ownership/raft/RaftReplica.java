@@ -140,21 +140,31 @@ public final class RaftReplica {
     public RaftStatus status() {
         RaftServer.Division division = division();
         String node = server.getId().toString();
-        if (division == null || role() == RaftStatus.Role.STARTING) {
-            return new RaftStatus(name, node, RaftStatus.Role.STARTING, 0, null, -1, -1, List.of());
+        if (division != null && role() != RaftStatus.Role.STARTING) {
+            try {
+                return GroupInfo.of(division).status(name, node).in(division.getInfo().getCurrentTerm());
+            } catch (IllegalStateException e) {
+                // Ratis rejects queries of a log that it has closed meanwhile.
+                if (division.getInfo().isAlive()) {
+                    throw e;
+                }
+            }
         }
-        return GroupInfo.of(division).status(name, node).in(division.getInfo().getCurrentTerm());
+        return new RaftStatus(name, node, RaftStatus.Role.STARTING, 0, null, -1, -1, List.of());
     }
 
-    /** Whether Ratis has a part of this node in the group, be it at its end. */
-    boolean isThere() {
-        return division() != null;
+    /** Whether this member is out of service because its log, vote or snapshot cannot be written. {@link RaftNode#waitingFor} has the cause. */
+    public boolean logFailed() {
+        return !machine.disk().failure().isEmpty();
+    }
+
+    GroupMachine machine() {
+        return machine;
     }
 
     /** Whether Ratis carries this node's part on. */
     boolean isOpen() {
-        DivisionInfo info = info();
-        return info != null && !info.getLifeCycleState().isClosingOrClosed();
+        return division() != null;
     }
 
     /**
@@ -222,8 +232,13 @@ public final class RaftReplica {
      * @return what the looker has found; fails with {@link RaftException} if there is no leader or no answer in time
      */
     <T> CompletionStage<T> read(Function<GroupState, T> looker) {
-        return ask(Message.EMPTY, RaftClientRequest.readRequestType())
-                .thenApply(ignored -> machine.look((state, unused) -> looker.apply(state)));
+        long resets = machine.resets();
+        return ask(Message.EMPTY, RaftClientRequest.readRequestType()).thenApply(ignored -> machine.look((state, unused) -> {
+            if (machine.resets() != resets) {
+                throw failure("the log was reopened during the read");
+            }
+            return looker.apply(state);
+        }));
     }
 
     /**
@@ -405,8 +420,9 @@ public final class RaftReplica {
     // ---- Asking
 
     private CompletableFuture<RaftClientReply> ask(Message message, RaftClientRequest.Type type) {
-        if (closed) {
-            return CompletableFuture.failedFuture(failure("closed"));
+        String unavailable = closed ? "closed" : machine.disk().unavailable();
+        if (!unavailable.isEmpty()) {
+            return CompletableFuture.failedFuture(failure(unavailable));
         }
         RaftClientRequest request = RaftClientRequest.newBuilder().setClientId(self).setServerId(server.getId())
                 .setGroupId(id).setCallId(CallId.getAndIncrement()).setMessage(message).setType(type).build();
@@ -463,9 +479,11 @@ public final class RaftReplica {
 
     // ---- Looking
 
+    /** Null unless this member is in service: a closed division still names its last leader and role. */
     RaftServer.@Nullable Division division() {
         try {
-            return server.getDivision(id);
+            RaftServer.Division division = server.getDivision(id);
+            return division.getInfo().isAlive() && machine.disk().unavailable().isEmpty() ? division : null;
         } catch (IOException e) {
             // Not there yet, or not there any more.
             return null;

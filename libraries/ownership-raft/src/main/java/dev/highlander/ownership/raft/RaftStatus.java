@@ -37,7 +37,7 @@ public record RaftStatus(String group, String node, Role role, long term, @Nulla
         CANDIDATE,
         /** Replicates the log without a vote, until it is promoted. */
         LISTENER,
-        /** Has not joined yet, or has left. */
+        /** Has not joined yet, has left, or cannot write its log. */
         STARTING
     }
 

@@ -1,14 +1,11 @@
 package dev.highlander.ownership.raft.membership;
 
 import dev.highlander.ownership.raft.RaftMember;
+import dev.highlander.ownership.raft.internal.storage.DurableFiles;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -82,17 +79,7 @@ public record Origin(String group, List<RaftMember> members) {
         String how = isJoined()
                 ? JOINED
                 : BEGUN + String.join(",", members.stream().map(RaftMember::toString).toList());
-        Path file = file(folder, id);
-        Path begun = file.resolveSibling(file.getFileName() + ".begun");
-        try (FileChannel channel = FileChannel.open(begun, StandardOpenOption.CREATE, StandardOpenOption.WRITE,
-                StandardOpenOption.TRUNCATE_EXISTING)) {
-            ByteBuffer left = ByteBuffer.wrap((group + "\n" + how + "\n").getBytes(StandardCharsets.UTF_8));
-            while (left.hasRemaining()) {
-                channel.write(left);
-            }
-            channel.force(true);
-        }
-        Files.move(begun, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        DurableFiles.replace(file(folder, id), (group + "\n" + how + "\n").getBytes(StandardCharsets.UTF_8));
     }
 
     /** Whether there is one. */
