@@ -35,7 +35,6 @@ record GroupInfo(RoleInfoProto role, LogInfoProto log, RaftConfigurationProto co
                 reply.getConf().orElse(RaftConfigurationProto.getDefaultInstance()), reply.getCommitInfos());
     }
 
-    /** Ratis' own answer for this is none while a change of members is under way: it counts everybody twice. */
     static GroupInfo of(RaftServer.Division division) {
         LogInfoProto.Builder log = LogInfoProto.newBuilder();
         RaftLog raftLog = division.getRaftLog();

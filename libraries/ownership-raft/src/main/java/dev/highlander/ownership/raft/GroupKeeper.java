@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftGroup;
@@ -61,6 +62,7 @@ final class GroupKeeper implements AutoCloseable {
     private final GroupStorage storage;
     private final Path folder;
     private final Parameters parameters;
+    private final PeerAddresses addresses;
     private final MembershipRules rules;
     private final Duration timeout;
     private final Absences absences = new Absences();
@@ -74,12 +76,15 @@ final class GroupKeeper implements AutoCloseable {
     private @Nullable Long mayBeginSince;
     private boolean heard;
     private boolean out;
+    /** Whether the request to be added has yet to succeed. */
+    private boolean joining;
     private long lonely = System.nanoTime();
     private long told;
     private String unread = "";
     private List<String> unreplicated = List.of();
 
-    GroupKeeper(RaftReplica replica, RaftConfig config, RaftServer server, Path folder, Parameters parameters) {
+    GroupKeeper(RaftReplica replica, RaftConfig config, RaftServer server, Path folder, Parameters parameters,
+            PeerAddresses addresses) {
         this.group = replica.group();
         this.id = RatisSettings.groupId(group);
         this.config = config;
@@ -88,6 +93,7 @@ final class GroupKeeper implements AutoCloseable {
         this.storage = replica.machine().disk();
         this.folder = folder;
         this.parameters = parameters;
+        this.addresses = addresses;
         this.timeout = config.requestTimeout().compareTo(MIN_TIMEOUT) < 0
                 ? MIN_TIMEOUT
                 : config.requestTimeout();
@@ -101,6 +107,9 @@ final class GroupKeeper implements AutoCloseable {
      * @throws IOException if the log needs an operator; says what can be done. A failing disk is waited for instead
      */
     void resume() throws IOException {
+        if (!config.discovery().watched()) {
+            hint(named());
+        }
         origin = Origin.read(folder, id.getUuid());
         if (origin != null) {
             try {
@@ -152,6 +161,7 @@ final class GroupKeeper implements AutoCloseable {
                     admit();
                 } else if (origin != null) {
                     keep(origin);
+                    updateAddress();
                 }
             } catch (IOException | RaftException e) {
                 waitFor(RaftAdmin.reason(e));
@@ -196,8 +206,9 @@ final class GroupKeeper implements AutoCloseable {
                     // Before it is let in: another life of this id may have read more, and whoever does not read all must not vote.
                     admin.propose(new Command.Announce(config.id(), replica.reads()));
                     found(Origin.joined(group), "joins");
-                    if (!listed) {
-                        admin.add(config.self());
+                    joining = !listed;
+                    if (joining) {
+                        addSelf();
                     }
                 }
                 case Admission.Step.Wait(String reason) -> waitFor(reason);
@@ -244,6 +255,42 @@ final class GroupKeeper implements AutoCloseable {
         return new RaftAdmin(group, others, RatisSettings.client(timeout), parameters, timeout);
     }
 
+    private void hint(List<RaftMember> named) {
+        named.stream().map(RatisSettings::peer).forEach(addresses::hint);
+    }
+
+    /** Has the group list this node, at its present address. */
+    private void addSelf() throws IOException, InterruptedException {
+        List<RaftMember> seeds = Stream.concat(Stream.of(config.self()),
+                config.discovery().members().stream().filter(member -> !member.id().equals(config.id()))).toList();
+        try (RaftAdmin admin = new RaftAdmin(group, seeds, RatisSettings.client(timeout), parameters, timeout)) {
+            if (joining) {
+                admin.add(config.self());
+            } else {
+                admin.move(config.self());
+            }
+        }
+        joining = false;
+    }
+
+    /** Tells the group this node's address, if the log has another. */
+    private void updateAddress() throws IOException, InterruptedException {
+        RaftServer.Division division = replica.division();
+        RaftPeer logged = division == null
+                ? null
+                : division.getRaftConf().getPeer(server.getId(), RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER);
+        if (logged == null || logged.getAddress().equals(config.self().address())) {
+            return;
+        }
+        try {
+            addSelf();
+            LOG.info("group={} event=raft-moved node={} from={}", group, config.self(), logged.getAddress());
+        } catch (RaftException e) {
+            waitFor("the group still lists this node at " + logged.getAddress()
+                    + "; if a majority has moved, restart all members with the new raft.members; " + e.getMessage());
+        }
+    }
+
     private void found(Origin how, String what) throws IOException {
         how.write(folder, id.getUuid());
         origin = how;
@@ -276,6 +323,8 @@ final class GroupKeeper implements AutoCloseable {
             LOG.info("group={} event=raft-begins-again node={} reason=\"its log has caught up with its admission\"",
                     group, config.id());
             reopen(how);
+        } else if (joining) {
+            addSelf();
         } else if (replica.leader() != null) {
             heard = true;
             lonely = now;
@@ -323,6 +372,7 @@ final class GroupKeeper implements AutoCloseable {
     private void reconsider() throws IOException, InterruptedException {
         boolean excluded;
         List<RaftMember> named = config.discovery().members();
+        hint(named);
         try (RaftAdmin admin = admin(named)) {
             excluded = decide(named, reports(admin)) instanceof Admission.Step.Join(boolean listed) && !listed;
         }

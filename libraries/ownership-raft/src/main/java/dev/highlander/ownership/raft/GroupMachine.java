@@ -78,6 +78,7 @@ final class GroupMachine extends BaseStateMachine {
     private final AtomicLong resets = new AtomicLong();
     private volatile @Nullable String lastLeader;
     private volatile String tooNew = "";
+    private volatile MembershipProgress membership = new MembershipProgress();
     // Of one life of the group on this node: it remembers the newest snapshot, and another life may have none.
     private volatile SimpleStateMachineStorage storage = new SimpleStateMachineStorage();
     // Guarded by lock.
@@ -113,6 +114,10 @@ final class GroupMachine extends BaseStateMachine {
     /** Who waits on this node for a lease to become free. */
     LeaseListeners listeners() {
         return listeners;
+    }
+
+    MembershipProgress membership() {
+        return membership;
     }
 
     GroupStorage disk() {
@@ -171,6 +176,7 @@ final class GroupMachine extends BaseStateMachine {
     /** Empties the state before the log is opened again. Ratis notes the applied index before {@link #initialize}, and serves reads up to it. */
     void reset() {
         resets.incrementAndGet();
+        membership = new MembershipProgress();
         lock.writeLock().lock();
         try {
             state = new GroupState();
@@ -211,6 +217,7 @@ final class GroupMachine extends BaseStateMachine {
 
     @Override
     public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto members) {
+        membership.applied(members);
         disk.verifyMembership(
                 LogEntryProto.newBuilder().setTerm(term).setIndex(index).setConfigurationEntry(members).build());
     }
@@ -317,10 +324,14 @@ final class GroupMachine extends BaseStateMachine {
                 .completedFuture(Message.valueOf(ByteString.copyFrom(ReplyCodec.encodeAll(replies))));
     }
 
-    /** Asked when all that was committed before the request has been carried out here: its arrival is its answer. */
+    /** Asked when all that was committed before the request has been carried out here: its arrival is its answer, except for a backup. */
     @Override
     public CompletableFuture<Message> query(Message request) {
-        return CompletableFuture.completedFuture(Message.EMPTY);
+        if (!request.getContent().equals(BackupFile.REQUEST.getContent())) {
+            return CompletableFuture.completedFuture(Message.EMPTY);
+        }
+        return CompletableFuture.completedFuture(look((current, ignored) -> Message
+                .valueOf(ByteString.copyFrom(BackupFile.capture(getLastAppliedTermIndex(), current)))));
     }
 
     // ---- Snapshots

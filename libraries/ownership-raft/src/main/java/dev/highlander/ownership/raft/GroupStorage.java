@@ -210,7 +210,8 @@ final class GroupStorage {
 
     void starting(RaftServer.Division started) throws IOException {
         division = started;
-        VoteFile.install(started.getRaftStorage(), cause -> fail("vote", cause));
+        // A candidate's vote for itself is the last call from Ratis before it becomes the leader.
+        VoteFile.install(started.getRaftStorage(), () -> JointMembership.dropOldListeners(started), cause -> fail("vote", cause));
     }
 
     /** Ratis only logs a failure to store the members, and may have emptied the file. */

@@ -10,6 +10,7 @@ import dev.highlander.ownership.raft.tls.NodeTls;
 import dev.highlander.ownership.raft.tls.TlsFiles;
 import dev.highlander.ownership.time.TimeSource;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -20,6 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.ratis.client.RaftClient;
@@ -58,6 +60,8 @@ public final class RaftAdmin implements AutoCloseable {
     private final Parameters parameters;
     private final Duration timeout;
     private final @Nullable RaftClient asking;
+    /** Where each member has responded, which after a move is not where the group lists it. */
+    private final Map<RaftPeerId, RaftPeer> reached = new ConcurrentHashMap<>();
 
     /**
      * Connects to a group.
@@ -127,18 +131,47 @@ public final class RaftAdmin implements AutoCloseable {
                         RaftPeer.newBuilder().setId(member.id()).setAddress(member.address()).build()));
             }
         }
+        for (RaftPeer listed : told.values()) {
+            Answer first = answers.get(listed.getId().toString());
+            if (first != null && first.report() instanceof GroupReport.Unknown && !first.address().equals(listed.getAddress())) {
+                Answer second = askAtOtherAddress(listed);
+                answers.put(first.id(), second.status() == null ? first : second);
+            }
+        }
         told.keySet().removeAll(answers.keySet());
         answers.putAll(ask(told.values()));
         return List.copyOf(answers.values());
     }
 
     /**
-     * Adds a non-voting member. It must be running, with an empty log or one of this group.
+     * Adds a non-voting member. It must be running, with an empty log or one of this group. An existing member keeps its role, and gets
+     * the given address.
      *
      * @throws RaftException if it is not running, or the group has no quorum
      */
     public void add(RaftMember member) throws InterruptedException {
-        change("add " + member, current -> current.with(RatisSettings.peer(member), false));
+        RaftPeer peer = RatisSettings.peer(member);
+        change("add " + member, current -> current.all().contains(peer) ? moved(current, peer) : current.with(peer, false));
+    }
+
+    /** Changes a member's address, and adds nobody. */
+    void move(RaftMember member) throws InterruptedException {
+        change("move " + member, current -> moved(current, RatisSettings.peer(member)));
+    }
+
+    /** Ratis takes a new address alone for no change. So all priorities are raised with it, and the returned membership resets them. */
+    private Membership moved(Membership current, RaftPeer peer) throws IOException {
+        if (current.peer(peer.getId().toString()).getAddress().equals(peer.getAddress())) {
+            return current;
+        }
+        Answer there = askAtOtherAddress(peer);
+        if (there.status() == null) {
+            throw new IOException("at the new address, " + told(there));
+        }
+        Membership next = current.with(peer, current.voters().contains(peer));
+        configure(current, new Membership(next.leader(),
+                next.voters().stream().map(voter -> RaftPeer.newBuilder(voter).setPriority(1).build()).toList(), next.listeners()), retries());
+        return next;
     }
 
     /**
@@ -167,7 +200,9 @@ public final class RaftAdmin implements AutoCloseable {
      * @throws RaftException if it is no member or the only voter, or the group has no quorum
      */
     public void remove(String member) throws InterruptedException {
-        change("remove " + member, current -> current.without(current.peer(member)));
+        // Looked up once: an attempt that seems to fail with its leader may have removed it.
+        RaftPeer peer = membership().peer(member);
+        change("remove " + member, current -> current.without(peer));
     }
 
     /**
@@ -206,6 +241,31 @@ public final class RaftAdmin implements AutoCloseable {
         }
     }
 
+    /**
+     * Saves the group's leases and map, with every write acknowledged before this call, for {@link RaftRecovery#restore}.
+     *
+     * @param file is replaced atomically, and readable only by its owner
+     * @return the last log index that it includes
+     * @throws RaftException if the group has no quorum
+     * @throws IOException if the file cannot be written
+     */
+    public long backup(Path file) throws IOException, InterruptedException {
+        Membership current = membership();
+        RaftClientReply reply;
+        try (RaftClient client = client(current.all(), current.leader(), retries())) {
+            reply = client.io().sendReadOnly(BackupFile.REQUEST);
+            check(reply);
+        } catch (IOException e) {
+            throw failure("backup", e);
+        }
+        if (reply.getMessage().getContent().isEmpty()) {
+            throw new RaftException("raft group " + group + ": backup: the leader is older than 0.6.0; upgrade it first");
+        }
+        return BackupFile.write(file, group,
+                current.all().stream().map(peer -> RaftMember.parse(peer.getId() + "=" + peer.getAddress())).toList(),
+                reply.getMessage().getContent().toByteArray()).last().getIndex();
+    }
+
     /** The group's leases, for inspection and repair without joining. It delivers no notifications, and works until this is closed. */
     public LeaseStore leases() {
         return new AdminLeaseStore(this);
@@ -242,7 +302,7 @@ public final class RaftAdmin implements AutoCloseable {
         List<Thread> threads = new ArrayList<>();
         for (RaftPeer peer : peers) {
             threads.add(Thread.ofVirtual().name("raft-ask-" + peer.getId()).start(() -> {
-                Answer answer = ask(peer);
+                Answer answer = ask(Objects.requireNonNull(asking, "nobody is known"), peer);
                 synchronized (answers) {
                     answers.put(answer.id(), answer);
                 }
@@ -256,12 +316,22 @@ public final class RaftAdmin implements AutoCloseable {
         }
     }
 
-    private Answer ask(RaftPeer peer) {
-        RaftClient client = Objects.requireNonNull(asking, "nobody is known");
+    /** A client of Ratis keeps a member's first address. */
+    private Answer askAtOtherAddress(RaftPeer peer) {
+        RaftClient client = client(List.of(), peer.getId(), RetryPolicies.noRetry());
+        try {
+            return ask(client, peer);
+        } finally {
+            close(client);
+        }
+    }
+
+    private Answer ask(RaftClient client, RaftPeer peer) {
         String name = peer.getId().toString();
         try {
             client.getClientRpc().addRaftPeers(List.of(peer));
             GroupInfo info = GroupInfo.of(client.getGroupManagementApi(peer.getId()).info(id));
+            reached.put(peer.getId(), peer);
             return new Answer(name, peer.getAddress(), info.status(group, name), info.report(name));
         } catch (StatusRuntimeException e) {
             // For this question alone Ratis lets through what gRPC throws.
@@ -318,7 +388,7 @@ public final class RaftAdmin implements AutoCloseable {
     }
 
     private interface Change {
-        Membership of(Membership current);
+        Membership of(Membership current) throws IOException;
     }
 
     private interface Attempt {
@@ -372,7 +442,7 @@ public final class RaftAdmin implements AutoCloseable {
         return membership(leaderStatus());
     }
 
-    /** A leader reports nothing while another change is in flight, so it is asked again for a while. */
+    /** Asks again for a while, since an election may be in progress. */
     private RaftStatus leaderStatus() throws InterruptedException {
         for (int i = 1;; i++) {
             List<Answer> answers = ask();
@@ -424,7 +494,7 @@ public final class RaftAdmin implements AutoCloseable {
 
     private RaftClient client(Collection<RaftPeer> peers, @Nullable RaftPeerId leader, RetryPolicy retries) {
         RaftClient.Builder builder = RaftClient.newBuilder().setProperties(properties).setParameters(parameters)
-                .setRaftGroup(RaftGroup.valueOf(id, peers)).setRetryPolicy(retries);
+                .setRaftGroup(RaftGroup.valueOf(id, peers.stream().map(peer -> reached.getOrDefault(peer.getId(), peer)).toList())).setRetryPolicy(retries);
         return leader == null ? builder.build() : builder.setLeaderId(leader).build();
     }
 

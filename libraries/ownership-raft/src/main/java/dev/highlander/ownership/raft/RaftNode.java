@@ -24,17 +24,21 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.locks.LockSupport;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.server.GrpcServices;
 import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
@@ -62,6 +66,9 @@ public final class RaftNode implements AutoCloseable {
     public static final String LEADER = "leader";
     /** Between two looks at connections that are all open. */
     private static final Duration WHILE_CONNECTED = Duration.ofMillis(500);
+    /** Half of a pod's default grace period. */
+    private static final Duration MEMBERSHIP_CHANGE_TIMEOUT = Duration.ofSeconds(15);
+    private static final Duration MEMBERSHIP_POLL = Duration.ofMillis(20);
     static {
         // Where Ratis would end the process, it throws: whoever embeds a node decides for himself.
         ExitUtils.disableSystemExit();
@@ -76,12 +83,14 @@ public final class RaftNode implements AutoCloseable {
     private final ElectionTimeouts timeouts;
     private final PromptChannels channels;
     private final LeaderRoute route;
+    private final PeerAddresses addresses;
+    private final Map<String, HealthWatch> health = new ConcurrentHashMap<>();
     private final Map<String, Elector> electors = new ConcurrentHashMap<>();
     private volatile boolean closed;
 
     private RaftNode(RaftConfig config, TimeSource time, RaftServer server, Map<String, RaftReplica> replicas,
             List<GroupKeeper> keepers, PromptElections elections, ElectionTimeouts timeouts, PromptChannels channels,
-            LeaderRoute route) {
+            LeaderRoute route, PeerAddresses addresses) {
         this.config = config;
         this.time = time;
         this.server = server;
@@ -91,6 +100,7 @@ public final class RaftNode implements AutoCloseable {
         this.timeouts = timeouts;
         this.channels = channels;
         this.route = route;
+        this.addresses = addresses;
     }
 
     /**
@@ -121,10 +131,11 @@ public final class RaftNode implements AutoCloseable {
         }
         Map<RaftGroupId, LeadershipSigns> signs = new HashMap<>();
         machines.forEach((id, machine) -> signs.put(id, machine.signs()));
+        MembershipInterceptor membership = new MembershipInterceptor();
         GrpcServices.Customizer secured = tls == null ? GrpcServices.Customizer.getDefaultInstance() : tls.server();
         GrpcConfigKeys.Server.setServicesCustomizer(parameters, (builder, types) -> secured.customize(builder, types)
                 .intercept(new SignsFromOthers(signs, time)).intercept(new ReadAhead())
-                .intercept(new RequestGate(config.id(), storages)));
+                .intercept(membership).intercept(new RequestGate(config.id(), storages)));
         // Ratis would begin by itself whatever it finds; here each group is begun by its keeper, once that knows that it may.
         RaftServerConfigKeys.setStorageDir(properties, List.of(folder.resolve("none").toFile()));
         RaftServer server = RaftServer.newBuilder().setServerId(RaftPeerId.valueOf(config.id()))
@@ -135,6 +146,7 @@ public final class RaftNode implements AutoCloseable {
         PromptElections elections = new PromptElections(server, machines.keySet(), time,
                 config.electionMin().dividedBy(2), config.electionMax());
         PromptChannels channels = new PromptChannels(server, elections::disconnected);
+        PeerAddresses addresses = new PeerAddresses(server, channels::isConnected, time);
         LeaderRoute route = new LeaderRoute(server, channels::to, config.requestTimeout(), time);
         Map<String, RaftReplica> replicas = new LinkedHashMap<>();
         List<GroupKeeper> keepers = new ArrayList<>();
@@ -142,11 +154,12 @@ public final class RaftNode implements AutoCloseable {
             RaftReplica replica = new RaftReplica(name, server, machine(machines, RatisSettings.groupId(name)),
                     config.requestTimeout(), route, time);
             replicas.put(name, replica);
-            keepers.add(new GroupKeeper(replica, config, server, folder, parameters));
+            keepers.add(new GroupKeeper(replica, config, server, folder, parameters, addresses));
+            membership.register(replica, addresses);
         }
         ElectionTimeouts timeouts = new ElectionTimeouts(server.getProperties(), replicas.values(),
                 new ElectionBackoff.Timeouts(config.electionMin(), config.electionMax()));
-        RaftNode node = new RaftNode(config, time, server, replicas, keepers, elections, timeouts, channels, route);
+        RaftNode node = new RaftNode(config, time, server, replicas, keepers, elections, timeouts, channels, route, addresses);
         try {
             for (GroupKeeper keeper : keepers) {
                 keeper.resume();
@@ -217,6 +230,32 @@ public final class RaftNode implements AutoCloseable {
         return lead(group, fence, new LeaderTask(group, task, time, () -> replica.leave(config.electionMax())));
     }
 
+    /**
+     * Makes this node yield its leadership while it cannot work. The check runs every second, on leader and followers. If none has succeeded for
+     * 5 s, the node is {@linkplain #whyNotReady not ready}, and passes the leadership on. It still votes, and a leader without a successor stays.
+     *
+     * @param check fails by throwing, returning {@code false}, or not returning; replaces the group's previous one
+     */
+    public void requireHealthy(String group, Callable<?> check) {
+        RaftReplica replica = replica(group);
+        HealthWatch watch = new HealthWatch(group, check, time, THREADS, replica::leads, () -> replica.passOn(config.electionMax()));
+        Optional.ofNullable(health.put(group, watch)).ifPresent(HealthWatch::close);
+        watch.poll();
+    }
+
+    /** For a readiness probe: empty if this node votes, knows the leader, can write its log and passes its health check. */
+    public Optional<String> whyNotReady(String group) {
+        RaftStatus status = replica(group).status();
+        if (status.leader() == null) {
+            String waiting = waitingFor(group);
+            return Optional.of(waiting.isEmpty() ? "no Raft leader is known" : waiting);
+        }
+        if (status.members().stream().noneMatch(peer -> peer.votes() && peer.id().equals(config.id()))) {
+            return Optional.of("this Raft member is catching up, and does not vote yet");
+        }
+        return Optional.ofNullable(health.get(group)).flatMap(HealthWatch::failure);
+    }
+
     /** Whether this process holds the group's leader lease now, through {@link #lead} or {@link #whileLeader}. */
     public boolean isLeader(String group) {
         Elector elector = electors.get(group);
@@ -251,12 +290,14 @@ public final class RaftNode implements AutoCloseable {
         return config;
     }
 
-    /** Hands over its leaderships if a successor responds in time, and stops the node. Idempotent. */
+    /** Waits up to 15 s for a membership change that needs this node, hands over its leaderships if a successor responds in time, and stops the node. Idempotent. */
     @Override
-    public void close() {
+    public synchronized void close() {
         if (closed) {
             return;
         }
+        health.values().forEach(HealthWatch::close);
+        awaitMembershipChanges();
         closed = true;
         elections.close();
         keepers.forEach(GroupKeeper::close);
@@ -274,6 +315,18 @@ public final class RaftNode implements AutoCloseable {
     /** What Ratis runs of it; closed by itself it is gone for the others as a killed process is. */
     RaftServer server() {
         return server;
+    }
+
+    /** If one of two voters left, and lost its log, the group could never finish adding the third. Ratis keeps real time, and has no event for this. */
+    private void awaitMembershipChanges() {
+        long deadline = System.nanoTime() + MEMBERSHIP_CHANGE_TIMEOUT.toNanos();
+        while (replicas.values().stream().anyMatch(RaftReplica::isNeededForChange)) {
+            if (System.nanoTime() - deadline > 0 || Thread.currentThread().isInterrupted()) {
+                LOG.warn("event=raft-stops-during-membership-change node={} next=\"start it again with its log\"", config.id());
+                return;
+            }
+            LockSupport.parkNanos(MEMBERSHIP_POLL.toNanos());
+        }
     }
 
     private void handOver() {
@@ -316,7 +369,8 @@ public final class RaftNode implements AutoCloseable {
 
     /** Opens connections to all others that are not open; says whether all were. */
     boolean connect() {
-        return channels.open(
-                replicas.values().stream().flatMap(replica -> replica.others().stream()).distinct().toList());
+        List<RaftPeer> others = replicas.values().stream().flatMap(replica -> replica.others().stream()).distinct().toList();
+        addresses.retry(others);
+        return channels.open(others.stream().map(RaftPeer::getId).toList());
     }
 }

@@ -3,10 +3,14 @@ package dev.highlander.ownership.raft;
 import dev.highlander.ownership.Epoch;
 import dev.highlander.ownership.raft.internal.storage.LogLock;
 import dev.highlander.ownership.raft.internal.storage.MembershipFile;
+import dev.highlander.ownership.raft.internal.storage.SnapshotFile;
 import dev.highlander.ownership.raft.internal.storage.StoredLog;
 import dev.highlander.ownership.raft.internal.storage.VoteFile;
 import dev.highlander.ownership.raft.membership.Origin;
+import dev.highlander.ownership.raft.state.SnapshotCodec;
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -27,6 +31,10 @@ import org.slf4j.LoggerFactory;
  */
 public final class RaftRecovery {
     private static final Logger LOG = LoggerFactory.getLogger(RaftRecovery.class);
+    /** How far a restore advances the map's revisions, so that a conditional write cannot match one from after the backup. */
+    private static final long REVISION_GAP = 1_000_000_000_000L;
+    private static final long HIGHEST_EPOCH = Long.MAX_VALUE / 2;
+    private static final int CONNECT_TIMEOUT_MILLIS = 2_000;
 
     private RaftRecovery() {}
 
@@ -76,6 +84,7 @@ public final class RaftRecovery {
      * @return what was damaged and what was dropped, as lines for the operator; empty if the log was sound
      */
     public static List<String> alone(Path folder, String group, RaftMember self, Epoch above) throws IOException {
+        requireRoomAbove(above);
         UUID id = RatisSettings.groupId(group).getUuid();
         Path log = StorageFolder.make(folder).resolve(id.toString());
         LogLock lock = LogLock.acquire(log);
@@ -94,6 +103,60 @@ public final class RaftRecovery {
             makeOnlyMember(log, self, stored.last(), Math.max(stored.term(), above.value()));
             new Origin(group, List.of(self)).write(folder, id);
             return report;
+        }
+    }
+
+    /**
+     * Starts a group again from a {@linkplain RaftAdmin#backup backup}, with one member and all leases free. The others join it with empty logs.
+     * Never start one with its old log afterwards: {@link #forget} each, or there could be two leaders.
+     *
+     * @param folder the node's data directory, without a log of the group
+     * @param self the node's id and advertised address
+     * @param above at least the highest epoch that the group has granted, also after the backup; every later grant has a higher one
+     * @throws IOException if the backup is damaged or of another group, the directory has a log, or an old member accepts connections
+     */
+    public static void restore(Path backup, Path folder, String group, RaftMember self, Epoch above) throws IOException {
+        requireRoomAbove(above);
+        BackupFile saved = BackupFile.read(backup);
+        if (!saved.group().equals(group)) {
+            throw new IOException(backup + " is a backup of group " + saved.group() + ", expected " + group);
+        }
+        List<RaftMember> running = saved.members().stream().filter(RaftRecovery::acceptsConnections).toList();
+        if (!running.isEmpty()) {
+            throw new IOException("old members are still running: " + running + "; stop them first, or there would be two leaders");
+        }
+        UUID id = RatisSettings.groupId(group).getUuid();
+        Path log = StorageFolder.make(folder).resolve(id.toString());
+        LogLock lock = LogLock.acquire(log);
+        try (lock) {
+            if (Files.exists(log) || Origin.exists(folder, id)) {
+                throw new IOException(folder + " already has a log of group " + group
+                        + "; move it aside with: highlander raft recover --forget --data-dir " + folder + " --group " + group);
+            }
+            saved.state().revokeLeases();
+            TermIndex last = TermIndex.valueOf(Math.max(saved.last().getTerm(), above.value()),
+                    Math.max(saved.last().getIndex(), saved.state().revision()) + REVISION_GAP);
+            StoredLog.read(log, OptionalLong.empty()).rewrite();
+            SnapshotFile.of(log, last).write(SnapshotCodec.encode(saved.state()));
+            makeOnlyMember(log, self, last, last.getTerm());
+            // Last, so that no node starts from half a restore.
+            new Origin(group, List.of(self)).write(folder, id);
+        }
+    }
+
+    private static void requireRoomAbove(Epoch epoch) {
+        if (epoch.value() > HIGHEST_EPOCH) {
+            throw new IllegalArgumentException("epoch " + epoch + ": expected at most " + HIGHEST_EPOCH);
+        }
+    }
+
+    private static boolean acceptsConnections(RaftMember member) {
+        try (Socket socket = new Socket()) {
+            socket.connect(new InetSocketAddress(member.host(), member.port()), CONNECT_TIMEOUT_MILLIS);
+            return true;
+        } catch (IOException e) {
+            LOG.debug("event=raft-old-member-unreachable member={}", member, e);
+            return false;
         }
     }
 

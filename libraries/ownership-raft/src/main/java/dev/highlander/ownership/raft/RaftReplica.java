@@ -14,8 +14,6 @@ import dev.highlander.ownership.raft.state.Succession;
 import dev.highlander.ownership.time.TimeSource;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.HashSet;
@@ -31,12 +29,14 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.SnapshotManagementRequest;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
@@ -142,7 +142,10 @@ public final class RaftReplica {
         String node = server.getId().toString();
         if (division != null && role() != RaftStatus.Role.STARTING) {
             try {
-                return GroupInfo.of(division).status(name, node).in(division.getInfo().getCurrentTerm());
+                boolean pending = machine.membership().isVotePending(division);
+                RaftStatus status = GroupInfo.of(division).status(name, node).in(division.getInfo().getCurrentTerm());
+                // Checked before and after, since the log moves on meanwhile.
+                return pending || machine.membership().isVotePending(division) ? status.withoutOwnVote() : status;
             } catch (IllegalStateException e) {
                 // Ratis rejects queries of a log that it has closed meanwhile.
                 if (division.getInfo().isAlive()) {
@@ -177,17 +180,20 @@ public final class RaftReplica {
                 && division.getRaftConf().getPeer(server.getId(), RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER) != null;
     }
 
+    boolean isNeededForChange() {
+        RaftServer.Division division = division();
+        return division != null && role() != RaftStatus.Role.STARTING && machine.membership().isNeededForChange(division);
+    }
+
     /** The others that vote or learn, as this node knows them. */
-    Collection<RaftPeerId> others() {
+    List<RaftPeer> others() {
         RaftServer.Division division = division();
         if (division == null) {
             return List.of();
         }
-        List<RaftPeerId> others = new ArrayList<>();
-        division.getRaftConf().getAllPeers(RaftPeerRole.FOLLOWER).forEach(peer -> others.add(peer.getId()));
-        division.getRaftConf().getAllPeers(RaftPeerRole.LISTENER).forEach(peer -> others.add(peer.getId()));
-        others.remove(server.getId());
-        return others;
+        return Stream.of(RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER)
+                .flatMap(role -> division.getRaftConf().getAllPeers(role).stream())
+                .filter(peer -> !peer.getId().equals(server.getId())).toList();
     }
 
     /** The newest changes of owners in this group as this node knows them, the newest last. */
@@ -295,6 +301,16 @@ public final class RaftReplica {
                 : CompletableFuture.failedFuture(failure("no member is available to take over"));
     }
 
+    /** Hands leadership to the next responsive voter by id. Two unhealthy nodes so cannot pass it back and forth while a third could work. */
+    CompletionStage<Void> passOn(Duration election) {
+        String own = server.getId().toString();
+        long millis = Math.max(election.toMillis(), SHORTEST_TRANSFER_MILLIS);
+        return status().members().stream()
+                .filter(peer -> peer.votes() && !peer.id().equals(own) && peer.match() >= 0 && peer.silentMillis() <= millis)
+                .map(RaftStatus.Peer::id).min(Comparator.comparing((String id) -> id.compareTo(own) < 0).thenComparing(id -> id))
+                .map(this::transfer).orElseGet(() -> CompletableFuture.failedFuture(failure("no member is available to take over")));
+    }
+
     /** Ends this node's term as leader without a successor. It may be elected again. */
     CompletionStage<Void> endTerm() {
         return transfer(null, timeout);
@@ -355,7 +371,7 @@ public final class RaftReplica {
     /** Everybody who belongs to the group, also before or after a change that is in flight. */
     Set<String> membersAndSelf() {
         Set<String> members = new HashSet<>();
-        others().forEach(peer -> members.add(peer.toString()));
+        others().forEach(peer -> members.add(peer.getId().toString()));
         members.add(server.getId().toString());
         return members;
     }

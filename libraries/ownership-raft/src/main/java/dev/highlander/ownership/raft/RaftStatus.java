@@ -27,6 +27,13 @@ public record RaftStatus(String group, String node, Role role, long term, @Nulla
         return new RaftStatus(group, node, role, newest, leader, committed, applied, members);
     }
 
+    /** The same, with the reporting node as a non-voter. */
+    RaftStatus withoutOwnVote() {
+        return new RaftStatus(group, node, role, term, leader, committed, applied, members.stream()
+                .map(peer -> peer.id().equals(node) ? new Peer(node, peer.address(), false, peer.match(), peer.silentMillis()) : peer)
+                .toList());
+    }
+
     /** A node's role in a group. */
     public enum Role {
         /** Accepts commands. */
@@ -46,7 +53,7 @@ public record RaftStatus(String group, String node, Role role, long term, @Nulla
      *
      * @param id its id
      * @param address its advertised address
-     * @param votes false for a listener
+     * @param votes false for a listener, and in a node's own status until it has caught up
      * @param match the last index that the leader knows it to have applied; -1 unless the reporting node is the leader
      * @param silentMillis the time since the leader last heard from it; -1 unless the reporting node is the leader
      */

@@ -109,6 +109,8 @@ final class RatisSettings {
         RaftProperties properties = new RaftProperties();
         RaftConfigKeys.Rpc.setType(properties, SupportedRpcType.GRPC);
         RaftClientConfigKeys.Rpc.setRequestTimeout(properties, duration(patience));
+        // A backup is one message.
+        GrpcConfigKeys.setMessageSizeMax(properties, SizeInBytes.valueOf("1GB"));
         return properties;
     }
 

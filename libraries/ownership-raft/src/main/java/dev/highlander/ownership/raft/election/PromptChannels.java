@@ -81,6 +81,16 @@ public final class PromptChannels {
         return channel;
     }
 
+    /** Whether the connection to a member is open. */
+    public boolean isConnected(RaftPeerId peer) {
+        try {
+            return channel(peer).getState(false) == ConnectivityState.READY;
+        } catch (IOException e) {
+            // It is being closed.
+            return false;
+        }
+    }
+
     private void watch(ManagedChannel channel, RaftPeerId peer) {
         if (watched.add(channel)) {
             channel.notifyWhenStateChanged(ConnectivityState.READY, () -> {

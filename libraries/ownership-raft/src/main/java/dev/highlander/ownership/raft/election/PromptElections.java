@@ -251,7 +251,7 @@ public final class PromptElections {
             return;
         }
         LOG.info("event=raft-stands group={} node={} term={} reason=\"the leader's process has ended\" leader={}",
-                division.getGroup().getGroupId().getUuid(), server.getId(), term + 1, leader);
+                division.getMemberId().getGroupId().getUuid(), server.getId(), term + 1, leader);
         StartLeaderElectionRequestProto request = StartLeaderElectionRequestProto.newBuilder()
                 .setServerRequest(ClientProtoUtils.toRaftRpcRequestProtoBuilder(leader.toByteString(), server.getId(),
                         division.getMemberId().getGroupId()).setCallId(CallId.getAndIncrement()))

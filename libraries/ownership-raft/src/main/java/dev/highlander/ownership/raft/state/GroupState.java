@@ -6,6 +6,7 @@ import dev.highlander.ownership.LeaseAnswer;
 import dev.highlander.ownership.LeaseName;
 import dev.highlander.ownership.LeaseRequest;
 import dev.highlander.ownership.LeaseTable;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -116,6 +117,17 @@ public final class GroupState {
         return Math.max(version,
                 members.stream().mapToInt(member -> reads.getOrDefault(member, CommandCodec.OLDEST)).min()
                         .orElse(version));
+    }
+
+    /** Ends all leases of a restored state, whose holders may have been replaced since it was saved. */
+    public void revokeLeases() {
+        leases.entries(nanos).forEach(lease -> leases
+                .restore(new LeaseTable.Entry(lease.name(), lease.epoch(), lease.holder(), true, null, Duration.ZERO), nanos));
+    }
+
+    /** The revision of the last write to the map, if that is ahead of the log's index; otherwise any lower number. */
+    public long revision() {
+        return revision;
     }
 
     Snapshot snapshot() {

@@ -184,7 +184,9 @@ public final class StoredLog {
         }
         if (MembershipFile.read(log).isEmpty()) {
             surplus.add(MembershipFile.path(log));
-            if (!snapshots.isEmpty() && segments.stream().noneMatch(Segment::hasMembership)) {
+            // A new member stores its first snapshot before the members, and may have stopped in between.
+            boolean expected = !segments.isEmpty() || Files.exists(MembershipFile.path(log));
+            if (expected && !snapshots.isEmpty() && segments.stream().noneMatch(Segment::hasMembership)) {
                 damage.add("raft-meta.conf, which lists the members, is missing or damaged");
             }
         }

@@ -19,21 +19,23 @@ import org.apache.ratis.server.storage.RaftStorageMetadataFile;
 /** A member's term and vote. It replaces Ratis' own class, which empties the file on a full disk and reports that to nobody. */
 public final class VoteFile implements RaftStorageMetadataFile {
     private final Path log;
+    private final Runnable beforeVote;
     private final Consumer<IOException> onFailure;
     // Guarded by this.
     private RaftStorageMetadata stored;
 
-    private VoteFile(Path log, Consumer<IOException> onFailure) throws IOException {
+    private VoteFile(Path log, Runnable beforeVote, Consumer<IOException> onFailure) throws IOException {
         this.log = log;
+        this.beforeVote = beforeVote;
         this.onFailure = onFailure;
         this.stored = read(log).orElseThrow(() -> new IOException(path(log) + " has no term and vote"));
     }
 
     /** Makes Ratis store its votes through this class. Ratis 3.3.0 has no call for that, hence the reflection. */
-    public static void install(RaftStorage storage, Consumer<IOException> onFailure) throws IOException {
+    public static void install(RaftStorage storage, Runnable beforeVote, Consumer<IOException> onFailure) throws IOException {
         @SuppressWarnings("unchecked")
         var reference = (AtomicReference<Object>) RatisFields.get(RatisFields.get(storage, "metaFile"), "ref");
-        reference.set(new VoteFile(storage.getStorageDir().getRoot().toPath(), onFailure));
+        reference.set(new VoteFile(storage.getStorageDir().getRoot().toPath(), beforeVote, onFailure));
     }
 
     @Override
@@ -43,6 +45,7 @@ public final class VoteFile implements RaftStorageMetadataFile {
 
     @Override
     public synchronized void persist(RaftStorageMetadata vote) throws IOException {
+        beforeVote.run();
         if (vote.equals(stored)) {
             return;
         }

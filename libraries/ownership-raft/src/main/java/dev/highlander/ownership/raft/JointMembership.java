@@ -1,0 +1,26 @@
+package dev.highlander.ownership.raft;
+
+import dev.highlander.ownership.raft.internal.RatisFields;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.server.RaftConfiguration;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.raftlog.LogProtoUtils;
+
+/**
+ * Works around a fault of Ratis 3.3.0. During a promotion its joint configuration lists the member twice, as an old listener and as a new voter. Status
+ * requests then fail, and a node that wins an election fails to become the leader, and never stands again ({@code LeaderStateImpl}'s constructor).
+ */
+final class JointMembership {
+    private JointMembership() {}
+
+    /** Drops the old listeners from the configuration in memory. They count in no quorum. */
+    static void dropOldListeners(RaftServer.Division division) {
+        RaftConfiguration joint = division.getRaftConf();
+        if (!joint.getPreviousPeers(RaftPeerRole.LISTENER).isEmpty()) {
+            RaftConfiguration without = LogProtoUtils.toRaftConfiguration(LogEntryProto.newBuilder()
+                    .setConfigurationEntry(LogProtoUtils.toRaftConfigurationProtoBuilder(joint).clearOldListeners()).build());
+            RatisFields.set(joint, "oldConf", RatisFields.get(without, "oldConf"));
+        }
+    }
+}
