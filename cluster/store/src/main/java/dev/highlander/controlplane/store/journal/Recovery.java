@@ -197,16 +197,17 @@ final class Recovery {
         Decoder decoder = Decoder.of(header.version(), path);
         FrameReader frames = new FrameReader(file, header);
         long offset = FileHeader.SIZE;
+        long lastFrame = offset;
         while (true) {
             switch (frames.next()) {
                 case Frame.Whole(ByteBuffer payload, long end) -> {
                     publish(decoder, payload, timeline, path, offset);
+                    lastFrame = offset;
                     offset = end;
                 }
                 case Frame.End(long end) -> {
                     if (isLast) {
-                        // It may have been read from memory that is not on the disk yet.
-                        file.force();
+                        writeAgain(file, lastFrame, end);
                     }
                     return end;
                 }
@@ -217,11 +218,19 @@ final class Recovery {
                     LOG.warn("torn end of the journal cut file={} offset={} bytes={} reason={}",
                             path, start, file.size() - start, what);
                     file.truncate(start);
-                    file.force();
+                    writeAgain(file, lastFrame, start);
                     return start;
                 }
             }
         }
+    }
+
+    /** The last frame may have been read from pages whose sync has failed. The kernel counts those as clean, so a sync alone would skip them. */
+    private static void writeAgain(Volume.OpenFile file, long from, long to) throws IOException {
+        ByteBuffer frame = ByteBuffer.allocate(Math.toIntExact(to - from));
+        file.read(frame, from);
+        file.write(frame.flip(), from);
+        file.force();
     }
 
     private void publish(Decoder decoder, ByteBuffer payload, Timeline timeline, String path, long offset)

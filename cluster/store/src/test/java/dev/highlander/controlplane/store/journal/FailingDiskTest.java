@@ -105,6 +105,24 @@ class FailingDiskTest {
         }
     }
 
+    @Test
+    void aRestartAfterAFailedSyncBuildsOnNothingThatIsOnlyCached() throws Exception {
+        try (Store store = open(StoreOptions.defaults())) {
+            add(store, key("default", "a"));
+            volume.failAfter(1);
+            assertThatThrownBy(() -> add(store, key("default", "b"))).hasCauseInstanceOf(StoreException.class);
+        }
+        volume.markPagesClean();
+        volume.failAfter(-1);
+        try (Store restarted = open(StoreOptions.defaults())) {
+            add(restarted, key("default", "c"));
+        }
+
+        try (Store again = JournalStore.open(volume.afterPowerFailure(new Random(1)), StoreOptions.defaults())) {
+            assertThat(names(again.view().range(ALL))).containsExactly("a", "b", "c");
+        }
+    }
+
     private static void assertRefused(Store store, String name) {
         assertThatThrownBy(() -> store.commit(Change.create(key("default", name), document(name))).get(10, SECONDS))
                 .isInstanceOf(ExecutionException.class)

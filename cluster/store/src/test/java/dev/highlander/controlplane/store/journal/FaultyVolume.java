@@ -63,6 +63,11 @@ final class FaultyVolume implements Volume {
         failed = false;
     }
 
+    /** As Linux after a failed sync: what was not forced can still be read, but no later sync writes it. */
+    synchronized void markPagesClean() {
+        names.values().forEach(inode -> inode.unforced.clear());
+    }
+
     /** How many operations there have been that could have failed. */
     synchronized int operations() {
         return operations;
@@ -232,7 +237,7 @@ final class FaultyVolume implements Volume {
         public void force() throws IOException {
             synchronized (FaultyVolume.this) {
                 operate();
-                inode.forced = inode.bytes.clone();
+                inode.unforced.forEach(write -> inode.forced = write.applyTo(inode.forced));
                 inode.unforced.clear();
             }
         }
