@@ -10,10 +10,13 @@ import com.fasterxml.jackson.core.util.BufferRecycler;
 import com.fasterxml.jackson.core.util.JsonRecyclerPools;
 import com.fasterxml.jackson.core.util.RecyclerPool;
 import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectReader;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
+import dev.highlander.reconcile.NamespacedName;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.ListMeta;
 import io.fabric8.kubernetes.model.jackson.GoCompatibilityModule;
@@ -23,12 +26,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Reads lists and watch events as they come from an API server, straight into objects of one type, without a tree between.
  */
 final class Frames<T extends HasMetadata> {
+    private static final Logger log = LoggerFactory.getLogger(Frames.class);
     /** Jackson's own way of keeping buffers goes by the thread, and each watch has a virtual one. */
     private static final RecyclerPool<BufferRecycler> BUFFERS = JsonRecyclerPools.newBoundedPool(8);
     private static final ObjectMapper MAPPER = mapper(Omissions.NONE);
@@ -40,8 +47,9 @@ final class Frames<T extends HasMetadata> {
      *
      * @param next the token for the page after it; empty at the end
      * @param selector by which part of the collection it was chosen; empty if it was not
+     * @param unreadable the keys of the objects that were left out
      */
-    record Page<T>(String revision, String next, String selector, List<T> items) {}
+    record Page<T>(String revision, String next, String selector, List<T> items, List<String> unreadable) {}
 
     private final SharedEvents.Form<T> form;
     private final ObjectReader reader;
@@ -72,8 +80,17 @@ final class Frames<T extends HasMetadata> {
         return reader.readValue(FieldOwners.cutFromObject(bytes));
     }
 
-    /** Reads a list's page. */
+    /** Reads a list's page. One with an unreadable object is read again, by way of trees. */
     Page<T> page(byte[] bytes) throws IOException {
+        try {
+            return page(bytes, false);
+        } catch (JsonMappingException e) {
+            return page(bytes, true);
+        }
+    }
+
+    private Page<T> page(byte[] bytes, boolean tolerant) throws IOException {
+        List<String> unreadable = new ArrayList<>();
         ListMeta metadata = new ListMeta();
         List<T> items = new ArrayList<>();
         try (JsonParser parser = MAPPER.createParser(bytes)) {
@@ -84,7 +101,11 @@ final class Frames<T extends HasMetadata> {
                     metadata = MAPPER.readValue(parser, ListMeta.class);
                 } else if (field.equals("items") && value == JsonToken.START_ARRAY) {
                     while (parser.nextToken() != JsonToken.END_ARRAY) {
-                        items.add(reader.readValue(parser));
+                        if (tolerant) {
+                            readItem(MAPPER.readTree(parser), items, unreadable);
+                        } else {
+                            items.add(reader.readValue(parser));
+                        }
                     }
                 } else {
                     parser.skipChildren();
@@ -96,7 +117,28 @@ final class Frames<T extends HasMetadata> {
         }
         String selector = metadata.getShardInfo() == null ? null : metadata.getShardInfo().getSelector();
         return new Page<>(metadata.getResourceVersion(), requireNonNullElse(metadata.getContinue(), ""),
-                requireNonNullElse(selector, ""), items);
+                requireNonNullElse(selector, ""), items, unreadable);
+    }
+
+    private void readItem(JsonNode object, List<T> items, List<String> unreadable) throws IOException {
+        try {
+            items.add(reader.readValue(MAPPER.writeValueAsBytes(object)));
+        } catch (JsonMappingException e) {
+            unreadable.add(NamespacedName.of(identity(object, e)).toString());
+        }
+    }
+
+    /** Reads only the identity of an unreadable object. The log names the field, but not its value, which may be secret. */
+    private T identity(JsonNode object, JsonMappingException failure) throws IOException {
+        if (!(object.path("metadata") instanceof ObjectNode metadata) || !metadata.hasNonNull("name")) {
+            throw failure;
+        }
+        T identity = reader.readValue(MAPPER.writeValueAsBytes(
+                Map.of("metadata", metadata.retain("name", "namespace", "uid", "resourceVersion"))));
+        log.error("event=object-unreadable kind={} object={} field={} next=\"its changes are ignored until the field is corrected\"",
+                identity.getKind(), NamespacedName.of(identity), failure.getPath().stream()
+                        .map(step -> requireNonNullElse(step.getFieldName(), Integer.toString(step.getIndex()))).collect(Collectors.joining(".")));
+        return identity;
     }
 
     /**
@@ -106,7 +148,12 @@ final class Frames<T extends HasMetadata> {
      * @throws IOException it tells another error, or is none
      */
     ListWatch.Change<T> event(byte[] bytes, int offset, int length) throws IOException {
-        return SharedEvents.read(form, bytes, offset, length, this::decode);
+        try {
+            return SharedEvents.read(form, bytes, offset, length, this::decode);
+        } catch (JsonMappingException e) {
+            JsonNode event = MAPPER.readTree(bytes, offset, length);
+            return new ListWatch.Change<>(type(event.path("type").asText()), identity(event.path("object"), e), false);
+        }
     }
 
     private ListWatch.Change<T> decode(byte[] bytes, int offset, int length) throws IOException {

@@ -1,5 +1,6 @@
 package dev.highlander.reconcile.informer;
 
+import dev.highlander.reconcile.informer.ListWatch.Listed;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.http.AsyncBody;
@@ -76,21 +77,22 @@ final class HttpListWatch<T extends HasMetadata> implements ListWatch<T>, Partia
     @Override
     public Listed<T> relist(UnaryOperator<T> intern) throws IOException, InterruptedException {
         List<T> items = new ArrayList<>();
-        String revision = list("", "", item -> items.add(intern.apply(item))).revision();
-        return new Listed<>(revision, items);
+        Listed<T> listed = list("", "", item -> items.add(intern.apply(item)));
+        return new Listed<>(listed.revision(), items, false, listed.unreadable());
     }
 
     @Override
     public Listed<T> list(String selector, String exactly) throws IOException, InterruptedException {
         List<T> items = new ArrayList<>();
         Listed<T> listed = list(selector, exactly, items::add);
-        return new Listed<>(listed.revision(), items, listed.isSelected());
+        return new Listed<>(listed.revision(), items, listed.isSelected(), listed.unreadable());
     }
 
     /** The same, with the objects given to {@code sink} page by page, and not returned. */
     Listed<T> list(String selector, String exactly, Consumer<T> sink) throws IOException, InterruptedException {
         Frames<T> reading = frames();
         boolean selected = !selector.isEmpty();
+        List<String> unreadable = new ArrayList<>();
         String next = "";
         while (true) {
             HttpRequest request = http.newHttpRequestBuilder().uri(address.page(PAGE, next, selector, exactly))
@@ -101,9 +103,10 @@ final class HttpListWatch<T extends HasMetadata> implements ListWatch<T>, Partia
             }
             Frames.Page<T> page = reading.page(answer.body());
             page.items().forEach(sink);
+            unreadable.addAll(page.unreadable());
             selected &= page.selector().equals(selector);
             if (page.next().isEmpty()) {
-                return new Listed<>(page.revision(), List.of(), selected);
+                return new Listed<>(page.revision(), List.of(), selected, unreadable);
             }
             next = page.next();
         }

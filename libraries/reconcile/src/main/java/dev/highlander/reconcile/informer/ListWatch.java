@@ -19,8 +19,13 @@ interface ListWatch<T> {
      * @param revision from where on a watch continues the list
      * @param items the objects, in the order of the source
      * @param isSelected whether the source knows parts of collections, and sent what it was asked for
+     * @param unreadable the keys of objects that exist, but do not fit their Java type
      */
-    record Listed<T>(String revision, List<T> items, boolean isSelected) {
+    record Listed<T>(String revision, List<T> items, boolean isSelected, List<String> unreadable) {
+        Listed(String revision, List<T> items, boolean isSelected) {
+            this(revision, items, isSelected, List.of());
+        }
+
         /** A whole collection. */
         Listed(String revision, List<T> items) {
             this(revision, items, false);
@@ -39,8 +44,13 @@ interface ListWatch<T> {
      * One event of a watch.
      *
      * @param object the object after the change; before it if it was deleted; with a bookmark nothing but a revision
+     * @param readable false if the object does not fit its Java type, and only its identity was read
      */
-    record Change<T>(Type type, T object) {}
+    record Change<T>(Type type, T object, boolean readable) {
+        Change(Type type, T object) {
+            this(type, object, true);
+        }
+    }
 
     /** The source no longer knows the changes since the revision asked for: only a new list helps. */
     final class ExpiredException extends IOException {

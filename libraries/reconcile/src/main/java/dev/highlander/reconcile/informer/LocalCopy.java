@@ -106,11 +106,11 @@ final class LocalCopy<T extends HasMetadata> {
         }
     }
 
-    /** The object is gone; {@code last} is its last state. */
-    void remove(T last) {
+    /** The object is gone; {@code last} is its last state. If that was unreadable, handlers get the cached one. */
+    void remove(T last, boolean readable) {
         changing.lock();
         try {
-            remove(key(last), last, false, revision(last));
+            remove(key(last), readable ? last : null, !readable, revision(last));
         } finally {
             changing.unlock();
         }
@@ -197,7 +197,7 @@ final class LocalCopy<T extends HasMetadata> {
     }
 
     /** Written under the copy's lock only. */
-    private static final class Index<T> {
+    private static final class Index<T extends HasMetadata> {
         private final Function<T, List<String>> values;
         private final Map<String, Map<String, T>> found = new ConcurrentHashMap<>();
 
@@ -210,15 +210,24 @@ final class LocalCopy<T extends HasMetadata> {
             return objects == null ? List.of() : List.copyOf(objects.values());
         }
 
+        private List<String> valuesOf(T object) {
+            try {
+                return values.apply(object);
+            } catch (RuntimeException e) {
+                log.error("event=object-not-indexed object={}", key(object), e);
+                return List.of();
+            }
+        }
+
         void move(String key, @Nullable T before, @Nullable T after) {
-            List<String> now = after == null ? List.of() : values.apply(after);
+            List<String> now = after == null ? List.of() : valuesOf(after);
             // Added first: a reader that no longer finds an object under its old value finds it under the new one.
             if (after != null) {
                 now.forEach(
                         value -> found.computeIfAbsent(value, ignored -> new ConcurrentHashMap<>()).put(key, after));
             }
             if (before != null) {
-                for (String value : values.apply(before)) {
+                for (String value : valuesOf(before)) {
                     if (!now.contains(value)) {
                         found.computeIfPresent(value, (ignored, objects) -> {
                             objects.remove(key);

@@ -1,7 +1,9 @@
 package dev.highlander.reconcile.informer;
 
+import dev.highlander.reconcile.informer.ListWatch.Listed;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.io.IOException;
+import java.lang.reflect.Type;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -73,7 +75,7 @@ final class PartialListWatch<T extends HasMetadata> implements ListWatch<T> {
         return held == null
                 ? listed
                 : new Listed<>(listed.revision(), listed.items().stream().filter(object -> part.has(uid(object)))
-                        .toList(), true);
+                        .toList(), true, listed.unreadable());
     }
 
     @Override

@@ -5,12 +5,14 @@ import dev.highlander.reconcile.MissingPermission;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -123,7 +125,10 @@ final class Reflector<T extends HasMetadata> implements Runnable {
     }
 
     private String replace(ListWatch.Listed<T> listed) {
-        copy.replace(listed.items(), listed.revision());
+        // An unreadable object is not deleted, so its last readable version stays.
+        List<T> items = new ArrayList<>(listed.items());
+        listed.unreadable().stream().map(copy::get).flatMap(Stream::ofNullable).forEach(items::add);
+        copy.replace(items, listed.revision());
         revision = listed.revision();
         disconnected = false;
         if (!watched) {
@@ -135,10 +140,12 @@ final class Reflector<T extends HasMetadata> implements Runnable {
 
     private void take(ListWatch.Change<T> change) {
         T object = change.object();
-        switch (change.type()) {
-            case ADDED, MODIFIED -> copy.put(object);
-            case DELETED -> copy.remove(object);
-            case BOOKMARK -> copy.reached(object.getMetadata().getResourceVersion());
+        if (change.type() == ListWatch.Type.DELETED) {
+            copy.remove(object, change.readable());
+        } else if (change.type() == ListWatch.Type.BOOKMARK || !change.readable()) {
+            copy.reached(object.getMetadata().getResourceVersion());
+        } else {
+            copy.put(object);
         }
         revision = object.getMetadata().getResourceVersion();
         disconnected = false;

@@ -217,6 +217,20 @@ class FramesTest {
     }
 
     @Test
+    void anUnreadableObjectCostsNeitherItsPageNorItsWatch() throws IOException {
+        String bad = "{\"immutable\":[1],\"metadata\":{\"namespace\":\"n\",\"name\":\"bad\",\"resourceVersion\":\"8\"}}";
+
+        Frames.Page<ConfigMap> page = frames.page(("{\"metadata\":{\"resourceVersion\":\"9\"},\"items\":[" + bad
+                + ",{\"metadata\":{\"name\":\"good\"},\"unknown\":1}]}").getBytes(StandardCharsets.UTF_8));
+        var change = read(frames, "{\"type\":\"MODIFIED\",\"object\":" + bad + "}");
+
+        assertThat(page.items()).extracting(item -> item.getMetadata().getName()).containsExactly("good");
+        assertThat(page.unreadable()).containsExactly("n/bad");
+        assertThat(change.readable()).isFalse();
+        assertThat(change.object().getMetadata().getResourceVersion()).isEqualTo("8");
+    }
+
+    @Test
     void anEmptyListMayHaveNullForItems() throws IOException {
         Frames.Page<ConfigMap> page = frames
                 .page("{\"metadata\":{\"resourceVersion\":\"9\"},\"items\":null}".getBytes(StandardCharsets.UTF_8));

@@ -33,6 +33,8 @@ class ReflectorTest {
 
     private record Lists(String revision, List<ConfigMap> items) implements Step {}
 
+    private record ListsUnreadable(String revision, String key) implements Step {}
+
     private record Tells(List<Change<ConfigMap>> changes) implements Step {}
 
     private record Fails(IOException failure) implements Step {}
@@ -44,6 +46,9 @@ class ReflectorTest {
             Step step = next();
             if (step instanceof Fails(IOException failure)) {
                 throw failure;
+            }
+            if (step instanceof ListsUnreadable(String revision, String key)) {
+                return new Listed<>(revision, List.of(), false, List.of(key));
             }
             Lists lists = (Lists) step;
             return new Listed<>(lists.revision, lists.items);
@@ -103,6 +108,26 @@ class ReflectorTest {
 
     private static Change<ConfigMap> change(ListWatch.Type type, String name, int revision) {
         return new Change<>(type, map(name, revision));
+    }
+
+    @Test
+    void anUnreadableObjectKeepsItsLastVersionUntilItIsDeleted() {
+        run(new Lists("3", List.of(map("a", 3))), new Tells(List.of(new Change<>(ListWatch.Type.MODIFIED, map("a", 4), false))),
+                new Fails(new IOException("lost")), new ListsUnreadable("5", "n/a"),
+                new Tells(List.of(change(ListWatch.Type.ADDED, "b", 6), new Change<>(ListWatch.Type.DELETED, map("a", 7), false))));
+
+        assertThat(told).containsExactly("+a3", "+b6", "-a3?");
+        assertThat(asked).containsExactly("list", "watch 3", "watch 4", "list", "watch 5", "watch 7");
+    }
+
+    @Test
+    void anObjectThatAnIndexRejectsStopsNothing() {
+        ConfigMap unlabelled = map("a", 1);
+        unlabelled.getMetadata().setLabels(null);
+
+        run(new Lists("2", List.of(unlabelled, map("b", 2))));
+
+        assertThat(told).containsExactly("+a1", "+b2");
     }
 
     @Test
