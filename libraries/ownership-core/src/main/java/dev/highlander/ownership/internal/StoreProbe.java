@@ -29,7 +29,7 @@ import java.util.stream.IntStream;
  */
 public final class StoreProbe {
     private static final LeaseName LEASE = LeaseName.of("highlander-probe");
-    /** Enough names to reach a slot that another node of a Redis cluster has. */
+    /** Likely to reach another node of a Redis cluster, if the user may not ask for its slots. */
     private static final int NAMES_READ = 8;
     private static final Duration PAUSE = Duration.ofMillis(100);
     private static final Pattern KEY_REFUSED = Pattern.compile("NOPERM.* keys?\\b");
@@ -62,7 +62,7 @@ public final class StoreProbe {
             for (Duration left = timeout; left.isPositive(); left = timeout.minus(time.since(start))) {
                 try {
                     takeAndRelease(store, lease, claim, ElectorConfig.DEFAULT_TTL)
-                            .thenCompose(response -> store.submit(reads)).toCompletableFuture()
+                            .thenCompose(response -> store.submit(reads)).thenCompose(responses -> readOnAnotherNode(store, lease)).toCompletableFuture()
                             .get(left.toNanos(), TimeUnit.NANOSECONDS);
                     return;
                 } catch (TimeoutException e) {
@@ -106,6 +106,13 @@ public final class StoreProbe {
             }
             return CompletableFuture.completedFuture(response);
         });
+    }
+
+    private static CompletionStage<?> readOnAnotherNode(LeaseStore store, LeaseName lease) {
+        return store instanceof PartitionedStore partitioned
+                ? partitioned.nameOnAnotherNode(lease)
+                        .thenCompose(name -> store.submit(name.stream().<LeaseRequest>map(LeaseRequest.Read::new).toList()))
+                : CompletableFuture.completedFuture(null);
     }
 
     private static HolderId newClaim() {

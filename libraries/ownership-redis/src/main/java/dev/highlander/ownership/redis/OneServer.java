@@ -8,9 +8,12 @@ import io.lettuce.core.api.StatefulRedisConnection;
 import io.lettuce.core.api.async.RedisAsyncCommands;
 import io.lettuce.core.cluster.SlotHash;
 import io.lettuce.core.cluster.api.async.RedisClusterAsyncCommands;
+import io.lettuce.core.cluster.models.partitions.ClusterPartitionParser;
+import io.lettuce.core.cluster.models.partitions.RedisClusterNode;
 import io.lettuce.core.codec.StringCodec;
 import io.lettuce.core.pubsub.StatefulRedisPubSubConnection;
 import io.lettuce.core.resource.ClientResources;
+import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -73,6 +76,18 @@ final class OneServer implements Servers {
     @Override
     public CompletionStage<String> info(StatefulConnection<String, String> connection) {
         return async(connection).info();
+    }
+
+    /** The slots of a cluster's other nodes; none if this is no cluster, or the user may not ask. */
+    static CompletionStage<BitSet> foreignSlots(StatefulConnection<String, String> connection) {
+        return async(connection).info("cluster").thenCompose(info -> info.contains("cluster_enabled:1")
+                ? async(connection).clusterNodes()
+                : CompletableFuture.completedFuture("")).thenApply(nodes -> {
+            BitSet slots = new BitSet();
+            ClusterPartitionParser.parse(nodes).stream().filter(node -> !node.is(RedisClusterNode.NodeFlag.MYSELF))
+                    .forEach(node -> node.forEachSlot(slots::set));
+            return slots;
+        }).exceptionally(refused -> new BitSet());
     }
 
     @Override

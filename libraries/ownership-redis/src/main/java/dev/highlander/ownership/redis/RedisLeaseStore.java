@@ -4,17 +4,21 @@ import dev.highlander.ownership.LeaseAnswer;
 import dev.highlander.ownership.LeaseName;
 import dev.highlander.ownership.LeaseRequest;
 import dev.highlander.ownership.LeaseStore;
+import dev.highlander.ownership.internal.PartitionedStore;
 import dev.highlander.ownership.time.TimeSource;
 import io.lettuce.core.api.StatefulConnection;
+import io.lettuce.core.cluster.SlotHash;
 import io.lettuce.core.resource.Delay;
 import io.netty.channel.Channel;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /**
  * Leases in Redis 6.2 or later ({@code storageType: redis}): a single server, Sentinel or Cluster. Thread-safe; never blocks.
@@ -39,11 +43,14 @@ import java.util.function.Consumer;
  *
  * <p>While Redis is unreachable, requests fail at once. One that was already sent fails after the command timeout.
  */
-public final class RedisLeaseStore implements LeaseStore {
+public final class RedisLeaseStore implements LeaseStore, PartitionedStore {
     /** Long enough for a new socket to have become a connection. */
     private static final Duration EXAMINE_AFTER = Duration.ofSeconds(1);
+    /** Enough names to hit any one of the 16,384 slots. */
+    private static final int NAMES_TRIED = 300_000;
 
     private final TimeSource time;
+    private final LeaseScript script;
     private final Servers servers;
     private final Promotions promotions;
     private final IoThreads ioThreads = new IoThreads();
@@ -62,7 +69,8 @@ public final class RedisLeaseStore implements LeaseStore {
         ServerAdvice advice = new ServerAdvice(where);
         link = new Link<>(where, servers::connect, connection -> advice.look(servers.info(connection)), time,
                 backoff);
-        gatherer = new Gatherer(link, servers, promotions, ioThreads, new LeaseScript(config), config, time,
+        script = new LeaseScript(config);
+        gatherer = new Gatherer(link, servers, promotions, ioThreads, script, config, time,
                 this::findPrimary);
         wakeUps = new WakeUps(servers, config.channel(), where, time);
         sentinels = new SentinelWatch(servers, config, time, this::findPrimary);
@@ -113,6 +121,17 @@ public final class RedisLeaseStore implements LeaseStore {
      */
     public CompletionStage<Map<String, String>> serverInfo() {
         return link.current().thenCompose(servers::info).thenApply(ServerAdvice::read);
+    }
+
+    /** For the check at a program's start; no API. */
+    @Override
+    public CompletionStage<Optional<LeaseName>> nameOnAnotherNode(LeaseName prefix) {
+        if (!(servers instanceof OneServer)) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
+        return link.current().thenCompose(OneServer::foreignSlots).thenApply(slots -> IntStream.range(0, slots.isEmpty() ? 0 : NAMES_TRIED)
+                .mapToObj(i -> LeaseName.of(prefix + "-" + Integer.toString(i, Character.MAX_RADIX)))
+                .filter(name -> slots.get(SlotHash.getSlot(script.keys(List.of(new LeaseRequest.Read(name)))[0]))).findFirst());
     }
 
     /** Whether releases are being received by pub/sub; otherwise leases are polled. The first call, or {@link #changes}, subscribes. */

@@ -131,6 +131,18 @@ class RedisClusterTest extends LeaseStoreContract {
     }
 
     @Test
+    void theProbeOfOneNodeIsGivenANameThatTheNodeRefuses() {
+        for (var node : nodes) {
+            try (RedisLeaseStore plain = RedisLeaseStore.open(
+                    RedisLeaseStoreConfig.builder(node.uri()).keyPrefix("app:").commandTimeout(Duration.ofSeconds(20)).build(), time)) {
+                LeaseName foreign = Waiting.get(plain.nameOnAnotherNode(LeaseName.of("probe"))).orElseThrow();
+
+                assertThatThrownBy(() -> Waiting.getOrThrow(plain.read(foreign))).hasMessageContaining("use redis-cluster://");
+            }
+        }
+    }
+
+    @Test
     void aLeaseAndItsCompanionAreInOneSlot() {
         for (String name : List.of("highlander-leader-lock:default", "shard/orders/17", "a")) {
             String[] keys = new LeaseScript(RedisLeaseStoreConfig.of(uri()))
