@@ -44,7 +44,7 @@ public final class RaftFaultsCommand implements Callable<Integer> {
     private static final int INCOMPLETE = 3;
     private static final int MOST_RUNS = 10_000;
 
-    @Option(names = "--faults", paramLabel = "FAULT", split = ",", description = "Which faults: kill-leader, pause-leader, kill-follower, cut-leader, cut-leader-out, cut-leader-in, minority, majority, slow-disk, rolling, crash-all, crash-all-memory, transfer, scale, foreign, wall-clock, drift. Default: all.")
+    @Option(names = "--faults", paramLabel = "FAULT", split = ",", description = "Which faults: kill-leader, pause-leader, kill-follower, cut-leader, cut-leader-out, cut-leader-in, minority, majority, slow-disk, rolling, crash-all, crash-all-memory, transfer, scale, foreign, wall-clock, drift, full-disk, failing-write, torn-tail. Default: all.")
     @Nullable
     List<String> faults;
 

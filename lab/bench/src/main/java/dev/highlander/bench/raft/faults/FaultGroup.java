@@ -95,7 +95,7 @@ final class FaultGroup implements AutoCloseable {
             data = !fault.onDisk() && Files.isWritable(MEMORY)
                     ? TemporaryFolder.make(MEMORY, "highlander-raft-faults-")
                     : TemporaryFolder.make("highlander-raft-faults-");
-            if (fault == RaftFault.SLOW_DISK) {
+            if (fault == RaftFault.SLOW_DISK || fault == RaftFault.FULL_DISK) {
                 try {
                     for (String id : ids) {
                         disks.put(id, StallingDisk.make());
@@ -116,6 +116,7 @@ final class FaultGroup implements AutoCloseable {
         }
         FaultGroup group = new FaultGroup(fault, logs, election, time, network, data, disks, missing);
         try {
+            DiskFaults.requireAvailable(fault, group);
             group.announce();
             if (fault.byTls()) {
                 group.certify(group.tls, ids);
@@ -123,7 +124,7 @@ final class FaultGroup implements AutoCloseable {
             group.start(group.present);
             group.awaitOwner();
             return group;
-        } catch (ElectionException | IOException | InterruptedException | RuntimeException e) {
+        } catch (NotAvailableException | ElectionException | IOException | InterruptedException | RuntimeException e) {
             group.close();
             throw e;
         }
@@ -212,7 +213,8 @@ final class FaultGroup implements AutoCloseable {
         }
     }
 
-    private Path folder(String id) {
+    /** A node's data directory. */
+    Path folder(String id) {
         StallingDisk disk = disks.get(id);
         return disk == null ? data.path().resolve(id) : disk.path().resolve("raft");
     }

@@ -35,7 +35,13 @@ public enum RaftFault {
     /** The nodes' wall clocks jump by up to a day, there and back. */
     WALL_CLOCK("wall-clock", "wall clocks jump", 3, Outcome.KEPT),
     /** The leader's monotonic clock runs 0.5 % slower than true, all others' 0.5 % faster, and the leader is cut off. */
-    DRIFT("drift", "clocks drift by 1 %, leader cut off", 3, Outcome.TAKEN_OVER);
+    DRIFT("drift", "clocks drift by 1 %, leader cut off", 3, Outcome.TAKEN_OVER),
+    /** Some members' disks are full for a while. */
+    FULL_DISK("full-disk", "disks full", 3, Outcome.GOES_ON),
+    /** Some members' writes fail for a while; logs in memory. */
+    FAILING_WRITE("failing-write", "writes fail, memory", 3, Outcome.GOES_ON),
+    /** Some members lose power in the middle of an append. */
+    TORN_TAIL("torn-tail", "last append torn", 3, Outcome.GOES_ON);
 
     /** What must come of a fault, beside no violation, and beside that all goes on once it is mended. */
     public enum Outcome {
@@ -94,7 +100,7 @@ public enum RaftFault {
 
     /** Whether logs are on disk; else in memory, as usual. */
     boolean onDisk() {
-        return this == CRASH_ALL || this == SLOW_DISK;
+        return this == CRASH_ALL || this == SLOW_DISK || this == FULL_DISK || this == TORN_TAIL;
     }
 
     /** Whether nodes talk by mutual TLS; else in plain text, which shows more of what is wrong. */

@@ -93,7 +93,7 @@ final class RaftFaultTrial {
             Waiting.pause(time, CALM.plusNanos(random.nextLong(CALM_SPREAD.toNanos())));
             String leader = group.awaitOwner();
             began = time.nanos();
-            reached = happens(leader, load);
+            reached = happens(number, leader, load);
             group.mend();
             goesOn = group.awaitWhole("whole/" + number);
             if (fault.outcome() == RaftFault.Outcome.KEPT) {
@@ -124,7 +124,7 @@ final class RaftFaultTrial {
     // ---- What is done
 
     /** Does it, and says whether what must come of it came; what is whole at the end was mended here, the rest is by the caller. */
-    private boolean happens(String leader, ClientLoad load)
+    private boolean happens(int number, String leader, ClientLoad load)
             throws ElectionException, IOException, InterruptedException {
         List<String> others = group.others(leader);
         String follower = others.isEmpty() ? leader : others.get(random.nextInt(others.size()));
@@ -152,6 +152,7 @@ final class RaftFaultTrial {
             case SCALE -> scaled();
             case FOREIGN -> impersonated(follower);
             case WALL_CLOCK -> jumps();
+            case FULL_DISK, FAILING_WRITE, TORN_TAIL -> new DiskFaults(fault, group, load, time, random).run(number, leader);
         };
     }
 
