@@ -226,6 +226,21 @@ groups:
         annotations:
           summary: The controllers of tenant {{ $labels.tenant }} have different files
           description: A change of leaders would change the workloads. /status names the controllers that differ.
+      - alert: HighlanderRaftLogFailed
+        expr: max_over_time(k8_highlander_raft_log_failed[2m]) == 1
+        labels:
+          severity: critical
+        annotations:
+          summary: Controller {{ $labels.instance }} cannot write its Raft log
+          description: It does not vote until its disk works again. Its /readyz and log have the cause.
+      - alert: HighlanderRaftMemberLagging
+        expr: max by (job, tenant, member) (k8_highlander_raft_member_lag_entries) > 100
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: Controller {{ $labels.member }} lags behind its Raft group
+          description: Check its disk and network, and `highlander raft status`.
       - alert: HighlanderRaftMemberSilent
         expr: k8_highlander_raft_member_silent_seconds > 60
         for: 1m

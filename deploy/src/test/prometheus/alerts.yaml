@@ -35,6 +35,21 @@ tests:
         alertname: HighlanderCronRunLost
         exp_alerts: [{exp_labels: {severity: warning, job: h, tenant: default, instance: a, type: cronjob, name: c, error_type: missed-schedule}, exp_annotations: {summary: "Cron job c has lost a run (missed-schedule)", description: "Its events say which time was missed, or why the run failed."}}]
       - {eval_time: 20m, alertname: HighlanderCronRunLost, exp_alerts: []}
+  # The disk of b fails for ten minutes, while c is only briefly behind.
+  - interval: 30s
+    input_series:
+      - {series: 'k8_highlander_raft_log_failed{job="h",tenant="default",instance="b"}', values: '0x3 1x20 0x20'}
+      - {series: 'k8_highlander_raft_member_lag_entries{job="h",tenant="default",instance="a",member="b"}', values: '0x3 0+20x20 0x20'}
+      - {series: 'k8_highlander_raft_member_lag_entries{job="h",tenant="default",instance="a",member="c"}', values: '1x19 500x4 1x20'}
+    alert_rule_test:
+      - eval_time: 3m
+        alertname: HighlanderRaftLogFailed
+        exp_alerts: [{exp_labels: {severity: critical, job: h, tenant: default, instance: b}, exp_annotations: {summary: "Controller b cannot write its Raft log", description: "It does not vote until its disk works again. Its /readyz and log have the cause."}}]
+      - {eval_time: 16m, alertname: HighlanderRaftLogFailed, exp_alerts: []}
+      - eval_time: 11m
+        alertname: HighlanderRaftMemberLagging
+        exp_alerts: [{exp_labels: {severity: warning, job: h, tenant: default, member: b}, exp_annotations: {summary: "Controller b lags behind its Raft group", description: "Check its disk and network, and `highlander raft status`."}}]
+      - {eval_time: 16m, alertname: HighlanderRaftMemberLagging, exp_alerts: []}
   # The leader changes after three minutes. "brief" fails over within 90 s, and only a standby takes "stale" for vacant.
   - interval: 30s
     input_series:

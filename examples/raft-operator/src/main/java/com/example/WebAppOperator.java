@@ -8,9 +8,11 @@ import dev.highlander.ownership.raft.RaftConfig;
 import dev.highlander.ownership.raft.RaftNode;
 import dev.highlander.ownership.raft.RaftStatus;
 import dev.highlander.ownership.time.SystemTime;
+import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
+import io.fabric8.kubernetes.client.dsl.base.ResourceDefinitionContext;
 import io.fabric8.kubernetes.client.informers.ResourceEventHandler;
 import io.fabric8.kubernetes.client.informers.SharedIndexInformer;
 import java.io.IOException;
@@ -19,6 +21,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.Security;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -30,7 +33,12 @@ public class WebAppOperator implements ResourceEventHandler<HasMetadata> {
     private static final String GROUP = "default";
 
     private final KubernetesClient client = new KubernetesClientBuilder().build();
-    private final SharedIndexInformer<WebApp> apps = client.resources(WebApp.class).runnableInformer(0);
+    // Untyped, so that one WebApp that does not fit the class cannot stop the informer.
+    private final SharedIndexInformer<GenericKubernetesResource> apps = client
+            .genericKubernetesResources(ResourceDefinitionContext.fromResourceType(WebApp.class)).runnableInformer(0);
+    private final List<SharedIndexInformer<? extends HasMetadata>> informers = List.of(apps,
+            client.apps().deployments().withLabel(WebAppReconciler.LABEL).runnableInformer(0),
+            client.services().withLabel(WebAppReconciler.LABEL).runnableInformer(0));
     private final BlockingQueue<String> queue = new LinkedBlockingQueue<>();
 
     public static void main(String[] arguments) throws IOException {
@@ -42,14 +50,20 @@ public class WebAppOperator implements ResourceEventHandler<HasMetadata> {
 
         RaftNode node = RaftNode.start(config, new SystemTime("operator-time"), InstantSource.system());
         Runtime.getRuntime().addShutdownHook(new Thread(node::close)); // hands the leadership over
+        node.requireHealthy(GROUP, operator::canWork);
         node.whileLeader(GROUP, operator::lead);
         serveReadiness(node);
     }
 
     private void watch() {
-        apps.addEventHandler(this).run();
-        client.apps().deployments().withLabel(WebAppReconciler.LABEL).inform(this);
-        client.services().withLabel(WebAppReconciler.LABEL).inform(this);
+        // Once started, an informer retries after any error.
+        informers.forEach(informer -> informer.exceptionHandler((started, error) -> started).addEventHandler(this).run());
+    }
+
+    /** Raft does not notice a lost API server, and to an informer it may look like a quiet one. */
+    private boolean canWork() {
+        client.services().withName(NAME).get();
+        return informers.stream().allMatch(SharedIndexInformer::isWatching);
     }
 
     /** Runs until the leadership ends, which interrupts the thread. */
@@ -73,15 +87,17 @@ public class WebAppOperator implements ResourceEventHandler<HasMetadata> {
         }
     }
 
-    /** A replica is ready once it votes and knows the leader, so a rolling update keeps the quorum. */
+    /** A replica is ready while it votes, knows the leader and can work, so a rolling update keeps the quorum. */
     private static void serveReadiness(RaftNode node) throws IOException {
         HttpServer server = HttpServer.create(new InetSocketAddress(8081), 0);
         server.createContext("/readyz", exchange -> {
             try (exchange) {
                 RaftStatus status = node.replica(GROUP).status();
                 List<String> voters = status.members().stream().filter(RaftStatus.Peer::votes).map(RaftStatus.Peer::id).toList();
-                exchange.sendResponseHeaders(status.leader() != null && voters.contains(status.node()) ? 200 : 503, 0);
-                exchange.getResponseBody().write(("leader=" + status.leader() + " voters=" + voters + "\n").getBytes(StandardCharsets.UTF_8));
+                Optional<String> problem = node.whyNotReady(GROUP);
+                exchange.sendResponseHeaders(problem.isEmpty() ? 200 : 503, 0);
+                String body = "leader=" + status.leader() + " voters=" + voters + "\n" + problem.orElse("ready") + "\n";
+                exchange.getResponseBody().write(body.getBytes(StandardCharsets.UTF_8));
             }
         });
         server.start();

@@ -3,10 +3,8 @@ package dev.highlander.ownership.raft;
 import dev.highlander.ownership.internal.LibraryThreads;
 import dev.highlander.ownership.raft.internal.ElectionBackoff;
 import dev.highlander.ownership.raft.internal.storage.UnusableLogException;
-import dev.highlander.ownership.raft.membership.Absences;
 import dev.highlander.ownership.raft.membership.Admission;
 import dev.highlander.ownership.raft.membership.GroupReport;
-import dev.highlander.ownership.raft.membership.MembershipRules;
 import dev.highlander.ownership.raft.membership.Origin;
 import dev.highlander.ownership.raft.state.Command;
 import dev.highlander.ownership.raft.state.CommandCodec;
@@ -21,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
@@ -34,8 +31,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings this node into one group, and back into it; and while it leads, makes the changes of members that are due. What is decided is decided
- * by {@link Admission} and {@link MembershipRules}; here it is asked and done, on a thread of its own that keeps real time, as Ratis does.
+ * Brings this node into one group, and back into it; and while it leads, runs the {@link MembershipManager}. What is decided is decided
+ * by {@link Admission}; here it is asked and done, on a thread of its own that keeps real time, as Ratis does.
  */
 final class GroupKeeper implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(GroupKeeper.class);
@@ -49,10 +46,6 @@ final class GroupKeeper implements AutoCloseable {
     /** Without a leader for so long, a node asks whether the others have one. */
     private static final Duration LONELY = Duration.ofSeconds(5);
     private static final Duration TOLD_AGAIN = Duration.ofMinutes(1);
-    /** A listener this near to the end of the log has caught up: some renewals. */
-    private static final long CAUGHT_UP = 64;
-    /** Heartbeats come a few times in the shortest election time-out. */
-    private static final int HEARD_WITHIN_ELECTIONS = 4;
 
     private final String group;
     private final RaftGroupId id;
@@ -63,9 +56,8 @@ final class GroupKeeper implements AutoCloseable {
     private final Path folder;
     private final Parameters parameters;
     private final PeerAddresses addresses;
-    private final MembershipRules rules;
+    private final MembershipManager manager;
     private final Duration timeout;
-    private final Absences absences = new Absences();
     private final long started = System.nanoTime();
     private volatile @Nullable Thread thread;
     private volatile boolean closed;
@@ -80,8 +72,6 @@ final class GroupKeeper implements AutoCloseable {
     private boolean joining;
     private long lonely = System.nanoTime();
     private long told;
-    private String unread = "";
-    private List<String> unreplicated = List.of();
 
     GroupKeeper(RaftReplica replica, RaftConfig config, RaftServer server, Path folder, Parameters parameters,
             PeerAddresses addresses) {
@@ -97,8 +87,7 @@ final class GroupKeeper implements AutoCloseable {
         this.timeout = config.requestTimeout().compareTo(MIN_TIMEOUT) < 0
                 ? MIN_TIMEOUT
                 : config.requestTimeout();
-        this.rules = new MembershipRules(config.removalGrace(),
-                config.electionMax().multipliedBy(HEARD_WITHIN_ELECTIONS), CAUGHT_UP);
+        this.manager = new MembershipManager(replica, config, this::connect);
     }
 
     /**
@@ -108,7 +97,7 @@ final class GroupKeeper implements AutoCloseable {
      */
     void resume() throws IOException {
         if (!config.discovery().watched()) {
-            hint(named());
+            hint(config.discovery().members());
         }
         origin = Origin.read(folder, id.getUuid());
         if (origin != null) {
@@ -252,7 +241,11 @@ final class GroupKeeper implements AutoCloseable {
 
     private RaftAdmin admin(List<RaftMember> named) {
         List<RaftMember> others = named.stream().filter(member -> !member.id().equals(config.id())).toList();
-        return new RaftAdmin(group, others, RatisSettings.client(timeout), parameters, timeout);
+        return connect(others);
+    }
+
+    private RaftAdmin connect(List<RaftMember> seeds) {
+        return new RaftAdmin(group, seeds, RatisSettings.client(timeout), parameters, timeout);
     }
 
     private void hint(List<RaftMember> named) {
@@ -263,7 +256,7 @@ final class GroupKeeper implements AutoCloseable {
     private void addSelf() throws IOException, InterruptedException {
         List<RaftMember> seeds = Stream.concat(Stream.of(config.self()),
                 config.discovery().members().stream().filter(member -> !member.id().equals(config.id()))).toList();
-        try (RaftAdmin admin = new RaftAdmin(group, seeds, RatisSettings.client(timeout), parameters, timeout)) {
+        try (RaftAdmin admin = connect(seeds)) {
             if (joining) {
                 admin.add(config.self());
             } else {
@@ -332,7 +325,7 @@ final class GroupKeeper implements AutoCloseable {
             announce();
             if (replica.leads()) {
                 adopt();
-                manage();
+                manager.manage();
             }
         } else if (now - lonely > LONELY.toNanos()) {
             lonely = now;
@@ -399,84 +392,6 @@ final class GroupKeeper implements AutoCloseable {
                 out ? "takes no part until it is started again" : "joins again");
         if (out) {
             waiting = "this node was taken out of the group; it joins again when it is started again";
-        }
-    }
-
-    private void manage() throws IOException, InterruptedException {
-        RaftStatus status = replica.status();
-        stepDownIfReplicationStopped(status);
-        if (!unreplicated.isEmpty()) {
-            return;
-        }
-        List<String> ids = status.members().stream().map(RaftStatus.Peer::id).toList();
-        long now = System.nanoTime();
-        List<RaftMember> named = List.of();
-        if (config.discovery().watched()) {
-            named = named();
-            Set<String> names = named.stream().map(RaftMember::id).collect(Collectors.toSet());
-            List<String> voters = status.members().stream().filter(RaftStatus.Peer::votes).map(RaftStatus.Peer::id)
-                    .toList();
-            absences.answered(MembershipRules.believable(names, config.id(), voters) ? names : null, ids, now);
-        }
-        List<MembershipRules.Member> members = status.members().stream()
-                .map(peer -> new MembershipRules.Member(peer.id(), peer.votes(),
-                        peer.silentMillis() < 0 ? Duration.ofDays(1) : Duration.ofMillis(peer.silentMillis()),
-                        peer.match() < 0 ? null : Math.max(0, status.committed() - peer.match()),
-                        absences.of(peer.id(), now)))
-                .toList();
-        MembershipRules.Change change = rules.next(members).orElse(null);
-        if (change == null) {
-            return;
-        }
-        if (change instanceof MembershipRules.Change.Promote(String member)
-                && replica.versions().getOrDefault(member, CommandCodec.OLDEST) < replica.version()) {
-            waitToPromote(member);
-            return;
-        }
-        LOG.info("group={} event=raft-changes-members change={}", group, change);
-        List<RaftMember> seeds = status.members().stream()
-                .map(peer -> RaftMember.parse(peer.id() + "=" + peer.address()))
-                .toList();
-        try (RaftAdmin admin = new RaftAdmin(group, seeds, RatisSettings.client(timeout), parameters, timeout)) {
-            switch (change) {
-                case MembershipRules.Change.Promote(String member) -> admin.promote(member);
-                case MembershipRules.Change.Remove(String member) -> admin.remove(member);
-            }
-        }
-    }
-
-    /**
-     * When a join times out, Ratis stops replicating to the other non-voters too, until the next term. A single sighting is not enough, because
-     * it also restarts an appender after an error.
-     */
-    private void stepDownIfReplicationStopped(RaftStatus status) {
-        List<String> before = unreplicated;
-        unreplicated = RaftAdmin.unreplicated(status);
-        if (unreplicated.stream().anyMatch(before::contains)) {
-            LOG.warn("group={} event=raft-not-replicated members={} next=\"starts a new term\"", group, unreplicated);
-            replica.endTerm().whenComplete((ignored, failure) -> {
-                if (failure != null) {
-                    LOG.warn("group={} event=raft-step-down-failed reason=\"{}\"", group, RaftAdmin.reason(failure));
-                }
-            });
-        }
-    }
-
-    /** It has the log, but can't carry it out, or has not said yet that it can. */
-    private void waitToPromote(String member) {
-        if (!unread.equals(member)) {
-            unread = member;
-            LOG.info("group={} event=raft-not-promoted member={} reads={} expected={}", group, member,
-                    replica.versions().get(member), replica.version());
-        }
-    }
-
-    private List<RaftMember> named() {
-        try {
-            return config.discovery().members();
-        } catch (IOException e) {
-            LOG.debug("group={} event=raft-discovery-failed", group, e);
-            return List.of();
         }
     }
 

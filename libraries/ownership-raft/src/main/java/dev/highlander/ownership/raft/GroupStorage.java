@@ -25,10 +25,12 @@ import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.rpc.CallId;
+import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.statemachine.impl.SingleFileSnapshotInfo;
 import org.apache.ratis.util.IOUtils;
+import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -60,6 +62,7 @@ final class GroupStorage {
     private volatile SyncedIndex synced = new SyncedIndex();
     private volatile RaftServer.@Nullable Division division;
     private volatile @Nullable LogLock lock;
+    private volatile @Nullable DivisionInfo lastOpened;
     // Of the keeper's thread.
     private OptionalLong syncedAtClose = OptionalLong.empty();
 
@@ -173,6 +176,12 @@ final class GroupStorage {
         return aside;
     }
 
+    /** Whether Ratis is still closing the files on another thread. Its server does not wait for that. */
+    boolean isClosing() {
+        DivisionInfo info = lastOpened;
+        return info != null && info.getLifeCycleState() == LifeCycle.State.CLOSING;
+    }
+
     /** Lets other processes have the files, after the server has stopped. */
     void unlock() {
         IOUtils.cleanup(LOG, lock);
@@ -210,6 +219,7 @@ final class GroupStorage {
 
     void starting(RaftServer.Division started) throws IOException {
         division = started;
+        lastOpened = started.getInfo();
         // A candidate's vote for itself is the last call from Ratis before it becomes the leader.
         VoteFile.install(started.getRaftStorage(), () -> JointMembership.dropOldListeners(started), cause -> fail("vote", cause));
     }

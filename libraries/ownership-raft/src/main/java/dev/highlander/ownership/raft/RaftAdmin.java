@@ -189,7 +189,7 @@ public final class RaftAdmin implements AutoCloseable {
             if (unreplicated(leading).contains(member)) {
                 throw new IOException("the leader does not replicate to it; try again after the next election");
             }
-            Membership current = membership(leading);
+            Membership current = Membership.of(leading);
             configure(current, current.with(current.peer(member), true), RetryPolicies.noRetry());
         });
     }
@@ -318,7 +318,7 @@ public final class RaftAdmin implements AutoCloseable {
 
     /** A client of Ratis keeps a member's first address. */
     private Answer askAtOtherAddress(RaftPeer peer) {
-        RaftClient client = client(List.of(), peer.getId(), RetryPolicies.noRetry());
+        RaftClient client = clientAt(List.of(peer), null, RetryPolicies.noRetry());
         try {
             return ask(client, peer);
         } finally {
@@ -359,33 +359,6 @@ public final class RaftAdmin implements AutoCloseable {
     }
 
     // ---- Changing
-
-    /** Who belongs to the group now, as its leader knows. */
-    private record Membership(RaftPeerId leader, List<RaftPeer> voters, List<RaftPeer> listeners) {
-        List<RaftPeer> all() {
-            return Stream.concat(voters.stream(), listeners.stream()).toList();
-        }
-
-        RaftPeer peer(String member) {
-            return all().stream().filter(peer -> peer.getId().toString().equals(member)).findFirst()
-                    .orElseThrow(() -> new RaftException("raft member '" + member + "': expected one of "
-                            + all().stream().map(peer -> peer.getId().toString()).sorted().toList()));
-        }
-
-        Membership with(RaftPeer peer, boolean votes) {
-            Membership rest = without(peer);
-            List<RaftPeer> more = new ArrayList<>(votes ? rest.voters : rest.listeners);
-            more.add(peer);
-            return votes
-                    ? new Membership(leader, more, rest.listeners)
-                    : new Membership(leader, rest.voters, more);
-        }
-
-        Membership without(RaftPeer peer) {
-            return new Membership(leader, voters.stream().filter(other -> !other.getId().equals(peer.getId())).toList(),
-                    listeners.stream().filter(other -> !other.getId().equals(peer.getId())).toList());
-        }
-    }
 
     private interface Change {
         Membership of(Membership current) throws IOException;
@@ -439,7 +412,7 @@ public final class RaftAdmin implements AutoCloseable {
     }
 
     private Membership membership() throws InterruptedException {
-        return membership(leaderStatus());
+        return Membership.of(leaderStatus());
     }
 
     /** Asks again for a while, since an election may be in progress. */
@@ -458,16 +431,6 @@ public final class RaftAdmin implements AutoCloseable {
             }
             TimeUnit.MILLISECONDS.sleep(BETWEEN_TRIES.toLong(TimeUnit.MILLISECONDS));
         }
-    }
-
-    private static Membership membership(RaftStatus leading) {
-        List<RaftPeer> voters = new ArrayList<>();
-        List<RaftPeer> listeners = new ArrayList<>();
-        for (RaftStatus.Peer member : leading.members()) {
-            RaftPeer peer = RaftPeer.newBuilder().setId(member.id()).setAddress(member.address()).build();
-            (member.votes() ? voters : listeners).add(peer);
-        }
-        return new Membership(RaftPeerId.valueOf(leading.node()), voters, listeners);
     }
 
     private static String told(Answer answer) {
@@ -493,8 +456,12 @@ public final class RaftAdmin implements AutoCloseable {
     }
 
     private RaftClient client(Collection<RaftPeer> peers, @Nullable RaftPeerId leader, RetryPolicy retries) {
+        return clientAt(peers.stream().map(peer -> reached.getOrDefault(peer.getId(), peer)).toList(), leader, retries);
+    }
+
+    private RaftClient clientAt(List<RaftPeer> peers, @Nullable RaftPeerId leader, RetryPolicy retries) {
         RaftClient.Builder builder = RaftClient.newBuilder().setProperties(properties).setParameters(parameters)
-                .setRaftGroup(RaftGroup.valueOf(id, peers.stream().map(peer -> reached.getOrDefault(peer.getId(), peer)).toList())).setRetryPolicy(retries);
+                .setRaftGroup(RaftGroup.valueOf(id, peers)).setRetryPolicy(retries);
         return leader == null ? builder.build() : builder.setLeaderId(leader).build();
     }
 

@@ -33,6 +33,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcConfigKeys;
@@ -67,8 +68,8 @@ public final class RaftNode implements AutoCloseable {
     /** Between two looks at connections that are all open. */
     private static final Duration WHILE_CONNECTED = Duration.ofMillis(500);
     /** Half of a pod's default grace period. */
-    private static final Duration MEMBERSHIP_CHANGE_TIMEOUT = Duration.ofSeconds(15);
-    private static final Duration MEMBERSHIP_POLL = Duration.ofMillis(20);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(15);
+    private static final Duration CLOSE_POLL = Duration.ofMillis(20);
     static {
         // Where Ratis would end the process, it throws: whoever embeds a node decides for himself.
         ExitUtils.disableSystemExit();
@@ -297,7 +298,10 @@ public final class RaftNode implements AutoCloseable {
             return;
         }
         health.values().forEach(HealthWatch::close);
-        awaitMembershipChanges();
+        // If one of two voters left, and lost its log, the group could never finish adding the third.
+        if (!awaitNone(RaftReplica::isNeededForChange)) {
+            LOG.warn("event=raft-stops-during-membership-change node={} next=\"start it again with its log\"", config.id());
+        }
         closed = true;
         elections.close();
         keepers.forEach(GroupKeeper::close);
@@ -309,6 +313,9 @@ public final class RaftNode implements AutoCloseable {
         } catch (IOException e) {
             LOG.warn("event=raft-close-failed node={}", config.id(), e);
         }
+        if (!awaitNone(replica -> replica.machine().disk().isClosing())) {
+            LOG.warn("event=raft-close-failed node={} reason=\"the log is still being closed\"", config.id());
+        }
         replicas.values().forEach(replica -> replica.machine().disk().unlock());
     }
 
@@ -317,16 +324,16 @@ public final class RaftNode implements AutoCloseable {
         return server;
     }
 
-    /** If one of two voters left, and lost its log, the group could never finish adding the third. Ratis keeps real time, and has no event for this. */
-    private void awaitMembershipChanges() {
-        long deadline = System.nanoTime() + MEMBERSHIP_CHANGE_TIMEOUT.toNanos();
-        while (replicas.values().stream().anyMatch(RaftReplica::isNeededForChange)) {
+    /** Whether all replicas have left a state in time. Ratis keeps real time, and has no events for these states. */
+    private boolean awaitNone(Predicate<RaftReplica> busy) {
+        long deadline = System.nanoTime() + CLOSE_TIMEOUT.toNanos();
+        while (replicas.values().stream().anyMatch(busy)) {
             if (System.nanoTime() - deadline > 0 || Thread.currentThread().isInterrupted()) {
-                LOG.warn("event=raft-stops-during-membership-change node={} next=\"start it again with its log\"", config.id());
-                return;
+                return false;
             }
-            LockSupport.parkNanos(MEMBERSHIP_POLL.toNanos());
+            LockSupport.parkNanos(CLOSE_POLL.toNanos());
         }
+        return true;
     }
 
     private void handOver() {

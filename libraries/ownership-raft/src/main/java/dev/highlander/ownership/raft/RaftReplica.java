@@ -182,7 +182,7 @@ public final class RaftReplica {
 
     boolean isNeededForChange() {
         RaftServer.Division division = division();
-        return division != null && role() != RaftStatus.Role.STARTING && machine.membership().isNeededForChange(division);
+        return division != null && server.getLifeCycleState().isRunning() && role() != RaftStatus.Role.STARTING && machine.membership().isNeededForChange(division);
     }
 
     /** The others that vote or learn, as this node knows them. */

@@ -121,6 +121,23 @@ final class TestGroup implements AutoCloseable {
         }
     }
 
+    /** Waits until all that run vote and know the leader. */
+    void awaitReady() throws Exception {
+        await("all are ready", () -> nodes.values().stream().allMatch(node -> node.whyNotReady("default").isEmpty()) ? true : null);
+    }
+
+    /** Gives a member another port, in the configuration of those that are started from now on. */
+    RaftMember move(String id) {
+        RaftMember moved = new RaftMember(id, "127.0.0.1", Ports.next());
+        members.replaceAll(member -> member.id().equals(id) ? moved : member);
+        return moved;
+    }
+
+    /** The directory of a member's log. */
+    Path log(String id) {
+        return folder.resolve(id).resolve(RatisSettings.groupId("default").getUuid().toString());
+    }
+
     RaftNode node(String id) {
         RaftNode node = nodes.get(id);
         if (node == null) {

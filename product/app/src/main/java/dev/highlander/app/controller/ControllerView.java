@@ -127,7 +127,8 @@ public final class ControllerView implements StatusSource, LeaderControl {
     /** The reasons why this controller is not ready; empty if it is. */
     private String trouble(ElectorStatus election) {
         return Stream
-                .of(controller.unreachable(), Optional.ofNullable(election.regression()).map(EpochRegression::message),
+                .of(controller.unreachable(), raft().map(RaftView::waiting).filter(reason -> !reason.isEmpty()),
+Optional.ofNullable(election.regression()).map(EpochRegression::message),
                         Optional.ofNullable(election.trouble()).map(MissingPermission::explain), clusterTrouble.get(),
                         controller.trouble(),
                         configuration().map(ConfigurationView::refused).filter(refused -> !refused.isEmpty())
@@ -149,6 +150,10 @@ public final class ControllerView implements StatusSource, LeaderControl {
     public Readiness readiness() {
         if (!clusterHealthy()) {
             return Readiness.not("cluster health issue");
+        }
+        Optional<String> raft = controller.store().place().whyNotReady();
+        if (raft.isPresent()) {
+            return Readiness.not("error: " + raft.get());
         }
         StoreView store = store();
         String cause = controller.election().trouble();

@@ -65,6 +65,11 @@ public record OwnershipStore(LeaseStore leases, Fence fence, StorageType type, S
         /** Registers its metrics. Call it once. */
         default void meter(HighlanderMetrics metrics) {}
 
+        /** Why this process does not count in its Raft group's quorum; empty if it does, or has no group. */
+        default Optional<String> whyNotReady() {
+            return Optional.empty();
+        }
+
         /** The Raft group for the console, if there is one. Sends no request. */
         default Optional<RaftView> raft() {
             return Optional.empty();

@@ -1,8 +1,9 @@
 package dev.highlander.app.controller;
 
 import dev.highlander.console.metrics.HighlanderMetrics;
-import dev.highlander.console.model.RefusedException;
+import dev.highlander.console.metrics.RaftMetrics;
 import dev.highlander.console.model.RaftView;
+import dev.highlander.console.model.RefusedException;
 import dev.highlander.ownership.raft.RaftException;
 import dev.highlander.ownership.raft.RaftNode;
 import dev.highlander.ownership.raft.RaftReplica;
@@ -60,7 +61,14 @@ record RaftPlace(RaftNode node, RaftReplica replica) implements OwnershipStore.P
 
     @Override
     public void meter(HighlanderMetrics metrics) {
-        replica.onCommitted(metrics.raft(replica::electionsBegun, replica::electionsWon)::committed);
+        RaftMetrics raft = metrics.raft(replica::electionsBegun, replica::electionsWon);
+        raft.watchLog(replica::logFailed);
+        replica.onCommitted(raft::committed);
+    }
+
+    @Override
+    public Optional<String> whyNotReady() {
+        return node.whyNotReady(replica.group());
     }
 
     @Override

@@ -1,6 +1,7 @@
 package dev.highlander.app.raft;
 
 import dev.highlander.app.UserError;
+import dev.highlander.ownership.Epoch;
 import dev.highlander.ownership.raft.RaftAdmin;
 import dev.highlander.ownership.raft.RaftException;
 import dev.highlander.ownership.raft.RaftMember;
@@ -9,7 +10,9 @@ import dev.highlander.ownership.raft.RaftStatus;
 import dev.highlander.ownership.raft.membership.GroupReport;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
@@ -35,7 +38,7 @@ import picocli.CommandLine.Spec;
     "\"highlander raft COMMAND --help\" shows the details."}, subcommands = {RaftCommand.Status.class,
         RaftCommand.Members.class,
         RaftCommand.Add.class, RaftCommand.Remove.class, RaftCommand.Transfer.class, RaftCommand.Snapshot.class,
-        RaftCommand.Recover.class, CertificatesCommand.class})
+        RaftCommand.Backup.class, RestoreCommand.class, RaftCommand.Recover.class, CertificatesCommand.class})
 public final class RaftCommand implements Runnable {
     @Spec
     CommandSpec spec;
@@ -128,7 +131,7 @@ public final class RaftCommand implements Runnable {
 
     /** Lets a node learn. */
     @Command(name = "add", mixinStandardHelpOptions = true, description = {
-        "Adds a member, which votes once it has caught up.",
+        "Adds a member, which votes once it has caught up. An existing member keeps its vote, and gets the given address.",
         "The node must be running, with some existing members in raft.members; it then also asks to join automatically."}, footer = {
             "",
             "Examples:", "  highlander raft add d=10.0.0.4:7070 --config my.yaml", "",
@@ -146,7 +149,7 @@ public final class RaftCommand implements Runnable {
                 throw new UserError(String.valueOf(e.getMessage()));
             }
             admin.add(added);
-            out.println(added.id() + " has joined; it votes once it has caught up");
+            out.println(added.id() + " is a member at " + added.address() + "; a new one votes once it has caught up");
             return ExitCode.OK;
         }
     }
@@ -156,13 +159,19 @@ public final class RaftCommand implements Runnable {
         "Removes a member that is permanently gone.",
         "A member that still runs discards its log and leaves; it rejoins when it is restarted."}, footer = {
             "", "Examples:", "  highlander raft remove c", "",
-            "Exit code 0 once the change is committed, 2 if it is not."})
+            "Exit code 0 once it is no member, 2 if the change is not committed."})
     static final class Remove extends Request {
         @Parameters(index = "0", paramLabel = "ID", description = "The node.")
         String member = "";
 
         @Override
         int carryOut(RaftAdmin admin, PrintWriter out, PrintWriter err) throws InterruptedException {
+            Optional<List<String>> members = leader(admin.ask())
+                    .map(status -> status.members().stream().map(RaftStatus.Peer::id).toList());
+            if (members.isPresent() && !members.get().contains(member)) {
+                out.println(member + " is not a member; the members are " + String.join(", ", members.get()));
+                return ExitCode.OK;
+            }
             admin.remove(member);
             out.println(member + " is no longer a member");
             return ExitCode.OK;
@@ -185,7 +194,7 @@ public final class RaftCommand implements Runnable {
     }
 
     /** Trims a log. */
-    @Command(name = "snapshot", mixinStandardHelpOptions = true, description = "Makes nodes take a snapshot and truncate their logs. They do so automatically every 8,192 entries.", footer = {
+    @Command(name = "snapshot", mixinStandardHelpOptions = true, description = "Makes nodes take a snapshot and truncate their logs. They do so automatically every 4,096 entries or 4 MiB.", footer = {
         "", "Examples:", "  highlander raft snapshot        every node", "  highlander raft snapshot b", "",
         "Exit code 0, 2 if a node can't."})
     static final class Snapshot extends Request {
@@ -209,11 +218,31 @@ public final class RaftCommand implements Runnable {
         }
     }
 
+    /** Saves the replicated state. */
+    @Command(name = "backup", mixinStandardHelpOptions = true, description = "Saves a running group's leases and replicated map to a file.", footer = {
+        "", "Examples:", "  highlander raft backup raft.backup --config my.yaml", "",
+        "Exit code 0, 2 if there is no quorum or the file cannot be written."})
+    static final class Backup extends Request {
+        @Parameters(index = "0", paramLabel = "FILE", description = "The backup. An existing one is replaced atomically.")
+        Path file = Path.of("");
+
+        @Override
+        int carryOut(RaftAdmin admin, PrintWriter out, PrintWriter err) throws InterruptedException {
+            try {
+                out.println("saved everything up to entry " + admin.backup(file) + " in " + file);
+                return ExitCode.OK;
+            } catch (IOException e) {
+                throw new UserError("cannot write " + file + ": " + reason(e));
+            }
+        }
+    }
+
     /** Mends what a group can't mend itself. */
     @Command(name = "recover", mixinStandardHelpOptions = true, description = {
         "Recovers a stopped node when the group cannot recover by itself.",
         "Use --forget if this node's log is damaged and the others have a quorum: it rejoins at its next start.",
-        "Use --alone if the quorum is permanently lost: this node continues as the only member, and what only the others had is lost. Run --forget on each of them before it starts again."}, footer = {
+        "Use --alone if the quorum is permanently lost: this node continues as the only member, and what only the others had is lost. Run --forget on each of them before it starts again.",
+        "Of a damaged log, --alone keeps the readable part and a copy of the files, and prints what it drops."}, footer = {
             "", "Examples:", "  highlander raft recover --forget --data-dir /var/lib/highlander/raft",
             "  highlander raft recover --alone --data-dir /var/lib/highlander/raft --self a=10.0.0.1:7070", "",
             "Exit code 0, 2 if the node runs or has no log."})
@@ -233,6 +262,9 @@ public final class RaftCommand implements Runnable {
         @Option(names = "--self", paramLabel = "ID=HOST:PORT", description = "With --alone: this node's id and address.")
         @Nullable
         String self;
+
+        @Option(names = "--above-epoch", paramLabel = "EPOCH", description = "With --alone: grant only higher epochs. Needed without a fence, as lost entries may have granted some.")
+        long above;
 
         @Spec
         CommandSpec spec;
@@ -255,15 +287,30 @@ public final class RaftCommand implements Runnable {
                         throw new UserError("--alone needs --self ID=HOST:PORT");
                     }
                     RaftMember member = RaftMember.parse(self);
-                    RaftRecovery.alone(folder, group, member);
+                    RaftRecovery.alone(folder, group, member, epoch(above)).forEach(spec.commandLine().getOut()::println);
                     spec.commandLine().getOut().println(member.id()
                             + " is the only member when it is started. Run \"highlander raft recover --forget\" on every other node before you start that node");
                 }
                 return ExitCode.OK;
             } catch (IOException | IllegalArgumentException e) {
-                throw new UserError(String.valueOf(e.getMessage()));
+                throw new UserError(reason(e));
             }
         }
+    }
+
+    static Epoch epoch(long above) {
+        if (above < 0) {
+            throw new UserError("--above-epoch " + above + ": expected 0 or more");
+        }
+        return new Epoch(above);
+    }
+
+    static String reason(Exception failure) {
+        return failure.getMessage() + switch (failure) {
+            case NoSuchFileException _ -> ": no such file or directory";
+            case AccessDeniedException _ -> ": permission denied";
+            default -> "";
+        };
     }
 
     private static Optional<RaftStatus> leader(List<RaftAdmin.Answer> answers) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.highlander.app.raft.RaftCommand;
 import dev.highlander.console.metrics.HighlanderMetrics;
 import dev.highlander.console.model.RefusedException;
 import dev.highlander.ownership.raft.RaftConfig;
@@ -144,6 +145,27 @@ class RaftOwnershipTest {
         }
     }
 
+    @Test
+    void aBackupIsRestoredOnlyWithAnEpochAndWithoutTheOldMembers() throws InterruptedException {
+        leader();
+        String group = " --raft-insecure --raft-members " + members;
+        String restore = "restore " + folder.resolve("backup") + " --self a=127.0.0.1:7070 --data-dir " + folder.resolve("new");
+        assertThat(raft("remove d" + group)).as(err::toString).isZero();
+        assertThat(raft("backup " + folder.resolve("backup") + group)).as(err::toString).isZero();
+
+        assertThat(raft(restore + " --above-epoch 9")).isEqualTo(CommandLine.ExitCode.USAGE);
+        stop();
+        assertThat(raft(restore)).isEqualTo(CommandLine.ExitCode.USAGE);
+        assertThat(raft(restore + " --above-epoch 9")).as(err::toString).isZero();
+
+        assertThat(err.toString()).contains("old members are still running", "expected one of --above-epoch");
+        assertThat(out.toString()).contains("d is not a member", "epochs continue above 9");
+    }
+
+    private int raft(String line) {
+        return execute(new RaftCommand(), List.of(line.split(" ")));
+    }
+
     private RaftPlace place(String id) {
         RaftNode node = Objects.requireNonNull(nodes.get(id), id);
         return new RaftPlace(node, node.replica("default"));
@@ -159,7 +181,11 @@ class RaftOwnershipTest {
     private int run(String line) {
         List<String> arguments = new ArrayList<>(List.of(line.split(" ")));
         arguments.addAll(List.of("--storage-type", "raft", "--raft-insecure", "--raft-members", members));
-        return new CommandLine(new EpochCommand()).setOut(new PrintWriter(out)).setErr(new PrintWriter(err))
+        return execute(new EpochCommand(), arguments);
+    }
+
+    private int execute(Object root, List<String> arguments) {
+        return new CommandLine(root).setOut(new PrintWriter(out)).setErr(new PrintWriter(err))
                 .setExecutionExceptionHandler((failure, command, _) -> {
                     command.getErr().println(failure.getMessage());
                     return CommandLine.ExitCode.USAGE;

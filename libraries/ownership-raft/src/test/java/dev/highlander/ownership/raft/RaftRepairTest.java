@@ -1,0 +1,202 @@
+package dev.highlander.ownership.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.highlander.ownership.Epoch;
+import dev.highlander.ownership.HolderId;
+import dev.highlander.ownership.LeaseAnswer;
+import dev.highlander.ownership.LeaseName;
+import dev.highlander.ownership.raft.internal.storage.MembershipFile;
+import dev.highlander.ownership.raft.state.MapEntry;
+import dev.highlander.ownership.time.SystemTime;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+
+/** Real groups whose files, members and addresses need repair. Failing appends are in the fault suite. */
+@Tag("integration")
+@Execution(ExecutionMode.CONCURRENT)
+class RaftRepairTest {
+    @TempDir
+    @SuppressWarnings("NullAway.Init") // filled by JUnit
+    Path folder;
+
+    @Test
+    void aMemberThatCannotStoreItsVoteSaysSoAlsoAfterARestartAndRejoins() throws Exception {
+        try (SystemTime time = new SystemTime("test-time"); TestGroup group = new TestGroup(folder, time, 3); RaftAdmin admin = group.admin(time)) {
+            group.awaitReady();
+            MapEntry written = get(group.leader().map().put("key", "value"));
+            String hit = group.follower().status().node();
+            Path obstacle = Files.createDirectories(group.log(hit).resolve("current/raft-meta.begun/obstacle"));
+
+            get(group.leader().endTerm());
+
+            TestGroup.await("the failure", () -> group.replica(hit).logFailed() ? true : null);
+            assertThat(group.node(hit).whyNotReady("default").orElseThrow()).contains("cannot write the vote");
+            assertThatThrownBy(() -> RaftRecovery.forget(folder.resolve(hit), "default")).hasMessageContaining("in use");
+            group.stop(hit);
+            assertThat(group.start(hit).waitingFor("default")).contains("cannot write");
+            // "No log" would let the others bootstrap a second group.
+            assertThat(admin.status()).filteredOn(member -> member.id().equals(hit)).singleElement()
+                    .extracting(RaftAdmin.MemberStatus::report).asString().contains("Unknown", "cannot write");
+
+            Files.delete(obstacle);
+            group.awaitReady();
+            assertThat(get(group.replica(hit).map().get("key"))).contains(written);
+        }
+    }
+
+    @Test
+    void aLeaderThatCannotWriteASnapshotStopsUntilItCan() throws Exception {
+        try (SystemTime time = new SystemTime("test-time"); TestGroup group = new TestGroup(folder, time, 1)) {
+            RaftReplica only = group.leader();
+            MapEntry written = get(only.map().put("key", "value"));
+            Path snapshots = group.log("n0").resolve("sm");
+            Files.delete(snapshots);
+            Files.createFile(snapshots);
+
+            var ignored = only.snapshot();
+
+            TestGroup.await("the failure", () -> only.logFailed() ? true : null);
+            assertThat(only.leads()).isFalse();
+            assertThatThrownBy(() -> get(only.map().put("key", "other"))).hasMessageContaining("cannot write the snapshot");
+            Files.delete(snapshots);
+            assertThat(get(group.leader().map().get("key"))).contains(written);
+        }
+    }
+
+    @Test
+    void aRepeatedAddChangesNothingAndNewAddressesTakeEffect() throws Exception {
+        try (SystemTime time = new SystemTime("test-time"); TestGroup group = new TestGroup(folder, time, 3); RaftAdmin admin = group.admin(time)) {
+            group.awaitReady();
+            MapEntry written = get(group.leader().map().put("key", "value"));
+            group.stop("n2");
+            group.leader();
+            admin.add(group.members().get(0));
+            admin.add(group.members().get(1));
+            assertThat(group.leader().status().members()).hasSize(3).allMatch(RaftStatus.Peer::votes);
+            assertThatThrownBy(() -> admin.add(new RaftMember("n2", "127.0.0.1", group.members().getFirst().port())))
+                    .hasMessageContaining("belongs to member n0");
+
+            // The others run on with its old address.
+            group.move("n2");
+            group.start("n2");
+            awaitAddresses(group);
+
+            group.close();
+            List.of("n0", "n1", "n2").forEach(group::move);
+            for (RaftMember member : group.members()) {
+                group.start(member.id());
+            }
+            awaitAddresses(group);
+            assertThat(get(group.leader().map().get("key"))).contains(written);
+        }
+    }
+
+    @Test
+    void aLeaderIsElectedInTheMiddleOfAPromotion() throws Exception {
+        try (SystemTime time = new SystemTime("test-time"); TestGroup group = new TestGroup(folder, time, 3)) {
+            group.awaitReady();
+            MapEntry written = get(group.leader().map().put("key", "value"));
+            for (RaftMember member : group.members()) {
+                get(group.replica(member.id()).map().get("key"));
+            }
+            group.close();
+            List<RaftPeerProto> peers = group.members().stream().map(member -> RatisSettings.peer(member).getRaftPeerProto()).toList();
+            for (String id : List.of("n0", "n1")) {
+                MembershipFile.write(group.log(id), LogEntryProto.newBuilder().setIndex(written.revision())
+                        .setConfigurationEntry(RaftConfigurationProto.newBuilder().addAllPeers(peers)
+                                .addAllOldPeers(peers.subList(0, 2)).addOldListeners(peers.getLast())).build());
+            }
+
+            assertThat(group.start("n0").replica("default").isNeededForChange()).isTrue();
+            group.start("n1");
+
+            assertThat(get(group.leader().map().get("key"))).contains(written);
+        }
+    }
+
+    @Test
+    void aRestoreKeepsTheMapAndRepeatsNoEpochOrRevision() throws Exception {
+        try (SystemTime time = new SystemTime("test-time"); TestGroup group = new TestGroup(folder, time, 2); RaftAdmin admin = group.admin(time)) {
+            Path backup = folder.resolve("backup");
+            MapEntry saved = get(group.leader().map().put("key", "saved"));
+            acquire(group, "held");
+            admin.backup(backup);
+            MapEntry lost = get(group.leader().map().put("key", "lost"));
+            assertThatThrownBy(() -> restore(group, backup)).hasMessageContaining("still running");
+            group.close();
+            assertThatThrownBy(() -> restore(group, backup)).hasMessageContaining("already has a log");
+            RaftRecovery.forget(folder.resolve("n0"), "default");
+            RaftRecovery.forget(folder.resolve("n1"), "default");
+            Path cut = Files.write(folder.resolve("cut"), Arrays.copyOf(Files.readAllBytes(backup), 60));
+            assertThatThrownBy(() -> restore(group, cut)).hasMessageContaining("damaged or incomplete");
+
+            restore(group, backup);
+            group.start("n0");
+            group.start("n1");
+
+            group.awaitReady();
+            assertThat(get(group.replica("n1").map().get("key"))).contains(saved);
+            assertThat(acquire(group, "held")).isGreaterThan(500);
+            assertThat(acquire(group, "unknown-to-the-backup")).isGreaterThan(500);
+            assertThat(get(group.leader().map().put("key", "new")).revision()).isGreaterThan(lost.revision());
+        }
+    }
+
+    @Test
+    void theReadablePartOfTheLastLogIsSaved() throws Exception {
+        try (SystemTime time = new SystemTime("test-time"); TestGroup group = new TestGroup(folder, time, 1)) {
+            MapEntry early = get(group.leader().map().put("early", "value"));
+            get(group.leader().map().put("late", "to be damaged"));
+            group.close();
+            // A crash takes no snapshot.
+            LogFolders.setAside(group.log("n0").resolve("sm"), false);
+            Path segment = group.log("n0").resolve("current/log_inprogress_0");
+            Files.writeString(segment, Files.readString(segment, StandardCharsets.ISO_8859_1).replace("to be", "is so"), StandardCharsets.ISO_8859_1);
+            assertThatThrownBy(() -> group.start("n0")).hasMessageContainingAll("is damaged at byte", "--forget", "--alone");
+
+            List<String> report = RaftRecovery.alone(folder.resolve("n0"), "default", group.members().getFirst(), new Epoch(40));
+            group.start("n0");
+
+            assertThat(String.join("; ", report)).contains("kept everything up to entry", "dropped", ".aside-1");
+            assertThat(get(group.leader().map().list(""))).containsExactly(early);
+            assertThat(acquire(group, "any")).isGreaterThan(40);
+        }
+    }
+
+    private void restore(TestGroup group, Path backup) throws IOException {
+        RaftRecovery.restore(backup, folder.resolve("n0"), "default", group.members().getFirst(), new Epoch(500));
+    }
+
+    private static long acquire(TestGroup group, String lease) throws Exception {
+        LeaseAnswer answer = get(group.leader().leases().acquire(LeaseName.of(lease), HolderId.of("holder", UUID.randomUUID().toString()), Duration.ofHours(1)));
+        return ((LeaseAnswer.Granted) answer).epoch().value();
+    }
+
+    private static void awaitAddresses(TestGroup group) throws Exception {
+        List<String> expected = group.members().stream().map(RaftMember::address).toList();
+        TestGroup.await("the new addresses", () -> group.leader().status().members().stream().map(RaftStatus.Peer::address).toList().equals(expected) ? true : null);
+        group.awaitReady();
+    }
+
+    private static <T> T get(CompletionStage<T> stage) throws Exception {
+        return stage.toCompletableFuture().get(30, TimeUnit.SECONDS);
+    }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package dev.highlander.ownership.raft.internal.storage;
+
+import org.jspecify.annotations.NullMarked;
