@@ -1,6 +1,5 @@
 package dev.highlander.reconcile.informer;
 
-import dev.highlander.reconcile.informer.ListWatch.Listed;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.http.AsyncBody;

@@ -1,9 +1,7 @@
 package dev.highlander.reconcile.informer;
 
-import dev.highlander.reconcile.informer.ListWatch.Listed;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import java.io.IOException;
-import java.lang.reflect.Type;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;

@@ -3,11 +3,6 @@ package dev.highlander.bench.raft.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.highlander.bench.raft.faults.Isolation;
-import dev.highlander.bench.raft.faults.RaftFault;
-import dev.highlander.bench.raft.faults.RaftFaultOptions;
-import dev.highlander.bench.raft.faults.RaftFaultReport;
-import dev.highlander.bench.raft.faults.RaftFaultSuite;
 import dev.highlander.ownership.time.SystemTime;
 import java.nio.file.Files;
 import java.nio.file.Path;
