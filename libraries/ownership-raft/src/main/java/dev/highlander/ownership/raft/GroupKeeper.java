@@ -402,7 +402,7 @@ final class GroupKeeper implements AutoCloseable {
             storage.close(server);
             open(how);
         } catch (IOException e) {
-            if (!closed) {
+            if (!closed && server.getLifeCycleState().isRunning()) {
                 storage.fail("log", e);
             }
         }

@@ -151,11 +151,11 @@ final class GroupStorage {
 
     /** Stops Ratis' part of the group, if it has one. */
     void close(RaftServer server) throws IOException {
-        reopening = true;
         RaftServer.Division open = division;
         if (open == null) {
             return;
         }
+        reopening = true;
         try {
             check(server.groupManagement(GroupManagementRequest.newRemove(self, server.getId(),
                     CallId.getAndIncrement(), id, false, false)));

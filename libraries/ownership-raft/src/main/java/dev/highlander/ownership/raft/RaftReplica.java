@@ -426,7 +426,7 @@ public final class RaftReplica {
 
     private @Nullable RaftPeerId successor() {
         return status().members().stream()
-                .filter(peer -> peer.votes() && !peer.id().equals(server.getId().toString()) && peer.match() >= 0)
+                .filter(peer -> peer.votes() && !peer.id().equals(server.getId().toString()) && peer.silentMillis() >= 0)
                 // Who does not answer can't take over, how much of the log it may have.
                 .min(Comparator.comparingLong((RaftStatus.Peer peer) -> peer.silentMillis() / HEARTBEATS_MILLIS)
                         .thenComparing(Comparator.comparingLong(RaftStatus.Peer::match).reversed()))

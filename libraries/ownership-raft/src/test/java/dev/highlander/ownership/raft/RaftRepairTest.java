@@ -8,6 +8,7 @@ import dev.highlander.ownership.HolderId;
 import dev.highlander.ownership.LeaseAnswer;
 import dev.highlander.ownership.LeaseName;
 import dev.highlander.ownership.raft.internal.storage.MembershipFile;
+import dev.highlander.ownership.raft.membership.Origin;
 import dev.highlander.ownership.raft.state.MapEntry;
 import dev.highlander.ownership.time.SystemTime;
 import java.io.IOException;
@@ -19,6 +20,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
@@ -178,6 +180,58 @@ class RaftRepairTest {
             assertThat(String.join("; ", report)).contains("kept everything up to entry", "dropped", ".aside-1");
             assertThat(get(group.leader().map().list(""))).containsExactly(early);
             assertThat(acquire(group, "any")).isGreaterThan(40);
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aMemberWithoutItsLogIsReadyOnlyAsAVoterAndTakesOverFromUnhealthyOnes() throws Exception {
+        try (SystemTime time = new SystemTime("test-time"); TestGroup group = new TestGroup(folder, time, 3)) {
+            group.awaitReady();
+            // The first membership, in which it votes, then arrives long before the present one.
+            for (int i = 0; i < 40; i++) {
+                get(group.leader().map().put("key", "x".repeat(60_000)));
+            }
+            String lost = group.follower().status().node();
+            group.stop(lost);
+            RaftRecovery.forget(folder.resolve(lost), "default");
+            group.start(lost);
+
+            group.awaitReady();
+            assertThat(group.leader().status().members()).hasSize(3).allMatch(RaftStatus.Peer::votes);
+
+            group.members().forEach(member -> group.node(member.id()).requireHealthy("default", () -> member.id().equals(lost)));
+            TestGroup.await("the healthy member leads", () -> group.replica(lost).leads() ? true : null);
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aMemberThatCannotStoreTheLeadersSnapshotSaysSoAndCatchesUp() throws Exception {
+        try (SystemTime time = new SystemTime("test-time"); TestGroup group = new TestGroup(folder, time, 2, List.of("default"))) {
+            group.limit(1);
+            group.start("n0");
+            MapEntry written = get(group.leader().map().put("key", "value"));
+            get(group.leader().snapshot());
+            group.limit(2);
+            Origin.joined("default").write(Files.createDirectories(folder.resolve("n1")), RatisSettings.groupId("default").getUuid());
+            RaftNode joining = group.start("n1");
+            Files.createFile(group.log("n1").resolve("tmp"));
+            Path obstacle = Files.createDirectories(group.log("n1").resolve("probe.begun/obstacle"));
+
+            try (RaftAdmin admin = group.admin(time)) {
+                FutureTask<Void> add = new FutureTask<>(() -> {
+                    admin.add(group.members().getLast());
+                    return null;
+                });
+                Thread.ofVirtual().start(add);
+                TestGroup.await("the failure", () -> joining.waitingFor("default").contains("cannot write the snapshot") ? true : null);
+                Files.delete(obstacle);
+                add.get();
+            }
+
+            group.awaitReady();
+            assertThat(get(group.replica("n1").map().get("key"))).contains(written);
         }
     }
 
