@@ -62,7 +62,8 @@ public final class StoreProbe {
             for (Duration left = timeout; left.isPositive(); left = timeout.minus(time.since(start))) {
                 try {
                     takeAndRelease(store, lease, claim, ElectorConfig.DEFAULT_TTL)
-                            .thenCompose(response -> store.submit(reads)).thenCompose(responses -> readOnAnotherNode(store, lease)).toCompletableFuture()
+                            .thenCompose(response -> store.submit(reads))
+                            .thenCompose(responses -> readOnAnotherNode(store, lease)).toCompletableFuture()
                             .get(left.toNanos(), TimeUnit.NANOSECONDS);
                     return;
                 } catch (TimeoutException e) {
@@ -111,7 +112,8 @@ public final class StoreProbe {
     private static CompletionStage<?> readOnAnotherNode(LeaseStore store, LeaseName lease) {
         return store instanceof PartitionedStore partitioned
                 ? partitioned.nameOnAnotherNode(lease)
-                        .thenCompose(name -> store.submit(name.stream().<LeaseRequest>map(LeaseRequest.Read::new).toList()))
+                        .thenCompose(
+                                name -> store.submit(name.stream().<LeaseRequest>map(LeaseRequest.Read::new).toList()))
                 : CompletableFuture.completedFuture(null);
     }
 

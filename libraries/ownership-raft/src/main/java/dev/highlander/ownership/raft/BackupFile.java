@@ -64,7 +64,8 @@ record BackupFile(String group, List<RaftMember> members, TermIndex last, GroupS
         byte[] bytes;
         try (InputStream in = Files.newInputStream(file)) {
             if (!Arrays.equals(in.readNBytes(FORMAT.length), FORMAT)) {
-                throw new IOException(file + ": expected a file of \"highlander raft backup\", from this release or an older one");
+                throw new IOException(
+                        file + ": expected a file of \"highlander raft backup\", from this release or an older one");
             }
             bytes = in.readAllBytes();
         }

@@ -421,7 +421,8 @@ final class GroupKeeper implements AutoCloseable {
         } catch (IOException e) {
             throw replica.tooNew().isEmpty()
                     ? e
-                    : new UnusableLogException("raft group " + group + ": " + storage.directory() + ": " + replica.tooNew());
+                    : new UnusableLogException(
+                            "raft group " + group + ": " + storage.directory() + ": " + replica.tooNew());
         }
     }
 }

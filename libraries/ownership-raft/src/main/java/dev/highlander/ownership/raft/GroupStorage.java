@@ -221,7 +221,8 @@ final class GroupStorage {
         division = started;
         lastOpened = started.getInfo();
         // A candidate's vote for itself is the last call from Ratis before it becomes the leader.
-        VoteFile.install(started.getRaftStorage(), () -> JointMembership.dropOldListeners(started), cause -> fail("vote", cause));
+        VoteFile.install(started.getRaftStorage(), () -> JointMembership.dropOldListeners(started),
+                cause -> fail("vote", cause));
     }
 
     /** Ratis only logs a failure to store the members, and may have emptied the file. */

@@ -19,7 +19,8 @@ final class HealthWatch implements AutoCloseable {
     static final Duration GRACE = Duration.ofSeconds(5);
     private static final Logger LOG = LoggerFactory.getLogger(HealthWatch.class);
     /** Between handovers, so that a fault of all nodes does not keep them electing. */
-    private static final ExponentialBackoff BACKOFF = ExponentialBackoff.doubling(Duration.ofSeconds(2), Duration.ofSeconds(30));
+    private static final ExponentialBackoff BACKOFF = ExponentialBackoff.doubling(Duration.ofSeconds(2),
+            Duration.ofSeconds(30));
 
     private final String group;
     private final Callable<?> check;

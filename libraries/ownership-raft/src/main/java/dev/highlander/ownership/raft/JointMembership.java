@@ -19,7 +19,8 @@ final class JointMembership {
         RaftConfiguration joint = division.getRaftConf();
         if (!joint.getPreviousPeers(RaftPeerRole.LISTENER).isEmpty()) {
             RaftConfiguration without = LogProtoUtils.toRaftConfiguration(LogEntryProto.newBuilder()
-                    .setConfigurationEntry(LogProtoUtils.toRaftConfigurationProtoBuilder(joint).clearOldListeners()).build());
+                    .setConfigurationEntry(LogProtoUtils.toRaftConfigurationProtoBuilder(joint).clearOldListeners())
+                    .build());
             RatisFields.set(joint, "oldConf", RatisFields.get(without, "oldConf"));
         }
     }

@@ -44,10 +44,12 @@ final class MembershipInterceptor implements ServerInterceptor {
     private void observe(Object request) {
         switch (request) {
             case AppendEntriesRequestProto append -> group(append.getServerRequest())
-                    .ifPresent(group -> group.replica().machine().membership().heardLeader(append.getCommitInfosList()));
+                    .ifPresent(
+                            group -> group.replica().machine().membership().heardLeader(append.getCommitInfosList()));
             case GroupInfoRequestProto info -> group(info.getRpcRequest()).map(group -> group.replica().division())
                     .ifPresent(JointMembership::dropOldListeners);
-            case SetConfigurationRequestProto change -> group(change.getRpcRequest()).ifPresent(group -> hint(group, change));
+            case SetConfigurationRequestProto change ->
+                group(change.getRpcRequest()).ifPresent(group -> hint(group, change));
             default -> {
                 // It says nothing of the members.
             }
@@ -59,7 +61,8 @@ final class MembershipInterceptor implements ServerInterceptor {
         List<RaftPeer> logged = group.replica().others();
         Stream.concat(change.getPeersList().stream(), change.getListenersList().stream()).map(ProtoUtils::toRaftPeer)
                 .filter(peer -> logged.stream()
-                        .noneMatch(old -> old.getId().equals(peer.getId()) && old.getAddress().equals(peer.getAddress())))
+                        .noneMatch(
+                                old -> old.getId().equals(peer.getId()) && old.getAddress().equals(peer.getAddress())))
                 .forEach(group.addresses()::hint);
     }
 

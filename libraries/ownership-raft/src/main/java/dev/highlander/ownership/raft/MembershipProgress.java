@@ -45,6 +45,7 @@ final class MembershipProgress {
         boolean joining = !members.getCurrentPeers(RaftPeerRole.LISTENER).isEmpty()
                 || division.getInfo().getRoleInfoProto().getLeaderInfo().getFollowerInfoCount() > 1;
         return members.getCurrentPeers().contains(division.getPeer())
-                && (jointApplied || !members.getPreviousPeers().isEmpty() || (members.getCurrentPeers().size() == 2 && joining));
+                && (jointApplied || !members.getPreviousPeers().isEmpty()
+                        || (members.getCurrentPeers().size() == 2 && joining));
     }
 }

@@ -59,7 +59,8 @@ final class PeerAddresses {
 
     private boolean isDialled(RaftPeer peer) {
         Object connection = connections().get(peer.getId());
-        return connection != null && ((RaftPeer) RatisFields.get(connection, "peer")).getAddress().equals(peer.getAddress());
+        return connection != null
+                && ((RaftPeer) RatisFields.get(connection, "peer")).getAddress().equals(peer.getAddress());
     }
 
     private void dial(RaftPeer peer) {

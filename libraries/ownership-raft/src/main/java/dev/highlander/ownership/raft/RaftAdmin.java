@@ -133,7 +133,8 @@ public final class RaftAdmin implements AutoCloseable {
         }
         for (RaftPeer listed : told.values()) {
             Answer first = answers.get(listed.getId().toString());
-            if (first != null && first.report() instanceof GroupReport.Unknown && !first.address().equals(listed.getAddress())) {
+            if (first != null && first.report() instanceof GroupReport.Unknown
+                    && !first.address().equals(listed.getAddress())) {
                 Answer second = askAtOtherAddress(listed);
                 answers.put(first.id(), second.status() == null ? first : second);
             }
@@ -151,7 +152,8 @@ public final class RaftAdmin implements AutoCloseable {
      */
     public void add(RaftMember member) throws InterruptedException {
         RaftPeer peer = RatisSettings.peer(member);
-        change("add " + member, current -> current.all().contains(peer) ? moved(current, peer) : current.with(peer, false));
+        change("add " + member,
+                current -> current.all().contains(peer) ? moved(current, peer) : current.with(peer, false));
     }
 
     /** Changes a member's address, and adds nobody. */
@@ -170,7 +172,8 @@ public final class RaftAdmin implements AutoCloseable {
         }
         Membership next = current.with(peer, current.voters().contains(peer));
         configure(current, new Membership(next.leader(),
-                next.voters().stream().map(voter -> RaftPeer.newBuilder(voter).setPriority(1).build()).toList(), next.listeners()), retries());
+                next.voters().stream().map(voter -> RaftPeer.newBuilder(voter).setPriority(1).build()).toList(),
+                next.listeners()), retries());
         return next;
     }
 
@@ -259,7 +262,8 @@ public final class RaftAdmin implements AutoCloseable {
             throw failure("backup", e);
         }
         if (reply.getMessage().getContent().isEmpty()) {
-            throw new RaftException("raft group " + group + ": backup: the leader is older than 0.6.0; upgrade it first");
+            throw new RaftException(
+                    "raft group " + group + ": backup: the leader is older than 0.6.0; upgrade it first");
         }
         return BackupFile.write(file, group,
                 current.all().stream().map(peer -> RaftMember.parse(peer.getId() + "=" + peer.getAddress())).toList(),

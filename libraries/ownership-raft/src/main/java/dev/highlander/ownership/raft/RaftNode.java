@@ -160,7 +160,8 @@ public final class RaftNode implements AutoCloseable {
         }
         ElectionTimeouts timeouts = new ElectionTimeouts(server.getProperties(), replicas.values(),
                 new ElectionBackoff.Timeouts(config.electionMin(), config.electionMax()));
-        RaftNode node = new RaftNode(config, time, server, replicas, keepers, elections, timeouts, channels, route, addresses);
+        RaftNode node = new RaftNode(config, time, server, replicas, keepers, elections, timeouts, channels, route,
+                addresses);
         try {
             for (GroupKeeper keeper : keepers) {
                 keeper.resume();
@@ -239,7 +240,8 @@ public final class RaftNode implements AutoCloseable {
      */
     public void requireHealthy(String group, Callable<?> check) {
         RaftReplica replica = replica(group);
-        HealthWatch watch = new HealthWatch(group, check, time, THREADS, replica::leads, () -> replica.passOn(config.electionMax()));
+        HealthWatch watch = new HealthWatch(group, check, time, THREADS, replica::leads,
+                () -> replica.passOn(config.electionMax()));
         Optional.ofNullable(health.put(group, watch)).ifPresent(HealthWatch::close);
         watch.poll();
     }
@@ -300,7 +302,8 @@ public final class RaftNode implements AutoCloseable {
         health.values().forEach(HealthWatch::close);
         // If one of two voters left, and lost its log, the group could never finish adding the third.
         if (!awaitNone(RaftReplica::isNeededForChange)) {
-            LOG.warn("event=raft-stops-during-membership-change node={} next=\"start it again with its log\"", config.id());
+            LOG.warn("event=raft-stops-during-membership-change node={} next=\"start it again with its log\"",
+                    config.id());
         }
         closed = true;
         elections.close();
@@ -376,7 +379,8 @@ public final class RaftNode implements AutoCloseable {
 
     /** Opens connections to all others that are not open; says whether all were. */
     boolean connect() {
-        List<RaftPeer> others = replicas.values().stream().flatMap(replica -> replica.others().stream()).distinct().toList();
+        List<RaftPeer> others = replicas.values().stream().flatMap(replica -> replica.others().stream()).distinct()
+                .toList();
         addresses.retry(others);
         return channels.open(others.stream().map(RaftPeer::getId).toList());
     }

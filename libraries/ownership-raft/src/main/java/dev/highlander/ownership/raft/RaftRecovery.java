@@ -115,7 +115,8 @@ public final class RaftRecovery {
      * @param above at least the highest epoch that the group has granted, also after the backup; every later grant has a higher one
      * @throws IOException if the backup is damaged or of another group, the directory has a log, or an old member accepts connections
      */
-    public static void restore(Path backup, Path folder, String group, RaftMember self, Epoch above) throws IOException {
+    public static void restore(Path backup, Path folder, String group, RaftMember self, Epoch above)
+            throws IOException {
         requireRoomAbove(above);
         BackupFile saved = BackupFile.read(backup);
         if (!saved.group().equals(group)) {
@@ -123,7 +124,8 @@ public final class RaftRecovery {
         }
         List<RaftMember> running = saved.members().stream().filter(RaftRecovery::acceptsConnections).toList();
         if (!running.isEmpty()) {
-            throw new IOException("old members are still running: " + running + "; stop them first, or there would be two leaders");
+            throw new IOException(
+                    "old members are still running: " + running + "; stop them first, or there would be two leaders");
         }
         UUID id = RatisSettings.groupId(group).getUuid();
         Path log = StorageFolder.make(folder).resolve(id.toString());
@@ -131,7 +133,8 @@ public final class RaftRecovery {
         try (lock) {
             if (Files.exists(log) || Origin.exists(folder, id)) {
                 throw new IOException(folder + " already has a log of group " + group
-                        + "; move it aside with: highlander raft recover --forget --data-dir " + folder + " --group " + group);
+                        + "; move it aside with: highlander raft recover --forget --data-dir " + folder + " --group "
+                        + group);
             }
             saved.state().revokeLeases();
             TermIndex last = TermIndex.valueOf(Math.max(saved.last().getTerm(), above.value()),
@@ -164,7 +167,8 @@ public final class RaftRecovery {
     private static void makeOnlyMember(Path log, RaftMember self, TermIndex last, long term) throws IOException {
         VoteFile.write(log, RaftStorageMetadata.valueOf(term, RaftPeerId.valueOf(self.id())));
         MembershipFile.write(log, LogEntryProto.newBuilder().setTerm(last.getTerm()).setIndex(last.getIndex() + 1)
-                .setConfigurationEntry(RaftConfigurationProto.newBuilder().addPeers(RatisSettings.peer(self).getRaftPeerProto()))
+                .setConfigurationEntry(
+                        RaftConfigurationProto.newBuilder().addPeers(RatisSettings.peer(self).getRaftPeerProto()))
                 .build());
     }
 }

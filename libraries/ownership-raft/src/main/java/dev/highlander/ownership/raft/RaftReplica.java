@@ -182,7 +182,8 @@ public final class RaftReplica {
 
     boolean isNeededForChange() {
         RaftServer.Division division = division();
-        return division != null && server.getLifeCycleState().isRunning() && role() != RaftStatus.Role.STARTING && machine.membership().isNeededForChange(division);
+        return division != null && server.getLifeCycleState().isRunning() && role() != RaftStatus.Role.STARTING
+                && machine.membership().isNeededForChange(division);
     }
 
     /** The others that vote or learn, as this node knows them. */
@@ -239,12 +240,13 @@ public final class RaftReplica {
      */
     <T> CompletionStage<T> read(Function<GroupState, T> looker) {
         long resets = machine.resets();
-        return ask(Message.EMPTY, RaftClientRequest.readRequestType()).thenApply(ignored -> machine.look((state, unused) -> {
-            if (machine.resets() != resets) {
-                throw failure("the log was reopened during the read");
-            }
-            return looker.apply(state);
-        }));
+        return ask(Message.EMPTY, RaftClientRequest.readRequestType())
+                .thenApply(ignored -> machine.look((state, unused) -> {
+                    if (machine.resets() != resets) {
+                        throw failure("the log was reopened during the read");
+                    }
+                    return looker.apply(state);
+                }));
     }
 
     /**
@@ -306,9 +308,12 @@ public final class RaftReplica {
         String own = server.getId().toString();
         long millis = Math.max(election.toMillis(), SHORTEST_TRANSFER_MILLIS);
         return status().members().stream()
-                .filter(peer -> peer.votes() && !peer.id().equals(own) && peer.match() >= 0 && peer.silentMillis() <= millis)
-                .map(RaftStatus.Peer::id).min(Comparator.comparing((String id) -> id.compareTo(own) < 0).thenComparing(id -> id))
-                .map(this::transfer).orElseGet(() -> CompletableFuture.failedFuture(failure("no member is available to take over")));
+                .filter(peer -> peer.votes() && !peer.id().equals(own) && peer.match() >= 0
+                        && peer.silentMillis() <= millis)
+                .map(RaftStatus.Peer::id)
+                .min(Comparator.comparing((String id) -> id.compareTo(own) < 0).thenComparing(id -> id))
+                .map(this::transfer)
+                .orElseGet(() -> CompletableFuture.failedFuture(failure("no member is available to take over")));
     }
 
     /** Ends this node's term as leader without a successor. It may be elected again. */
@@ -426,7 +431,8 @@ public final class RaftReplica {
 
     private @Nullable RaftPeerId successor() {
         return status().members().stream()
-                .filter(peer -> peer.votes() && !peer.id().equals(server.getId().toString()) && peer.silentMillis() >= 0)
+                .filter(peer -> peer.votes() && !peer.id().equals(server.getId().toString())
+                        && peer.silentMillis() >= 0)
                 // Who does not answer can't take over, how much of the log it may have.
                 .min(Comparator.comparingLong((RaftStatus.Peer peer) -> peer.silentMillis() / HEARTBEATS_MILLIS)
                         .thenComparing(Comparator.comparingLong(RaftStatus.Peer::match).reversed()))

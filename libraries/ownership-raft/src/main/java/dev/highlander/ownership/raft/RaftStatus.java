@@ -30,7 +30,9 @@ public record RaftStatus(String group, String node, Role role, long term, @Nulla
     /** The same, with the reporting node as a non-voter. */
     RaftStatus withoutOwnVote() {
         return new RaftStatus(group, node, role, term, leader, committed, applied, members.stream()
-                .map(peer -> peer.id().equals(node) ? new Peer(node, peer.address(), false, peer.match(), peer.silentMillis()) : peer)
+                .map(peer -> peer.id().equals(node)
+                        ? new Peer(node, peer.address(), false, peer.match(), peer.silentMillis())
+                        : peer)
                 .toList());
     }
 

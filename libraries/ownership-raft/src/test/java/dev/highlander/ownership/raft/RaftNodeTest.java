@@ -72,7 +72,8 @@ class RaftNodeTest {
     void aCommandFailsWithTheReasonWhyThereIsNoConnectionToTheLeader() throws Exception {
         try (SystemTime time = new SystemTime("test-time"); TestGroup group = new TestGroup(folder, time, 2)) {
             RaftNode node = group.node(group.follower().status().node());
-            GroupMachine machine = new GroupMachine("default", node.config().id(), CommandCodec.VERSION, new GroupStorage("default", folder), time,
+            GroupMachine machine = new GroupMachine("default", node.config().id(), CommandCodec.VERSION,
+                    new GroupStorage("default", folder), time,
                     InstantSource.system());
             try (LeaderRoute route = new LeaderRoute(node.server(), leader -> {
                 throw new IOException(leader + " is gone");

@@ -41,7 +41,9 @@ class RaftRepairTest {
 
     @Test
     void aMemberThatCannotStoreItsVoteSaysSoAlsoAfterARestartAndRejoins() throws Exception {
-        try (SystemTime time = new SystemTime("test-time"); TestGroup group = new TestGroup(folder, time, 3); RaftAdmin admin = group.admin(time)) {
+        try (SystemTime time = new SystemTime("test-time");
+                TestGroup group = new TestGroup(folder, time, 3);
+                RaftAdmin admin = group.admin(time)) {
             group.awaitReady();
             MapEntry written = get(group.leader().map().put("key", "value"));
             String hit = group.follower().status().node();
@@ -51,7 +53,8 @@ class RaftRepairTest {
 
             TestGroup.await("the failure", () -> group.replica(hit).logFailed() ? true : null);
             assertThat(group.node(hit).whyNotReady("default").orElseThrow()).contains("cannot write the vote");
-            assertThatThrownBy(() -> RaftRecovery.forget(folder.resolve(hit), "default")).hasMessageContaining("in use");
+            assertThatThrownBy(() -> RaftRecovery.forget(folder.resolve(hit), "default"))
+                    .hasMessageContaining("in use");
             group.stop(hit);
             assertThat(group.start(hit).waitingFor("default")).contains("cannot write");
             // "No log" would let the others bootstrap a second group.
@@ -77,7 +80,8 @@ class RaftRepairTest {
 
             TestGroup.await("the failure", () -> only.logFailed() ? true : null);
             assertThat(only.leads()).isFalse();
-            assertThatThrownBy(() -> get(only.map().put("key", "other"))).hasMessageContaining("cannot write the snapshot");
+            assertThatThrownBy(() -> get(only.map().put("key", "other")))
+                    .hasMessageContaining("cannot write the snapshot");
             Files.delete(snapshots);
             assertThat(get(group.leader().map().get("key"))).contains(written);
         }
@@ -85,7 +89,9 @@ class RaftRepairTest {
 
     @Test
     void aRepeatedAddChangesNothingAndNewAddressesTakeEffect() throws Exception {
-        try (SystemTime time = new SystemTime("test-time"); TestGroup group = new TestGroup(folder, time, 3); RaftAdmin admin = group.admin(time)) {
+        try (SystemTime time = new SystemTime("test-time");
+                TestGroup group = new TestGroup(folder, time, 3);
+                RaftAdmin admin = group.admin(time)) {
             group.awaitReady();
             MapEntry written = get(group.leader().map().put("key", "value"));
             group.stop("n2");
@@ -120,11 +126,13 @@ class RaftRepairTest {
                 get(group.replica(member.id()).map().get("key"));
             }
             group.close();
-            List<RaftPeerProto> peers = group.members().stream().map(member -> RatisSettings.peer(member).getRaftPeerProto()).toList();
+            List<RaftPeerProto> peers = group.members().stream()
+                    .map(member -> RatisSettings.peer(member).getRaftPeerProto()).toList();
             for (String id : List.of("n0", "n1")) {
                 MembershipFile.write(group.log(id), LogEntryProto.newBuilder().setIndex(written.revision())
                         .setConfigurationEntry(RaftConfigurationProto.newBuilder().addAllPeers(peers)
-                                .addAllOldPeers(peers.subList(0, 2)).addOldListeners(peers.getLast())).build());
+                                .addAllOldPeers(peers.subList(0, 2)).addOldListeners(peers.getLast()))
+                        .build());
             }
 
             assertThat(group.start("n0").replica("default").isNeededForChange()).isTrue();
@@ -136,7 +144,9 @@ class RaftRepairTest {
 
     @Test
     void aRestoreKeepsTheMapAndRepeatsNoEpochOrRevision() throws Exception {
-        try (SystemTime time = new SystemTime("test-time"); TestGroup group = new TestGroup(folder, time, 2); RaftAdmin admin = group.admin(time)) {
+        try (SystemTime time = new SystemTime("test-time");
+                TestGroup group = new TestGroup(folder, time, 2);
+                RaftAdmin admin = group.admin(time)) {
             Path backup = folder.resolve("backup");
             MapEntry saved = get(group.leader().map().put("key", "saved"));
             acquire(group, "held");
@@ -171,10 +181,13 @@ class RaftRepairTest {
             // A crash takes no snapshot.
             LogFolders.setAside(group.log("n0").resolve("sm"), false);
             Path segment = group.log("n0").resolve("current/log_inprogress_0");
-            Files.writeString(segment, Files.readString(segment, StandardCharsets.ISO_8859_1).replace("to be", "is so"), StandardCharsets.ISO_8859_1);
-            assertThatThrownBy(() -> group.start("n0")).hasMessageContainingAll("is damaged at byte", "--forget", "--alone");
+            Files.writeString(segment, Files.readString(segment, StandardCharsets.ISO_8859_1).replace("to be", "is so"),
+                    StandardCharsets.ISO_8859_1);
+            assertThatThrownBy(() -> group.start("n0")).hasMessageContainingAll("is damaged at byte", "--forget",
+                    "--alone");
 
-            List<String> report = RaftRecovery.alone(folder.resolve("n0"), "default", group.members().getFirst(), new Epoch(40));
+            List<String> report = RaftRecovery.alone(folder.resolve("n0"), "default", group.members().getFirst(),
+                    new Epoch(40));
             group.start("n0");
 
             assertThat(String.join("; ", report)).contains("kept everything up to entry", "dropped", ".aside-1");
@@ -200,7 +213,8 @@ class RaftRepairTest {
             group.awaitReady();
             assertThat(group.leader().status().members()).hasSize(3).allMatch(RaftStatus.Peer::votes);
 
-            group.members().forEach(member -> group.node(member.id()).requireHealthy("default", () -> member.id().equals(lost)));
+            group.members().forEach(
+                    member -> group.node(member.id()).requireHealthy("default", () -> member.id().equals(lost)));
             TestGroup.await("the healthy member leads", () -> group.replica(lost).leads() ? true : null);
         }
     }
@@ -208,13 +222,15 @@ class RaftRepairTest {
     @Test
     @Tag("long")
     void aMemberThatCannotStoreTheLeadersSnapshotSaysSoAndCatchesUp() throws Exception {
-        try (SystemTime time = new SystemTime("test-time"); TestGroup group = new TestGroup(folder, time, 2, List.of("default"))) {
+        try (SystemTime time = new SystemTime("test-time");
+                TestGroup group = new TestGroup(folder, time, 2, List.of("default"))) {
             group.limit(1);
             group.start("n0");
             MapEntry written = get(group.leader().map().put("key", "value"));
             get(group.leader().snapshot());
             group.limit(2);
-            Origin.joined("default").write(Files.createDirectories(folder.resolve("n1")), RatisSettings.groupId("default").getUuid());
+            Origin.joined("default").write(Files.createDirectories(folder.resolve("n1")),
+                    RatisSettings.groupId("default").getUuid());
             RaftNode joining = group.start("n1");
             Files.createFile(group.log("n1").resolve("tmp"));
             Path obstacle = Files.createDirectories(group.log("n1").resolve("probe.begun/obstacle"));
@@ -225,7 +241,8 @@ class RaftRepairTest {
                     return null;
                 });
                 Thread.ofVirtual().start(add);
-                TestGroup.await("the failure", () -> joining.waitingFor("default").contains("cannot write the snapshot") ? true : null);
+                TestGroup.await("the failure",
+                        () -> joining.waitingFor("default").contains("cannot write the snapshot") ? true : null);
                 Files.delete(obstacle);
                 add.get();
             }
@@ -240,13 +257,17 @@ class RaftRepairTest {
     }
 
     private static long acquire(TestGroup group, String lease) throws Exception {
-        LeaseAnswer answer = get(group.leader().leases().acquire(LeaseName.of(lease), HolderId.of("holder", UUID.randomUUID().toString()), Duration.ofHours(1)));
+        LeaseAnswer answer = get(group.leader().leases().acquire(LeaseName.of(lease),
+                HolderId.of("holder", UUID.randomUUID().toString()), Duration.ofHours(1)));
         return ((LeaseAnswer.Granted) answer).epoch().value();
     }
 
     private static void awaitAddresses(TestGroup group) throws Exception {
         List<String> expected = group.members().stream().map(RaftMember::address).toList();
-        TestGroup.await("the new addresses", () -> group.leader().status().members().stream().map(RaftStatus.Peer::address).toList().equals(expected) ? true : null);
+        TestGroup.await("the new addresses",
+                () -> group.leader().status().members().stream().map(RaftStatus.Peer::address).toList().equals(expected)
+                        ? true
+                        : null);
         group.awaitReady();
     }
 

@@ -123,7 +123,8 @@ final class TestGroup implements AutoCloseable {
 
     /** Waits until all that run vote and know the leader. */
     void awaitReady() throws Exception {
-        await("all are ready", () -> nodes.values().stream().allMatch(node -> node.whyNotReady("default").isEmpty()) ? true : null);
+        await("all are ready",
+                () -> nodes.values().stream().allMatch(node -> node.whyNotReady("default").isEmpty()) ? true : null);
     }
 
     /** Gives a member another port, in the configuration of those that are started from now on. */

@@ -83,11 +83,12 @@ final class OneServer implements Servers {
         return async(connection).info("cluster").thenCompose(info -> info.contains("cluster_enabled:1")
                 ? async(connection).clusterNodes()
                 : CompletableFuture.completedFuture("")).thenApply(nodes -> {
-            BitSet slots = new BitSet();
-            ClusterPartitionParser.parse(nodes).stream().filter(node -> !node.is(RedisClusterNode.NodeFlag.MYSELF))
-                    .forEach(node -> node.forEachSlot(slots::set));
-            return slots;
-        }).exceptionally(refused -> new BitSet());
+                    BitSet slots = new BitSet();
+                    ClusterPartitionParser.parse(nodes).stream()
+                            .filter(node -> !node.is(RedisClusterNode.NodeFlag.MYSELF))
+                            .forEach(node -> node.forEachSlot(slots::set));
+                    return slots;
+                }).exceptionally(refused -> new BitSet());
     }
 
     @Override

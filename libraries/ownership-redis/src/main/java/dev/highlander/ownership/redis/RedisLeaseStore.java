@@ -129,9 +129,11 @@ public final class RedisLeaseStore implements LeaseStore, PartitionedStore {
         if (!(servers instanceof OneServer)) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
-        return link.current().thenCompose(OneServer::foreignSlots).thenApply(slots -> IntStream.range(0, slots.isEmpty() ? 0 : NAMES_TRIED)
+        return link.current().thenCompose(OneServer::foreignSlots).thenApply(slots -> IntStream
+                .range(0, slots.isEmpty() ? 0 : NAMES_TRIED)
                 .mapToObj(i -> LeaseName.of(prefix + "-" + Integer.toString(i, Character.MAX_RADIX)))
-                .filter(name -> slots.get(SlotHash.getSlot(script.keys(List.of(new LeaseRequest.Read(name)))[0]))).findFirst());
+                .filter(name -> slots.get(SlotHash.getSlot(script.keys(List.of(new LeaseRequest.Read(name)))[0])))
+                .findFirst());
     }
 
     /** Whether releases are being received by pub/sub; otherwise leases are polled. The first call, or {@link #changes}, subscribes. */

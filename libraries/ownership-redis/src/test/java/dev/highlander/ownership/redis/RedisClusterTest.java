@@ -134,10 +134,13 @@ class RedisClusterTest extends LeaseStoreContract {
     void theProbeOfOneNodeIsGivenANameThatTheNodeRefuses() {
         for (var node : nodes) {
             try (RedisLeaseStore plain = RedisLeaseStore.open(
-                    RedisLeaseStoreConfig.builder(node.uri()).keyPrefix("app:").commandTimeout(Duration.ofSeconds(20)).build(), time)) {
+                    RedisLeaseStoreConfig.builder(node.uri()).keyPrefix("app:").commandTimeout(Duration.ofSeconds(20))
+                            .build(),
+                    time)) {
                 LeaseName foreign = Waiting.get(plain.nameOnAnotherNode(LeaseName.of("probe"))).orElseThrow();
 
-                assertThatThrownBy(() -> Waiting.getOrThrow(plain.read(foreign))).hasMessageContaining("use redis-cluster://");
+                assertThatThrownBy(() -> Waiting.getOrThrow(plain.read(foreign)))
+                        .hasMessageContaining("use redis-cluster://");
             }
         }
     }

@@ -135,9 +135,11 @@ final class Frames<T extends HasMetadata> {
         }
         T identity = reader.readValue(MAPPER.writeValueAsBytes(
                 Map.of("metadata", metadata.retain("name", "namespace", "uid", "resourceVersion"))));
-        log.error("event=object-unreadable kind={} object={} field={} next=\"its changes are ignored until the field is corrected\"",
+        log.error(
+                "event=object-unreadable kind={} object={} field={} next=\"its changes are ignored until the field is corrected\"",
                 identity.getKind(), NamespacedName.of(identity), failure.getPath().stream()
-                        .map(step -> requireNonNullElse(step.getFieldName(), Integer.toString(step.getIndex()))).collect(Collectors.joining(".")));
+                        .map(step -> requireNonNullElse(step.getFieldName(), Integer.toString(step.getIndex())))
+                        .collect(Collectors.joining(".")));
         return identity;
     }
 

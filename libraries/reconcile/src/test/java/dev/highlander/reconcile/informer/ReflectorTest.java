@@ -112,9 +112,11 @@ class ReflectorTest {
 
     @Test
     void anUnreadableObjectKeepsItsLastVersionUntilItIsDeleted() {
-        run(new Lists("3", List.of(map("a", 3))), new Tells(List.of(new Change<>(ListWatch.Type.MODIFIED, map("a", 4), false))),
+        run(new Lists("3", List.of(map("a", 3))),
+                new Tells(List.of(new Change<>(ListWatch.Type.MODIFIED, map("a", 4), false))),
                 new Fails(new IOException("lost")), new ListsUnreadable("5", "n/a"),
-                new Tells(List.of(change(ListWatch.Type.ADDED, "b", 6), new Change<>(ListWatch.Type.DELETED, map("a", 7), false))));
+                new Tells(List.of(change(ListWatch.Type.ADDED, "b", 6),
+                        new Change<>(ListWatch.Type.DELETED, map("a", 7), false))));
 
         assertThat(told).containsExactly("+a3", "+b6", "-a3?");
         assertThat(asked).containsExactly("list", "watch 3", "watch 4", "list", "watch 5", "watch 7");

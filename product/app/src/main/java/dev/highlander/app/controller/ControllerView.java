@@ -128,7 +128,7 @@ public final class ControllerView implements StatusSource, LeaderControl {
     private String trouble(ElectorStatus election) {
         return Stream
                 .of(controller.unreachable(), raft().map(RaftView::waiting).filter(reason -> !reason.isEmpty()),
-Optional.ofNullable(election.regression()).map(EpochRegression::message),
+                        Optional.ofNullable(election.regression()).map(EpochRegression::message),
                         Optional.ofNullable(election.trouble()).map(MissingPermission::explain), clusterTrouble.get(),
                         controller.trouble(),
                         configuration().map(ConfigurationView::refused).filter(refused -> !refused.isEmpty())

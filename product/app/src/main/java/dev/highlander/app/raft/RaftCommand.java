@@ -287,7 +287,8 @@ public final class RaftCommand implements Runnable {
                         throw new UserError("--alone needs --self ID=HOST:PORT");
                     }
                     RaftMember member = RaftMember.parse(self);
-                    RaftRecovery.alone(folder, group, member, epoch(above)).forEach(spec.commandLine().getOut()::println);
+                    RaftRecovery.alone(folder, group, member, epoch(above))
+                            .forEach(spec.commandLine().getOut()::println);
                     spec.commandLine().getOut().println(member.id()
                             + " is the only member when it is started. Run \"highlander raft recover --forget\" on every other node before you start that node");
                 }

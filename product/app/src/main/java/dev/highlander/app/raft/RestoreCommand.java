@@ -29,9 +29,11 @@ import picocli.CommandLine.Spec;
 @Command(name = "restore", mixinStandardHelpOptions = true, description = {
     "Restores a backup into one node's directory. That node starts as the only member, and the others join it.",
     "First stop all old members, and run \"raft recover --forget\" on each that still has a log.",
-    "Epochs may have been granted after the backup, so --above-epoch or --fence-namespace is required."}, footer = {"", "Examples:",
+    "Epochs may have been granted after the backup, so --above-epoch or --fence-namespace is required."}, footer = {"",
+        "Examples:",
         "  highlander raft restore raft.backup --data-dir /var/lib/raft --self a=10.0.0.1:7070 --above-epoch 5000",
-        "  highlander raft restore raft.backup --data-dir /var/lib/raft --self a=10.0.0.1:7070 --fence-namespace default", "",
+        "  highlander raft restore raft.backup --data-dir /var/lib/raft --self a=10.0.0.1:7070 --fence-namespace default",
+        "",
         "Exit code 0, 2 if an old member runs, the directory has a log, or the backup is damaged."})
 final class RestoreCommand implements Callable<Integer> {
     private static final Duration FENCE_TIMEOUT = Duration.ofSeconds(20);
@@ -84,7 +86,8 @@ final class RestoreCommand implements Callable<Integer> {
         if (above == null && fenceNamespace != null) {
             return readFence(fenceNamespace);
         }
-        throw new UserError("expected one of --above-epoch and --fence-namespace, so that no epoch from after the backup is granted again");
+        throw new UserError(
+                "expected one of --above-epoch and --fence-namespace, so that no epoch from after the backup is granted again");
     }
 
     private Epoch readFence(String namespace) throws InterruptedException {
@@ -101,6 +104,7 @@ final class RestoreCommand implements Callable<Integer> {
         } catch (TimeoutException e) {
             problem = "no response within " + FENCE_TIMEOUT.toSeconds() + " s";
         }
-        throw new UserError("--fence-namespace " + namespace + ": " + problem + "; correct that, or give --above-epoch");
+        throw new UserError(
+                "--fence-namespace " + namespace + ": " + problem + "; correct that, or give --above-epoch");
     }
 }

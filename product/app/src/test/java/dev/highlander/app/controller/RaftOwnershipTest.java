@@ -149,7 +149,8 @@ class RaftOwnershipTest {
     void aBackupIsRestoredOnlyWithAnEpochAndWithoutTheOldMembers() throws InterruptedException {
         leader();
         String group = " --raft-insecure --raft-members " + members;
-        String restore = "restore " + folder.resolve("backup") + " --self a=127.0.0.1:7070 --data-dir " + folder.resolve("new");
+        String restore = "restore " + folder.resolve("backup") + " --self a=127.0.0.1:7070 --data-dir "
+                + folder.resolve("new");
         assertThat(raft("remove d" + group)).as(err::toString).isZero();
         assertThat(raft("backup " + folder.resolve("backup") + group)).as(err::toString).isZero();
 

@@ -24,7 +24,8 @@ import java.util.stream.Stream;
  */
 record DiskFaults(RaftFault fault, FaultGroup group, ClientLoad load, TimeSource time, SplittableRandom random) {
     /** The leader is 0. */
-    private static final List<List<Integer>> VICTIMS = List.of(List.of(1), List.of(0, 1, 2), List.of(0), List.of(0, 1), List.of(1, 2));
+    private static final List<List<Integer>> VICTIMS = List.of(List.of(1), List.of(0, 1, 2), List.of(0), List.of(0, 1),
+            List.of(1, 2));
     private static final Duration OUTAGE = Duration.ofSeconds(1);
     private static final String FILLER = "filler";
     private static final int BLOCK = 1024;
@@ -55,7 +56,8 @@ record DiskFaults(RaftFault fault, FaultGroup group, ClientLoad load, TimeSource
             group.start(victims);
         } else {
             setFailing(victims, true);
-            IntStream.range(0, BALLAST_WRITES).mapToObj(_ -> group.life(leader).process().put("ballast", BALLAST)).toList()
+            IntStream.range(0, BALLAST_WRITES).mapToObj(_ -> group.life(leader).process().put("ballast", BALLAST))
+                    .toList()
                     .forEach(CompletableFuture::join);
             Waiting.pause(time, OUTAGE);
             setFailing(victims, false);
@@ -82,8 +84,11 @@ record DiskFaults(RaftFault fault, FaultGroup group, ClientLoad load, TimeSource
         for (String victim : victims) {
             if (fault == RaftFault.FAILING_WRITE) {
                 // A write across this file size is cut short, and one beyond it fails. With 0, votes fail too.
-                String limit = failing ? Integer.toString(random.nextBoolean() ? 0 : random.nextInt(64 * BLOCK)) : "unlimited";
-                SystemTool.run("prlimit", "--pid", Long.toString(group.life(victim).process().child().pid()), "--fsize=" + limit + ":");
+                String limit = failing
+                        ? Integer.toString(random.nextBoolean() ? 0 : random.nextInt(64 * BLOCK))
+                        : "unlimited";
+                SystemTool.run("prlimit", "--pid", Long.toString(group.life(victim).process().child().pid()),
+                        "--fsize=" + limit + ":");
             } else if (failing) {
                 fill(group.folder(victim).resolveSibling(FILLER));
             } else {

@@ -152,7 +152,8 @@ final class RaftFaultTrial {
             case SCALE -> scaled();
             case FOREIGN -> impersonated(follower);
             case WALL_CLOCK -> jumps();
-            case FULL_DISK, FAILING_WRITE, TORN_TAIL -> new DiskFaults(fault, group, load, time, random).run(number, leader);
+            case FULL_DISK, FAILING_WRITE, TORN_TAIL ->
+                new DiskFaults(fault, group, load, time, random).run(number, leader);
         };
     }
 

@@ -31,6 +31,7 @@ public final class RatisFields {
     }
 
     private static LinkageError unsupported(Object owner, String name, Exception cause) {
-        return new LinkageError("cannot access " + owner.getClass().getName() + "." + name + "; expected Ratis 3.3", cause);
+        return new LinkageError("cannot access " + owner.getClass().getName() + "." + name + "; expected Ratis 3.3",
+                cause);
     }
 }

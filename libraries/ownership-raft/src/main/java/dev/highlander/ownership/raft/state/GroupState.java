@@ -122,7 +122,8 @@ public final class GroupState {
     /** Ends all leases of a restored state, whose holders may have been replaced since it was saved. */
     public void revokeLeases() {
         leases.entries(nanos).forEach(lease -> leases
-                .restore(new LeaseTable.Entry(lease.name(), lease.epoch(), lease.holder(), true, null, Duration.ZERO), nanos));
+                .restore(new LeaseTable.Entry(lease.name(), lease.epoch(), lease.holder(), true, null, Duration.ZERO),
+                        nanos));
     }
 
     /** The revision of the last write to the map, if that is ahead of the log's index; otherwise any lower number. */

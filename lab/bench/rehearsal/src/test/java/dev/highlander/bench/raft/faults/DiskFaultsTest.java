@@ -25,11 +25,13 @@ class DiskFaultsTest {
     @ParameterizedTest
     @EnumSource(names = {"FULL_DISK", "FAILING_WRITE", "TORN_TAIL"})
     void noAcknowledgedWriteIsLost(RaftFault fault) throws Exception {
-        assumeTrue(fault != RaftFault.FULL_DISK || Files.isWritable(Path.of("/dev/loop-control")), "needs a loop device");
+        assumeTrue(fault != RaftFault.FULL_DISK || Files.isWritable(Path.of("/dev/loop-control")),
+                "needs a loop device");
         assumeTrue(fault != RaftFault.FAILING_WRITE || SystemTool.isThere("prlimit"), "needs prlimit");
         List<String> progress = new ArrayList<>();
         try (SystemTime time = new SystemTime("test-timer")) {
-            RaftFaultReport report = new RaftFaultSuite(new RaftFaultOptions(List.of(fault), 1, Isolation.PROXY, Duration.ofMillis(300), 1),
+            RaftFaultReport report = new RaftFaultSuite(
+                    new RaftFaultOptions(List.of(fault), 1, Isolation.PROXY, Duration.ofMillis(300), 1),
                     folder, time, InstantSource.system(), progress::add).run();
 
             assertThat(progress).singleElement().asString().contains("run 1 of 1");

@@ -14,7 +14,8 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
  * @param tail what follows them
  * @param hasMembership whether a readable entry lists the members
  */
-record Segment(Path path, long first, boolean open, TermIndex last, ByteString readable, Tail tail, boolean hasMembership) {
+record Segment(Path path, long first, boolean open, TermIndex last, ByteString readable, Tail tail,
+        boolean hasMembership) {
     enum Tail {
         /** Nothing, or preallocated zeros. */
         CLEAN,

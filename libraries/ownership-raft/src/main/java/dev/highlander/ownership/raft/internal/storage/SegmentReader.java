@@ -116,7 +116,8 @@ final class SegmentReader {
                 }
             }
         }
-        return IntStream.range(offset, written).mapToObj(this::frame).anyMatch(frame -> frame != null && isWhole(frame));
+        return IntStream.range(offset, written).mapToObj(this::frame)
+                .anyMatch(frame -> frame != null && isWhole(frame));
     }
 
     /** Null if no entry can be that long. */

@@ -32,7 +32,8 @@ public record SnapshotFile(Path path, TermIndex last) {
     static List<SnapshotFile> list(Path log) throws IOException {
         return DurableFiles.list(log.resolve(StoredLog.SNAPSHOTS)).stream()
                 .filter(file -> SimpleStateMachineStorage.SNAPSHOT_REGEX.matcher(file.toFile().getName()).matches())
-                .map(file -> new SnapshotFile(file, SimpleStateMachineStorage.getTermIndexFromSnapshotFile(file.toFile())))
+                .map(file -> new SnapshotFile(file,
+                        SimpleStateMachineStorage.getTermIndexFromSnapshotFile(file.toFile())))
                 .sorted(Comparator.comparingLong(snapshot -> -snapshot.last().getIndex())).toList();
     }
 

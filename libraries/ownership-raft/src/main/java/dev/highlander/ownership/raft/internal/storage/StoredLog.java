@@ -139,7 +139,8 @@ public final class StoredLog {
             if (unacknowledged && segment.equals(all.getLast())) {
                 torn.add(segment);
             } else {
-                damage.add(segment.path().getFileName() + " is damaged at byte " + segment.readable().size() + ", after entry "
+                damage.add(segment.path().getFileName() + " is damaged at byte " + segment.readable().size()
+                        + ", after entry "
                         + segment.last().getIndex());
             }
         }

@@ -32,7 +32,8 @@ public final class VoteFile implements RaftStorageMetadataFile {
     }
 
     /** Makes Ratis store its votes through this class. Ratis 3.3.0 has no call for that, hence the reflection. */
-    public static void install(RaftStorage storage, Runnable beforeVote, Consumer<IOException> onFailure) throws IOException {
+    public static void install(RaftStorage storage, Runnable beforeVote, Consumer<IOException> onFailure)
+            throws IOException {
         @SuppressWarnings("unchecked")
         var reference = (AtomicReference<Object>) RatisFields.get(RatisFields.get(storage, "metaFile"), "ref");
         reference.set(new VoteFile(storage.getStorageDir().getRoot().toPath(), beforeVote, onFailure));

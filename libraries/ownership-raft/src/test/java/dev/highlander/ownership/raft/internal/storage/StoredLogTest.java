@@ -31,7 +31,8 @@ class StoredLogTest {
     @BeforeEach
     void format() throws IOException {
         read().rewrite();
-        MembershipFile.write(folder, LogEntryProto.newBuilder().setConfigurationEntry(RaftConfigurationProto.getDefaultInstance()).build());
+        MembershipFile.write(folder,
+                LogEntryProto.newBuilder().setConfigurationEntry(RaftConfigurationProto.getDefaultInstance()).build());
     }
 
     @Test
@@ -154,10 +155,13 @@ class StoredLogTest {
 
     private Path segment(String name, long first, long last) throws IOException {
         Path file = folder.resolve("current").resolve(name);
-        try (var out = new SegmentedRaftLogOutputStream(file.toFile(), false, 65_536, 4096, ByteBuffer.allocateDirect(4096))) {
+        try (var out = new SegmentedRaftLogOutputStream(file.toFile(), false, 65_536, 4096,
+                ByteBuffer.allocateDirect(4096))) {
             for (long index = first; index <= last; index++) {
                 out.write(LogEntryProto.newBuilder().setTerm(1).setIndex(index)
-                        .setStateMachineLogEntry(StateMachineLogEntryProto.newBuilder().setLogData(ByteString.copyFromUtf8("x".repeat(130)))).build());
+                        .setStateMachineLogEntry(StateMachineLogEntryProto.newBuilder()
+                                .setLogData(ByteString.copyFromUtf8("x".repeat(130))))
+                        .build());
             }
         }
         return file;
