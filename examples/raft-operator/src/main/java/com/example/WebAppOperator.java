@@ -81,7 +81,7 @@ public class WebAppOperator implements ResourceEventHandler<HasMetadata> {
             } catch (StaleEpochException | OwnershipLostException e) {
                 throw e; // whileLeader steps down, or runs this method again if the lease is renewed
             } catch (RuntimeException e) {
-                System.err.println("retrying WebApp " + name + " in a second: " + e.getMessage());
+                System.err.println("retrying WebApp " + name + " in a second: " + e.getMessage() + (e.getCause() == null ? "" : " " + e.getCause()));
                 CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS).execute(() -> enqueue(name));
             }
         }
