@@ -47,7 +47,9 @@ final class ShardDefinitions {
                         "When it was created.")
                 .column("Strategy", "string", ".spec.loadBalanceStrategy", Shown.WIDE,
                         "How keys are assigned to shards.")
-                .column("Moving", "integer", ".status.moving", Shown.WIDE, "Moves in flight.");
+                .column("Moving", "integer", ".status.moving", Shown.WIDE, "Moves in flight.")
+                .column("Dead Letters", "integer", ".status.deadLetterCount", Shown.WIDE,
+                        "Objects that have used up their attempts.");
     }
 
     /** The definition of ShardInstance. */

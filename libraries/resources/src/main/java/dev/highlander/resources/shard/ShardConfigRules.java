@@ -64,6 +64,9 @@ public final class ShardConfigRules {
                         "expected at least 0.1 less than scaleUpThreshold, which is " + spec.scaleUpThreshold()),
                 fault(spec.healthCheckInterval().compareTo(SHORTEST_HEALTH_CHECK) < 0, at, "healthCheckInterval",
                         spec.healthCheckInterval(), "expected at least 1s"),
+                spec.processor().flatMap(ShardConfigSpec.Processing::resyncPeriod)
+                        .flatMap(period -> fault(period.toSeconds() < 1, at, "processor.resyncPeriod", period,
+                                "expected at least 1s; omit it to turn the resync off")),
                 fault(spec.processor().filter(ShardConfigRules::isAmbiguous).isPresent(), at, "processor", "several",
                         "expected one of exec, http, java and workloads"),
                 fault(hasWorkloads(spec) && !spec.keyBy().equals(WORKLOAD_KEY), at, "keyBy", spec.keyBy(),

@@ -75,7 +75,15 @@ public record ShardConfigSpec(
             @Field(doc = "Objects or batches that each worker processes concurrently.", min = 1, max = 10_000, byDefault = "16") int concurrency,
             @Field(doc = "The maximum batch size; with more than 1, the processor gets lists.", min = 1, max = 1000, byDefault = "1") int batch,
             @Field(doc = "The timeout for one object or batch.", byDefault = "30s") Duration timeout,
-            @Field(doc = "Consecutive failed attempts after which an object becomes a dead letter until it changes.", min = 1, max = 1000, byDefault = "10") int attempts) {}
+            @Field(doc = "Consecutive failed attempts after which an object becomes a dead letter.", min = 1, max = 1000, byDefault = "10") int attempts,
+            @Field(doc = "How often each dead letter gets one more attempt; at least 1s. If unset, it waits for a change or for `highlander shards retry`.") Optional<Duration> resyncPeriod) {
+
+        /** Settings without a resync period. */
+        public Processing(Optional<Exec> exec, Optional<Http> http, Optional<Java> java, Optional<Workloads> workloads,
+                int concurrency, int batch, Duration timeout, int attempts) {
+            this(exec, http, java, workloads, concurrency, batch, timeout, attempts, Optional.empty());
+        }
+    }
 
     /** A command. */
     public record Exec(

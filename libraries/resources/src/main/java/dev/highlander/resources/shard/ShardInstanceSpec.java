@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param hashRanges its positions, in order and without gaps that could be closed
  * @param leaving what its worker must let go of
  * @param arriving what its worker may expect
+ * @param recovering owned or leaving positions whose earlier worker died; the mark moves with them until a worker reports them recovered
  */
 @JsonInclude(JsonInclude.Include.NON_EMPTY)
 @JsonIgnoreProperties(ignoreUnknown = true)
@@ -30,7 +31,8 @@ public record ShardInstanceSpec(
         @Field(doc = "The first of its ranges.") @Nullable HashRange hashRange,
         @Field(doc = "The positions of the ring whose keys it owns.", max = ShardInstanceSpec.MOST_RANGES) List<HashRange> hashRanges,
         @Field(doc = "Ranges that its worker must release.", max = ShardConfigSpec.MOST_SHARDS) List<Leaving> leaving,
-        @Field(doc = "Ranges that are moving to this shard.", max = ShardConfigSpec.MOST_SHARDS) List<Arriving> arriving) {
+        @Field(doc = "Ranges that are moving to this shard.", max = ShardConfigSpec.MOST_SHARDS) List<Arriving> arriving,
+        @Field(doc = "Ranges whose earlier worker died. Their tasks are recorded, to find an object that kills workers.", max = ShardInstanceSpec.MOST_RANGES) List<HashRange> recovering) {
 
     /** Even if every other slot of the ring were a shard's, it would have no more. */
     public static final int MOST_RANGES = 8192;
@@ -43,6 +45,13 @@ public record ShardInstanceSpec(
         hashRanges = List.copyOf(Objects.requireNonNullElse(hashRanges, List.of()));
         leaving = List.copyOf(Objects.requireNonNullElse(leaving, List.of()));
         arriving = List.copyOf(Objects.requireNonNullElse(arriving, List.of()));
+        recovering = List.copyOf(Objects.requireNonNullElse(recovering, List.of()));
+    }
+
+    /** A spec without recovering ranges. */
+    public ShardInstanceSpec(String shardId, String config, long epoch, String holder, @Nullable HashRange hashRange,
+            List<HashRange> hashRanges, List<Leaving> leaving, List<Arriving> arriving) {
+        this(shardId, config, epoch, holder, hashRange, hashRanges, leaving, arriving, List.of());
     }
 
     /** A shard that has just joined. */
@@ -52,7 +61,8 @@ public record ShardInstanceSpec(
 
     /** The same with another epoch. */
     public ShardInstanceSpec withEpoch(long other) {
-        return new ShardInstanceSpec(shardId, config, other, holder, hashRange, hashRanges, leaving, arriving);
+        return new ShardInstanceSpec(shardId, config, other, holder, hashRange, hashRanges, leaving, arriving,
+                recovering);
     }
 
     /**

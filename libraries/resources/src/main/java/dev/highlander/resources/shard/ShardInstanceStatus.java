@@ -5,8 +5,12 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.highlander.resources.custom.Condition;
 import dev.highlander.resources.schema.Field;
 import dev.highlander.resources.schema.Format;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,8 +30,14 @@ import org.jspecify.annotations.Nullable;
  * @param assignedResources some of them, as {@code kind/namespace/name}
  * @param processed keys done since the process began
  * @param failed tries that failed since then
- * @param deadLetters keys that were given up until they change; the latest
+ * @param deadLetters objects that have used up their attempts; the latest
  * @param conditions what else can be said
+ * @param deadLetterCount all dead letters, of which {@code deadLetters} is a sample
+ * @param oldestWaiting null if no object waits
+ * @param readError why the worker cannot read its objects; empty if it can
+ * @param release null unless tasks in flight keep {@code epoch} back
+ * @param recovered the part of the spec's {@code recovering} that the manager may remove
+ * @param retries the responses to the retry requests among the shard's annotations
  */
 @JsonInclude(JsonInclude.Include.NON_EMPTY)
 @JsonIgnoreProperties(ignoreUnknown = true)
@@ -46,8 +56,14 @@ public record ShardInstanceStatus(
         @Field(doc = "A sample of its keys.", max = ShardInstanceStatus.SAMPLE) List<String> assignedResources,
         @Field(doc = "Keys processed since the process started.", min = 0, max = Long.MAX_VALUE) long processed,
         @Field(doc = "Failed attempts since the process started.", min = 0, max = Long.MAX_VALUE) long failed,
-        @Field(doc = "Keys that failed too often, and are not retried until they change.", max = ShardInstanceStatus.SAMPLE) List<DeadLetter> deadLetters,
-        @Field(doc = "The shard's conditions.", listKey = "type") List<Condition> conditions) {
+        @Field(doc = "The latest dead letters: objects that have used up their attempts.", max = ShardInstanceStatus.SAMPLE) List<DeadLetter> deadLetters,
+        @Field(doc = "The shard's conditions.", listKey = "type") List<Condition> conditions,
+        @Field(doc = "The number of all its dead letters.", min = 0) int deadLetterCount,
+        @Field(doc = "The object that has been queued, in flight or between attempts for longest.") @Nullable WaitingObject oldestWaiting,
+        @Field(doc = "Why the worker cannot read its objects. Its keys then move to other workers.") String readError,
+        @Field(doc = "Set while tasks in flight delay a part of a move.") @Nullable PartialRelease release,
+        @Field(doc = "The ranges of spec.recovering whose objects have been processed again.", max = ShardInstanceSpec.MOST_RANGES) List<HashRange> recovered,
+        @Field(doc = "The worker's responses to `highlander shards retry`.") List<RetryResult> retries) {
 
     /** How many keys are named at most. */
     public static final int SAMPLE = 20;
@@ -62,7 +78,58 @@ public record ShardInstanceStatus(
         assignedResources = List.copyOf(Objects.requireNonNullElse(assignedResources, List.of()));
         deadLetters = List.copyOf(Objects.requireNonNullElse(deadLetters, List.of()));
         conditions = List.copyOf(Objects.requireNonNullElse(conditions, List.of()));
+        // Workers before 0.6.0 report only the sample.
+        deadLetterCount = Math.max(deadLetterCount, deadLetters.size());
+        readError = Objects.requireNonNullElse(readError, "");
+        recovered = List.copyOf(Objects.requireNonNullElse(recovered, List.of()));
+        retries = List.copyOf(Objects.requireNonNullElse(retries, List.of()));
     }
+
+    /** A status with the fields of 0.5.0. */
+    public ShardInstanceStatus(ShardPhase phase, long epoch, @Nullable WorkerProcess holder,
+            @Nullable WorkerProcess candidate, long heartbeat, long leaseMillis, @Nullable String lastHeartbeat,
+            double load, int capacity, int queueDepth, int keys, List<String> assignedResources, long processed,
+            long failed, List<DeadLetter> deadLetters, List<Condition> conditions) {
+        this(phase, epoch, holder, candidate, heartbeat, leaseMillis, lastHeartbeat, load, capacity, queueDepth, keys,
+                assignedResources, processed, failed, deadLetters, conditions, 0, null, "", null, List.of(), List.of());
+    }
+
+    /** An object whose current version is neither processed nor a dead letter. */
+    @JsonIgnoreProperties(ignoreUnknown = true)
+    public record WaitingObject(
+            @Field(doc = "The object, as kind/namespace/name.", presence = Field.Presence.REQUIRED) String key,
+            @Field(doc = "When its worker queued it.", presence = Field.Presence.REQUIRED) String since) {
+
+        /** Orders by {@link #queuedAt}; an unknown time comes last. */
+        public static final Comparator<WaitingObject> OLDEST_FIRST = Comparator
+                .comparing(waiting -> waiting.queuedAt().orElse(Instant.MAX));
+
+        /** {@code since} as an instant; empty if it is not RFC 3339. */
+        public Optional<Instant> queuedAt() {
+            try {
+                return Optional.of(Instant.parse(since));
+            } catch (DateTimeParseException e) {
+                return Optional.empty();
+            }
+        }
+    }
+
+    /** Of all that the specs up to {@code epoch} took away, the worker acts only on {@code busy}. */
+    @JsonIgnoreProperties(ignoreUnknown = true)
+    public record PartialRelease(
+            @Field(doc = "The epoch up to which the worker has released all ranges but the busy ones.", presence = Field.Presence.REQUIRED, min = 0, max = Long.MAX_VALUE) long epoch,
+            @Field(doc = "Leaving ranges with a task in flight.", presence = Field.Presence.REQUIRED, max = ShardInstanceSpec.MOST_RANGES) List<HashRange> busy) {
+
+        public PartialRelease {
+            busy = List.copyOf(busy);
+        }
+    }
+
+    /** The response to an annotation with the prefix {@link ShardNames#RETRY}. */
+    @JsonIgnoreProperties(ignoreUnknown = true)
+    public record RetryResult(
+            @Field(doc = "The name of the request's annotation.", presence = Field.Presence.REQUIRED) String request,
+            @Field(doc = "How many dead letters were queued again.", min = 0) int queued) {}
 
     /**
      * A process that acts for a shard, or would.
@@ -107,7 +174,7 @@ public record ShardInstanceStatus(
     }
 
     /**
-     * A key that was given up until it changes.
+     * An object that has used up its attempts.
      *
      * @param key as {@code kind/namespace/name}
      * @param attempts how often it was tried

@@ -10,6 +10,10 @@ public final class ShardNames {
     public static final String CONFIG = "shard.io/config";
     /** Label of a ShardInstance that is to own nothing while it is {@code true}: its keys go to others, and none come. */
     public static final String DRAIN = "shard.io/drain";
+    /** Prefix of a ShardInstance's annotations that each request one retry. The value is a dead letter's key, or {@link #RETRY_ALL}. */
+    public static final String RETRY = "retry.shard.io/";
+    /** Stands for all dead letters in a retry request. */
+    public static final String RETRY_ALL = "*";
     /** Keeps a ShardInstance there until it is certain that its worker acts no more. */
     public static final String FINALIZER = "shard.io/owner";
 
