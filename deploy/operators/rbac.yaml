@@ -18,6 +18,7 @@ rules:
     verbs: ["update"]
 ---
 # Beside it, with a RoleBinding, if keyBy is a label or a path: each object in work is claimed by a ConfigMap.
+# A ShardedReconciler also needs it to detect an object that kills replicas.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

@@ -46,7 +46,8 @@ public record Replica(Config connection, Identity identity, Duration patience) {
                 new Identity(namespace, config, name, variables.getOrDefault("POD_UID", ""), ""), PATIENCE);
     }
 
-    /** How long a replica that is shutting down waits for others to take its objects over. Keep it below the pod's grace period. */
+    /** How long a replica that is shutting down waits for others to take its objects over. A {@link ShardedReconciler} then waits up to {@code processor.timeout} for
+     * reconciliations in flight. Keep the sum below the pod's grace period. */
     public Duration shutdownTimeout() {
         return patience;
     }

@@ -5,6 +5,7 @@ import io.fabric8.kubernetes.client.informers.ResourceEventHandler;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -54,6 +55,11 @@ public final class Informer<T extends HasMetadata> {
     /** The newest revision that this has come to, or null before the first list; never ahead of the objects that it shows. */
     public @Nullable String revision() {
         return copy.revision();
+    }
+
+    /** The last error, while the cache is stale until a list succeeds; otherwise empty. */
+    public Optional<String> listFailure() {
+        return reflector.listFailure();
     }
 
     /**

@@ -56,6 +56,7 @@ final class Reflector<T extends HasMetadata> implements Runnable {
     private Optional<MissingPermission> missing = Optional.empty();
     /** Where the next watch begins; null before the first list and when only another one helps. */
     private @Nullable String revision;
+    private volatile Optional<String> listFailure = Optional.empty();
 
     /**
      * Wires one.
@@ -74,6 +75,11 @@ final class Reflector<T extends HasMetadata> implements Runnable {
     /** Complete when the copy holds the first list and every handler has been shown it. */
     CompletableFuture<Void> synced() {
         return synced;
+    }
+
+    /** See {@link Informer#listFailure}. */
+    Optional<String> listFailure() {
+        return listFailure;
     }
 
     @Override
@@ -130,6 +136,7 @@ final class Reflector<T extends HasMetadata> implements Runnable {
         listed.unreadable().stream().map(copy::get).flatMap(Stream::ofNullable).forEach(items::add);
         copy.replace(items, listed.revision());
         revision = listed.revision();
+        listFailure = Optional.empty();
         disconnected = false;
         if (!watched) {
             works();
@@ -166,6 +173,9 @@ final class Reflector<T extends HasMetadata> implements Runnable {
             throw new InterruptedException();
         }
         Optional<MissingPermission> denied = MissingPermission.in(failure);
+        if (revision == null) {
+            listFailure = Optional.of(denied.map(MissingPermission::toString).orElseGet(failure::toString));
+        }
         if (denied.isPresent()) {
             if (!denied.equals(missing)) {
                 log.warn("informer={} {}", name, denied.get());

@@ -6,6 +6,8 @@ import java.util.List;
 
 /** The conditions of a ShardInstance, as kstatus reads them. Every heartbeat carries them, so Reconciling and Stalled are present only while true. */
 public final class InstanceConditions {
+    private static final String CANNOT_READ = "WorkerCannotRead";
+
     private InstanceConditions() {}
 
     /** The conditions for a phase. Each keeps its time as long as its status stays. */
@@ -15,6 +17,12 @@ public final class InstanceConditions {
                 ? List.of(ready)
                 : List.of(ready,
                         condition(phase == ShardPhase.Failed ? "Stalled" : "Reconciling", true, phase, old, now));
+    }
+
+    /** The conditions of a shard whose worker cannot read its objects. */
+    public static List<Condition> cannotRead(String error, List<Condition> old, String now) {
+        return List.of(Condition.of("Ready", false, CANNOT_READ, error, 0, old, now),
+                Condition.of("Stalled", true, CANNOT_READ, error, 0, old, now));
     }
 
     private static Condition condition(String type, boolean holds, ShardPhase phase, List<Condition> old, String now) {

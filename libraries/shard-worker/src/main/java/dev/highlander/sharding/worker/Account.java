@@ -1,12 +1,16 @@
 package dev.highlander.sharding.worker;
 
+import dev.highlander.resources.custom.Condition;
 import dev.highlander.resources.shard.ShardInstanceSpec;
 import dev.highlander.resources.shard.ShardInstanceStatus;
+import dev.highlander.resources.shard.ShardInstanceStatus.RetryResult;
 import dev.highlander.resources.shard.ShardInstanceStatus.WorkerProcess;
 import dev.highlander.resources.shard.ShardInstanceStatus.WorkerProcess.State;
 import dev.highlander.resources.shard.ShardPhase;
 import dev.highlander.sharding.internal.InstanceConditions;
+import dev.highlander.sharding.ring.SlotSet;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 /** Writes down what a worker says of its shard. Pure. */
@@ -17,12 +21,13 @@ final class Account {
      * What the worker has to say.
      *
      * @param self the process, in the state that it is in
-     * @param conformsTo see {@link Tenure#conformsTo}
+     * @param progress what it has released
      * @param lease for how long it promises to act at most
      * @param figures how its work stands
      * @param now by its own clock, for people
      */
-    record Report(WorkerProcess self, long conformsTo, Duration lease, Membership.Figures figures, String now) {}
+    record Report(WorkerProcess self, Releases.Progress progress, Duration lease, Membership.Figures figures,
+            SlotSet recovered, List<RetryResult> retries, String now) {}
 
     /** The status of a shard whose holder this process is. */
     static ShardInstanceStatus holder(ShardInstanceSpec spec, ShardInstanceStatus before, Report report) {
@@ -31,11 +36,16 @@ final class Account {
         boolean again = before.holder() != null && before.holder().token().equals(token);
         Membership.Figures figures = report.figures();
         ShardPhase phase = phase(spec, report.self());
-        return new ShardInstanceStatus(phase, report.conformsTo(), report.self(),
+        List<Condition> conditions = figures.readError()
+                .map(error -> InstanceConditions.cannotRead(error, before.conditions(), report.now()))
+                .orElseGet(() -> InstanceConditions.of(phase, before.conditions(), report.now()));
+        return new ShardInstanceStatus(phase, report.progress().epoch(), report.self(),
                 other == null || other.token().equals(token) ? null : other, (again ? before.heartbeat() : 0) + 1,
                 report.lease().toMillis(), report.now(), Math.round(figures.load() * 100) / 100.0, figures.capacity(),
                 figures.queued(), figures.keys(), figures.sample(), figures.processed(), figures.failed(),
-                figures.deadLetters(), InstanceConditions.of(phase, before.conditions(), report.now()));
+                figures.deadLetters(), conditions, figures.deadLetterCount(), figures.oldestWaiting().orElse(null),
+                figures.readError().orElse(""), report.progress().partial(), report.recovered().ranges(),
+                report.retries());
     }
 
     private static ShardPhase phase(ShardInstanceSpec spec, WorkerProcess self) {
@@ -61,6 +71,7 @@ final class Account {
         return Optional.of(new ShardInstanceStatus(before.phase(), before.epoch(), before.holder(), self,
                 before.heartbeat(), before.leaseMillis(), before.lastHeartbeat(), before.load(), before.capacity(),
                 before.queueDepth(), before.keys(), before.assignedResources(), before.processed(), before.failed(),
-                before.deadLetters(), before.conditions()));
+                before.deadLetters(), before.conditions(), before.deadLetterCount(), before.oldestWaiting(),
+                before.readError(), before.release(), before.recovered(), before.retries()));
     }
 }

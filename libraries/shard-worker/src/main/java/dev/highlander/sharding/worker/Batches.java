@@ -3,10 +3,13 @@ package dev.highlander.sharding.worker;
 import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.resources.shard.ShardConfigSpec.Processing;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +26,11 @@ final class Batches {
     private final Semaphore places;
     /** The batch that others may still join. Guarded by this. */
     private @Nullable Batch open;
+    /** The batches that wait for a place. Guarded by this. */
+    private final Set<Batch> unstarted = new HashSet<>();
+
+    /** A task in a batch; {@code processed} completes with false if it is withdrawn. */
+    private record Item(Task task, BooleanSupplier mayStart, CompletableFuture<Boolean> processed) {}
 
     Batches(Processor processor, Processing processing, LoadMeter load, TimeSource time) {
         this.processor = processor;
@@ -35,35 +43,44 @@ final class Batches {
     /**
      * Has an object worked on, with others if there are any.
      *
+     * @param mayStart asked until the batch starts
+     * @return false if the task was withdrawn, because it may no longer start
      * @throws InterruptedException the caller was interrupted; its whole batch has ended then
      * @throws Exception the batch has failed
      */
-    void process(Task task) throws Exception {
-        Batch batch = join(task);
+    boolean process(Task task, BooleanSupplier mayStart) throws Exception {
+        Item item = new Item(task, mayStart, new CompletableFuture<>());
+        Batch batch = join(item);
         try {
-            batch.done.get();
+            return item.processed.get();
         } catch (InterruptedException e) {
             batch.thread.interrupt();
             // Until it is over for certain, the object is not anybody else's.
-            var ignored = batch.done.handle((unused, ignoredFailure) -> true).join();
+            var ignored = item.processed.handle((unused, ignoredFailure) -> true).join();
             throw e;
         } catch (ExecutionException e) {
             throw e.getCause() instanceof Exception reason ? reason : e;
         }
     }
 
-    private synchronized Batch join(Task task) {
-        boolean alone = task.attempt() > 1;
+    /** Withdraws the waiting tasks that may no longer start. */
+    synchronized void withdrawUnstarted() {
+        unstarted.forEach(Batch::withdraw);
+    }
+
+    private synchronized Batch join(Item item) {
+        boolean alone = item.task.attempt() > 1;
         Batch batch = open;
         if (alone || batch == null) {
             batch = new Batch();
             open = alone ? open : batch;
-            batch.tasks.add(task);
+            batch.items.add(item);
+            unstarted.add(batch);
             batch.thread.start();
             return batch;
         }
-        batch.tasks.add(task);
-        if (batch.tasks.size() == processing.batch()) {
+        batch.items.add(item);
+        if (batch.items.size() == processing.batch()) {
             open = null;
         }
         return batch;
@@ -74,13 +91,15 @@ final class Batches {
         if (open == batch) {
             open = null;
         }
-        return List.copyOf(batch.tasks);
+        if (unstarted.remove(batch)) {
+            batch.withdraw();
+        }
+        return batch.items.stream().map(Item::task).toList();
     }
 
     private final class Batch {
-        /** Guarded by the batches. */
-        final List<Task> tasks = new ArrayList<>();
-        final CompletableFuture<Void> done = new CompletableFuture<>();
+        /** Guarded by the batches, and unchanged once the batch is closed. */
+        final List<Item> items = new ArrayList<>();
         final Thread thread = Thread.ofVirtual().name("shard-batch").unstarted(this::run);
 
         private void run() {
@@ -91,17 +110,28 @@ final class Batches {
                 } finally {
                     places.release();
                 }
-                done.complete(null);
+                items.forEach(item -> item.processed.complete(true));
             } catch (InterruptedException ignored) {
                 close(this);
-                done.completeExceptionally(new java.io.IOException("its batch was interrupted: it took longer than "
+                fail(new java.io.IOException("its batch was interrupted: it took longer than "
                         + processing.timeout().toMillis() + " ms, or something of it is not this worker's any more"));
             } catch (Exception | Error e) {
-                done.completeExceptionally(e);
+                fail(e);
             }
         }
 
+        private void withdraw() {
+            items.removeIf(item -> !item.mayStart.getAsBoolean() && item.processed.complete(false));
+        }
+
+        private void fail(Throwable error) {
+            items.forEach(item -> item.processed.completeExceptionally(error));
+        }
+
         private void process(List<Task> closed) throws Exception {
+            if (closed.isEmpty()) {
+                return;
+            }
             TimeSource.Cancellable late = time.after(processing.timeout(), thread::interrupt);
             load.add(1);
             try {

@@ -1,5 +1,6 @@
 package dev.highlander.sharding.worker;
 
+import java.time.Duration;
 import java.util.Optional;
 
 /**
@@ -10,6 +11,11 @@ public interface Duty extends Membership.Following, AutoCloseable {
     /** See {@link Processor#healthProblem}. */
     default Optional<String> healthProblem() {
         return Optional.empty();
+    }
+
+    /** How long a task may take, and so how long a shutdown waits for one; zero if tasks have no timeout. */
+    default Duration taskTimeout() {
+        return Duration.ZERO;
     }
 
     /** Begins no more work and ends what there is; called once, when the worker owns nothing any more. */

@@ -17,6 +17,7 @@ import io.fabric8.kubernetes.api.model.APIResource;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.LabelSelector;
 import io.fabric8.kubernetes.api.model.Namespace;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import java.time.Duration;
@@ -55,7 +56,8 @@ final class InformedKeys implements KeySource {
             Optional<Informer<Namespace>> namespaces,
             LabelQuery namespaceLabels) {
         boolean has(GenericKubernetesResource object) {
-            return !Claims.isClaim(object) && labels.matches(labels(object.getMetadata().getLabels()))
+            Map<String, String> own = labels(object.getMetadata().getLabels());
+            return !Claims.isClaim(object) && !own.containsKey(StateTransfer.STATE) && labels.matches(own)
                     && namespaces.map(known -> {
                         Namespace namespace = known
                                 .get(Objects.requireNonNullElse(object.getMetadata().getNamespace(), ""));
@@ -184,12 +186,35 @@ final class InformedKeys implements KeySource {
 
     @Override
     public boolean knows(SlotSet arriving) {
-        return !(rule instanceof KeyRule.Uid)
-                || sources.stream().allMatch(source -> source.objects().holds(new SlotPart(arriving)));
+        return isSynced() && (!(rule instanceof KeyRule.Uid)
+                || sources.stream().allMatch(source -> source.objects().holds(new SlotPart(arriving))));
+    }
+
+    /** Whether the first lists have arrived. */
+    boolean isSynced() {
+        return informers.synced();
+    }
+
+    /** Why some of the objects, or their namespaces, cannot be listed. */
+    Optional<String> listFailure() {
+        return sources.stream().flatMap(source -> source.objects().listFailure()
+                .or(() -> source.selected().namespaces().flatMap(Informer::listFailure))
+                .map(error -> "cannot read its " + source.selected().kind() + " objects: " + error).stream())
+                .findFirst();
+    }
+
+    /** The metadata of the objects in the owned slots. */
+    Stream<ObjectMeta> ownedObjects() {
+        SlotSet now = owned;
+        return sources.stream().flatMap(source -> source.objects().list().stream())
+                .filter(object -> now.contains(slotOf(object))).map(GenericKubernetesResource::getMetadata);
     }
 
     @Override
     public @Nullable GenericKubernetesResource get(Key key) {
+        if (key.selection() >= sources.size()) {
+            return null; // inherited from a worker with an earlier spec
+        }
         Source source = sources.get(key.selection());
         GenericKubernetesResource object = source.objects().get(key.name().toString());
         return object != null && source.selected().has(object) ? source.selected().whole(object) : null;

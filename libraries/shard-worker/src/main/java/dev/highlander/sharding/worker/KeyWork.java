@@ -6,27 +6,24 @@ import dev.highlander.reconcile.Backoff;
 import dev.highlander.reconcile.Controller;
 import dev.highlander.reconcile.Outcome;
 import dev.highlander.resources.shard.ShardConfigSpec.Processing;
-import dev.highlander.resources.shard.ShardInstanceStatus;
-import dev.highlander.resources.shard.ShardInstanceStatus.DeadLetter;
+import dev.highlander.resources.shard.ShardInstanceStatus.WaitingObject;
 import dev.highlander.sharding.internal.Claims;
 import dev.highlander.sharding.ring.SlotSet;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Works on keys: many at once, never one key twice at once, each only while the tenure allows it. What fails is tried again after growing pauses; what fails
- * too often is given up until it changes.
+ * too often becomes a dead letter.
  */
 final class KeyWork implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(KeyWork.class);
@@ -46,21 +43,15 @@ final class KeyWork implements AutoCloseable {
     private final LoadMeter load;
     private final Optional<Batches> batches;
     private final Controller<Key> controller;
-    /** Only keys whose last try failed. */
-    private final Map<Key, Failure> failures = new ConcurrentHashMap<>();
+    private final Failures failures;
+    private final CrashJournal journal;
+    private final WaitingKeys waiting = new WaitingKeys();
+    /** A task takes one permit, and a suspect of a crash all of them. */
+    private final Semaphore isolation = new Semaphore(MOST_THREADS, true);
     private final Marks marks = new Marks();
     private final LongAdder processed = new LongAdder();
     private final LongAdder failed = new LongAdder();
     private volatile Optional<KeySource> source = Optional.empty();
-
-    /**
-     * What a key's failures came to.
-     *
-     * @param version of the object that was tried
-     * @param attempts how often
-     * @param letter if it was given up
-     */
-    private record Failure(String version, int attempts, Optional<DeadLetter> letter) {}
 
     /** How much was done. */
     record Counts(long processed, long failed, int queued) {}
@@ -71,12 +62,15 @@ final class KeyWork implements AutoCloseable {
      * @param shard whose work it is
      * @param configUid the config's uid, of which the names of leases are made
      */
-    KeyWork(Tenure tenure, Claims claims, Processor processor, Processing processing, String shard, String configUid,
+    KeyWork(Tenure tenure, Claims claims, Failures failures, CrashJournal journal, Processor processor,
+            Processing processing, String shard, String configUid,
             TimeSource time,
             InstantSource clock) {
         this.shard = shard;
         this.tenure = tenure;
         this.claims = claims;
+        this.failures = failures;
+        this.journal = journal;
         this.processor = processor;
         this.processing = processing;
         this.leasePrefix = "shard.io/" + configUid + "/";
@@ -101,42 +95,79 @@ final class KeyWork implements AutoCloseable {
 
     /** A key is to be looked at. */
     void offer(Key key) {
+        waiting.offered(key, clock.millis());
         controller.enqueue(key);
     }
 
-    private Outcome work(Key key) {
+    /** Takes the tasks that may no longer start out of the batches that wait, so that their slots can move. */
+    void withdrawUnstarted() {
+        batches.ifPresent(Batches::withdrawUnstarted);
+    }
+
+    private Outcome work(Key key) throws InterruptedException {
+        long offers = waiting.offers(key);
+        boolean alone = mustRunAlone(key);
+        int permits = alone ? MOST_THREADS : 1;
+        if (!alone) {
+            isolation.acquire();
+        } else if (!isolation.tryAcquire(permits, processing.timeout().toMillis(), TimeUnit.MILLISECONDS)) {
+            // A task ignores its timeout. The others must not wait behind this one for ever.
+            return Outcome.again(processing.timeout());
+        }
+        try {
+            Outcome outcome = workIfOwned(key, alone);
+            Failure failure = failures.get(key);
+            if (outcome instanceof Outcome.Done || (failure != null && failure.dead())) {
+                waiting.settled(key, offers);
+            }
+            return outcome;
+        } finally {
+            isolation.release(permits);
+        }
+    }
+
+    private boolean mustRunAlone(Key key) {
+        Failure failure = failures.get(key);
+        return failure != null && failure.suspected() && !failure.dead();
+    }
+
+    private Outcome workIfOwned(Key key, boolean alone) {
         KeySource keys = source.orElseThrow();
         GenericKubernetesResource object = keys.get(key);
         if (object == null) {
-            failures.remove(key);
-            return Outcome.done();
-        }
-        if (marks.isDone(object.getMetadata())) {
             return Outcome.done();
         }
         int slot = keys.slotOf(object);
-        String version = Objects.requireNonNullElse(object.getMetadata().getResourceVersion(), "");
-        Failure before = failures.get(key);
-        if (before != null && !before.version().equals(version)) {
-            failures.remove(key);
-            before = null;
-        }
-        if (before != null && before.letter().isPresent()) {
-            return Outcome.done();
-        }
         Optional<Permit> asked = tenure.enter(slot);
         if (asked.isEmpty()) {
-            failures.remove(key);
             // Another's by now; when it is gained again it is brought again. Or still this worker's, which can't reach the API server to prove it.
             return tenure.owned().contains(slot) ? Outcome.again(UNTIL_PROVEN) : Outcome.done();
         }
         boolean claimed = false;
+        // Marks and failures move with their slot, so they are complete only under its permit.
         try (Permit permit = asked.get()) {
+            if (marks.isDone(object.getMetadata())) {
+                failures.remove(key);
+                return Outcome.done();
+            }
+            Failure known = failures.get(key);
+            Failure history = Failure.of(key, object, slot, known);
+            if (known != null && !known.equals(history)) {
+                failures.put(history);
+            }
+            if (history.dead() && untilResync(history).map(Duration::isPositive).orElse(true)) {
+                return atResync(history);
+            }
+            if (history.suspected() && !alone) {
+                return Outcome.again(Duration.ZERO);
+            }
             claimed = claims.tryClaim(object);
-            return claimed
-                    ? attempt(key, object, permit,
-                            new Failure(version, before == null ? 1 : before.attempts() + 1, Optional.empty()))
-                    : Outcome.again(UNTIL_PROVEN);
+            if (!claimed) {
+                return Outcome.again(UNTIL_PROVEN);
+            }
+            return journal.records(history)
+                    ? recordedAttempt(key, object, permit, history)
+                    : attempt(key, object, permit, history);
         } finally {
             // After the permit, which clears an interrupt that would fail this request.
             if (claimed) {
@@ -145,38 +176,48 @@ final class KeyWork implements AutoCloseable {
         }
     }
 
-    /**
-     * Has the processor work on an object once.
-     *
-     * @param failure what is noted if that fails
-     */
-    private Outcome attempt(Key key, GenericKubernetesResource object, Permit permit, Failure failure) {
+    /** Empty without a resync period, and for an object that would kill a worker in each period. */
+    private Optional<Duration> untilResync(Failure deadLetter) {
+        return processing.resyncPeriod().filter(ignored -> !deadLetter.suspected())
+                .map(period -> period.minusMillis(clock.millis() - deadLetter.atMillis()));
+    }
+
+    private Outcome atResync(Failure deadLetter) {
+        return untilResync(deadLetter).map(left -> Outcome.again(left.isPositive() ? left : Duration.ZERO))
+                .orElse(Outcome.done());
+    }
+
+    private Outcome recordedAttempt(Key key, GenericKubernetesResource object, Permit permit, Failure history) {
         try {
-            Task task = new Task(object, LeaseName.of(leasePrefix + permit.slot()), permit.epoch(), shard,
-                    failure.attempts(),
-                    processing.timeout());
-            process(task, permit);
+            journal.begin(key, history.crashed(processing.attempts(), clock.millis()), history.suspected());
+            // The write may have outlasted the lease.
+            return tenure.admits(permit.slot()) ? attempt(key, object, permit, history) : Outcome.again(UNTIL_PROVEN);
+        } finally {
+            journal.end(key, history.suspected());
+        }
+    }
+
+    /** Has the processor work on an object once. */
+    private Outcome attempt(Key key, GenericKubernetesResource object, Permit permit, Failure history) {
+        Task task = new Task(object, LeaseName.of(leasePrefix + permit.slot()), permit.epoch(), shard,
+                history.attempts() + 1, processing.timeout());
+        try {
+            if (batches.isEmpty()) {
+                processAlone(task, permit);
+            } else if (!batches.get().process(task, () -> tenure.admits(permit.slot()))) {
+                return Outcome.again(UNTIL_PROVEN);
+            }
             failures.remove(key);
             marks.done(object.getMetadata(), permit.slot());
             processed.increment();
             return Outcome.done();
         } catch (Exception | Error e) {
             failed.increment();
-            return failed(key, failure, object, e);
-        }
-    }
-
-    private void process(Task task, Permit permit) throws Exception {
-        try {
-            if (batches.isPresent()) {
-                batches.get().process(task);
-            } else {
-                processAlone(task, permit);
+            if (!tenure.remaining().isPositive()) {
+                log.debug("key={} was interrupted by the end of the lease, which costs it no attempt", key.name(), e);
+                return Outcome.again(UNTIL_PROVEN);
             }
-        } catch (InterruptedException e) {
-            throw new InterruptedWork(tenure.owns(permit.slot())
-                    ? "took longer than " + processing.timeout().toMillis() + " ms"
-                    : "is not this worker's any more", e);
+            return failed(history, e);
         }
     }
 
@@ -191,34 +232,37 @@ final class KeyWork implements AutoCloseable {
         }
     }
 
-    /** Not an {@link InterruptedException}, for the thread itself is to go on. */
-    private static final class InterruptedWork extends Exception {
-        private static final long serialVersionUID = 1;
-
-        InterruptedWork(String message, Throwable cause) {
-            super(message, cause);
-        }
-    }
-
-    private Outcome failed(Key key, Failure failure, GenericKubernetesResource object, Throwable reason) {
-        String why = reason.getMessage() == null || reason instanceof Error ? reason.toString() : reason.getMessage();
-        log.debug("key={} attempt={} failed: {}", key.name(), failure.attempts(), why);
-        if (failure.attempts() < processing.attempts()) {
-            failures.put(key, failure);
+    private Outcome failed(Failure history, Throwable error) {
+        Failure failure = history.failed(describe(error), processing.attempts(), clock.millis());
+        failures.put(failure);
+        log.debug("key={} attempt={} failed: {}", failure.name(), failure.attempts(), failure.reason());
+        if (!failure.dead()) {
             return Outcome.again(BACKOFF.delay(failure.attempts(), ThreadLocalRandom.current().nextDouble()));
         }
-        log.warn("key={} failed {} attempts, and is not retried until it changes: {}", key.name(), failure.attempts(),
-                why);
-        DeadLetter letter = new DeadLetter(object.getKind() + "/" + key.name(), failure.attempts(), why,
-                clock.instant().toString());
-        failures.put(key, new Failure(failure.version(), failure.attempts(), Optional.of(letter)));
-        return Outcome.done();
+        if (!history.dead()) {
+            log.warn("key={} is a dead letter after {} attempts: {}", failure.name(), failure.attempts(),
+                    failure.reason());
+        }
+        return atResync(failure);
     }
 
-    /** Keys that were given up, the latest first. */
-    List<DeadLetter> deadLetters() {
-        return failures.values().stream().flatMap(failure -> failure.letter().stream())
-                .sorted(Comparator.comparing(DeadLetter::since).reversed()).limit(ShardInstanceStatus.SAMPLE).toList();
+    private String describe(Throwable error) {
+        if (error instanceof InterruptedException) {
+            return "took longer than " + processing.timeout().toMillis() + " ms";
+        }
+        return error.getMessage() == null || error instanceof Error ? error.toString() : error.getMessage();
+    }
+
+    /** See {@link Membership.Following#retry}. */
+    int retry(String key) {
+        List<Key> retried = failures.retry(key);
+        retried.forEach(this::offer);
+        return retried.size();
+    }
+
+    /** The object of some slots that has waited longest. */
+    Optional<WaitingObject> oldestWaiting(SlotSet slots) {
+        return waiting.oldest(source.orElseThrow(), slots);
     }
 
     /** What is in use of the capacity since this was last asked. */
@@ -233,20 +277,6 @@ final class KeyWork implements AutoCloseable {
     /** What was done, for the next owner. */
     Marks marks() {
         return marks;
-    }
-
-    /**
-     * Forgets what others own now.
-     *
-     * @param count how many keys are owned
-     */
-    void keep(SlotSet owned, int count) {
-        marks.keep(owned, count);
-        KeySource keys = source.orElseThrow();
-        failures.keySet().removeIf(key -> {
-            GenericKubernetesResource object = keys.get(key);
-            return object == null || !owned.contains(keys.slotOf(object));
-        });
     }
 
     @Override

@@ -4,10 +4,13 @@ import dev.highlander.sharding.ring.KeyRule;
 import dev.highlander.sharding.ring.SlotSet;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import java.nio.ByteBuffer;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,9 +19,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class Marks implements StateTransfer.Memory {
     private static final int SIZE = 2 * Long.BYTES + Short.BYTES;
-    /** What does not fit into a config map is done once more by its new owner. */
+    /** As many as fit into one ConfigMap. */
     private static final int MOST = (1 << 20) / SIZE;
-    /** So many of slots that are gone may stay, in case they come back. */
+    /** So many marks may be obsolete before they are looked for. */
     private static final int SPARE = 10_000;
 
     private final Map<Long, Mark> marks = new ConcurrentHashMap<>();
@@ -38,13 +41,19 @@ final class Marks implements StateTransfer.Memory {
     }
 
     /**
-     * Forgets what others own now, if that is much.
+     * Forgets objects that are deleted or belong to others, if there are many.
      *
-     * @param keys how many keys are owned
+     * @param leaving slots whose marks are still to be handed over
+     * @param keys how many objects are owned
+     * @param owned all of those
      */
-    void keep(SlotSet owned, int keys) {
+    void keep(SlotSet leaving, int keys, Supplier<Stream<ObjectMeta>> owned) {
         if (marks.size() > 2 * keys + SPARE) {
-            marks.values().removeIf(mark -> !owned.contains(mark.slot));
+            // Copied first, so that an object that is created meanwhile keeps its mark.
+            Map<Long, Mark> obsolete = new HashMap<>(marks);
+            owned.get().forEach(object -> obsolete.remove(hash(object.getUid())));
+            obsolete.values().removeIf(mark -> leaving.contains(mark.slot));
+            obsolete.forEach(marks::remove);
         }
     }
 
@@ -68,6 +77,11 @@ final class Marks implements StateTransfer.Memory {
         byte[] bytes = new byte[state.position()];
         state.flip().get(bytes);
         return bytes;
+    }
+
+    @Override
+    public boolean releasesInParts() {
+        return true;
     }
 
     @Override

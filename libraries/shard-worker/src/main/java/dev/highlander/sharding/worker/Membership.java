@@ -5,8 +5,10 @@ import dev.highlander.resources.shard.ShardInstance;
 import dev.highlander.resources.shard.ShardInstanceSpec;
 import dev.highlander.resources.shard.ShardInstanceStatus;
 import dev.highlander.resources.shard.ShardInstanceStatus.DeadLetter;
+import dev.highlander.resources.shard.ShardInstanceStatus.WaitingObject;
 import dev.highlander.resources.shard.ShardInstanceStatus.WorkerProcess;
 import dev.highlander.resources.shard.ShardInstanceStatus.WorkerProcess.State;
+import dev.highlander.resources.shard.ShardNames;
 import dev.highlander.sharding.ShardStore;
 import dev.highlander.sharding.ring.SlotSet;
 import io.fabric8.kubernetes.client.KubernetesClientException;
@@ -48,10 +50,18 @@ public final class Membership {
 
     // Of the driving thread alone.
     private String uid = "";
+    /** The spec that the tenure saw last. */
+    private @Nullable ShardInstanceSpec seen;
     private long waitingSince;
     private long reported;
-    /** Up to which epoch the state of what left has been given up. */
-    private long bequeathed;
+    private Releases releases = new Releases();
+    /** What the last accepted report said. The status cannot tell, because an older CRD drops a partial release. */
+    private Releases.Progress reportedProgress = new Releases.Progress(0, null);
+    private final RetryRequests retries = new RetryRequests();
+    /** Whether figures were counted that no accepted report has carried yet. */
+    private boolean unreported;
+    /** Whether a retry has changed the figures since they were counted. */
+    private boolean retried;
     private boolean finished;
     private TimeSource.Cancellable expiry = () -> {};
     private Figures counted = Figures.NONE;
@@ -60,8 +70,16 @@ public final class Membership {
     /** What a worker has to say of its work. */
     public record Figures(double load, int capacity, int queued, int keys, List<String> sample, long processed,
             long failed,
-            List<DeadLetter> deadLetters) {
+            List<DeadLetter> deadLetters, int deadLetterCount, Optional<WaitingObject> oldestWaiting,
+            Optional<String> readError) {
         static final Figures NONE = new Figures(0, 0, 0, 0, List.of(), 0, 0, List.of());
+
+        /** The figures of a worker that lists all its dead letters, and tracks neither waiting objects nor read errors. */
+        public Figures(double load, int capacity, int queued, int keys, List<String> sample, long processed,
+                long failed, List<DeadLetter> deadLetters) {
+            this(load, capacity, queued, keys, sample, processed, failed, deadLetters, deadLetters.size(),
+                    Optional.empty(), Optional.empty());
+        }
     }
 
     /** Whose place it is: told what it owns, and asked how it does. */
@@ -78,6 +96,26 @@ public final class Membership {
 
         /** These slots are this worker's from now on: called before any key of theirs can be worked on; again if it fails. */
         default void inherits(SlotSet gained) {}
+
+        /** Like {@link #inherits(SlotSet)}; {@code recovering} is the part of {@code gained} whose earlier worker died. */
+        default void inherits(SlotSet gained, SlotSet recovering) {
+            inherits(gained);
+        }
+
+        /** The slots that may still hold an object that kills workers. Their next owner inherits them as recovering. */
+        default SlotSet recovering() {
+            return SlotSet.NONE;
+        }
+
+        /** Queues the dead letter with this key again, or all for {@link ShardNames#RETRY_ALL}, and returns how many. */
+        default int retry(String key) {
+            return 0;
+        }
+
+        /** Whether the last {@link #figures} are too wrong to stand until the next heartbeat. */
+        default boolean needsRecount() {
+            return false;
+        }
 
         /** Nothing of these slots is in work or will be: called before anybody else can get them; again if it fails. */
         default void leaves(SlotSet slots, long epoch) {}
@@ -176,14 +214,17 @@ public final class Membership {
         }
         if (mustBeatFirst(now)) {
             // It stands by its last word, and says no more yet.
-            boolean ignored = send(now, now.statusOrSilent().epoch());
+            boolean ignored = send(now, reportedProgress);
             return Duration.ZERO;
         }
         inherit(now.getSpec());
-        tenure.see(now.getSpec());
+        seen = now.getSpec();
+        tenure.see(seen);
+        // Before any release, so that a dead letter does not move away from its request.
+        retried |= seen.holder().equals(tenure.token()) && retries.handle(now, following::retry);
         boolean released;
         try {
-            released = isAwaited(now) && say(now);
+            released = releaseIdle(now.getSpec()) && say(now);
         } finally {
             // Whatever came of that: a slot that leaves and comes back must not look as if it had always been here.
             following.owns(tenure.owned(), slots(now.getSpec().arriving()));
@@ -201,21 +242,19 @@ public final class Membership {
         if (spec.holder().equals(tenure.token())) {
             SlotSet gained = SlotSet.of(spec.hashRanges()).minus(tenure.owned());
             if (!gained.isEmpty()) {
-                following.inherits(gained);
+                following.inherits(gained, gained.and(SlotSet.of(spec.recovering())));
                 log.info("shard={} epoch={} owns {} slots more", spec.shardId(), spec.epoch(), gained.size());
             }
         }
     }
 
-    private void bequeath(ShardInstanceSpec spec, long conformsTo) {
-        for (ShardInstanceSpec.Leaving leaving : spec.leaving()) {
-            if (leaving.epoch() > bequeathed && leaving.epoch() <= conformsTo) {
-                following.leaves(SlotSet.of(leaving.hashRanges()), leaving.epoch());
-                log.info("shard={} epoch={} has released {} slots for {}", spec.shardId(), leaving.epoch(),
-                        SlotSet.of(leaving.hashRanges()).size(), leaving.to());
-            }
-        }
-        bequeathed = Math.max(bequeathed, conformsTo);
+    /** Returns whether any slot was released. That is reported first, because its keys pause until then. */
+    private boolean releaseIdle(ShardInstanceSpec spec) {
+        return spec.holder().equals(tenure.token()) && releases.releaseIdle(spec, tenure.busy(), (slots, move) -> {
+            following.leaves(slots, move.epoch());
+            log.info("shard={} epoch={} has released {} slots for {}", spec.shardId(), move.epoch(), slots.size(),
+                    move.to());
+        });
     }
 
     private static SlotSet slots(List<ShardInstanceSpec.Arriving> arriving) {
@@ -224,7 +263,8 @@ public final class Membership {
 
     private void restart() {
         tenure.restart(tokens.get());
-        bequeathed = 0;
+        releases = new Releases();
+        reportedProgress = new Releases.Progress(0, null);
         waitingSince = time.nanos();
     }
 
@@ -264,49 +304,37 @@ public final class Membership {
     }
 
     /**
-     * Whether slots rest that this worker has let go of, because nobody knows it yet. Then that is said first: all else may take the longer the more keys there are.
-     */
-    private boolean isAwaited(ShardInstance now) {
-        long conformsTo = tenure.conformsTo();
-        long known = now.statusOrSilent().epoch();
-        return now.getSpec().holder().equals(tenure.token()) && now.getSpec().leaving().stream()
-                .anyMatch(leaving -> leaving.epoch() > known && leaving.epoch() <= conformsTo);
-    }
-
-    /**
      * The epoch to be reported: one with which something is to arrive only when all is prepared for it, unless others wait to hear that something has left.
      */
-    private long conformsTo(ShardInstance now) {
-        long known = now.statusOrSilent().epoch();
-        long most = tenure.conformsTo();
-        List<ShardInstanceSpec.Arriving> coming = isAwaited(now)
+    private Releases.Progress progress(ShardInstanceSpec spec) {
+        long known = reportedProgress.acknowledged();
+        List<ShardInstanceSpec.Arriving> coming = spec.leaving().stream().anyMatch(move -> move.epoch() > known)
                 ? List.of()
-                : now.getSpec().arriving().stream().filter(one -> one.epoch() > known).toList();
-        return coming.isEmpty() || following.isPrepared(slots(coming))
-                ? most
-                : coming.stream().mapToLong(one -> one.epoch() - 1).reduce(most, Math::min);
+                : spec.arriving().stream().filter(one -> one.epoch() > known).toList();
+        return releases.progress(spec, coming.isEmpty() || following.isPrepared(slots(coming))
+                ? spec.epoch()
+                : coming.stream().mapToLong(one -> one.epoch() - 1).reduce(spec.epoch(), Math::min));
     }
 
     private Duration report(ShardInstance now) {
-        ShardInstanceStatus before = now.statusOrSilent();
-        boolean told = self().equals(before.holder()) && before.epoch() == conformsTo(now);
-        if (untilCount().isPositive()) {
-            if (told) {
-                return before.epoch() == tenure.conformsTo() ? untilCount() : PREPARING;
-            }
-        } else {
+        if (retried || following.needsRecount() || !untilCount().isPositive()) {
             countedAt = time.nanos();
             counted = following.figures();
+            unreported = true;
+            retried = false;
+        }
+        if (!unreported && self().equals(now.statusOrSilent().holder())
+                && reportedProgress.equals(progress(now.getSpec()))) {
+            return reportedProgress.acknowledged() == now.getSpec().epoch() ? untilCount() : PREPARING;
         }
         return say(now) && !finished ? untilCount() : Duration.ZERO;
     }
 
     /** Reports of what nothing is in work any more; returns whether it was heard. */
     private boolean say(ShardInstance now) {
-        long conformsTo = conformsTo(now);
-        bequeath(now.getSpec(), conformsTo);
-        boolean heard = send(now, conformsTo);
-        finished = heard && stopping && tenure.owned().isEmpty() && tenure.inWork() == 0;
+        Releases.Progress progress = progress(now.getSpec());
+        boolean heard = send(now, progress);
+        finished = heard && stopping && tenure.owned().isEmpty() && tenure.inWork() == 0 && progress.partial() == null;
         return heard;
     }
 
@@ -316,21 +344,25 @@ public final class Membership {
     private boolean mustBeatFirst(ShardInstance now) {
         ShardInstanceSpec spec = now.getSpec();
         boolean moving = !tenure.owned().containsAll(SlotSet.of(spec.hashRanges()))
-                || spec.leaving().stream().anyMatch(leaving -> leaving.epoch() > bequeathed);
+                || spec.leaving().stream().anyMatch(move -> !tenure.busy().containsAll(releases.unreleased(move)));
         return moving && spec.holder().equals(tenure.token()) && self().equals(now.statusOrSilent().holder())
                 && time.since(reported).compareTo(interval()) >= 0;
     }
 
     /** Reports; returns whether it was heard. */
-    private boolean send(ShardInstance now, long conformsTo) {
+    private boolean send(ShardInstance now, Releases.Progress progress) {
+        SlotSet recovered = SlotSet.of(now.getSpec().recovering()).and(tenure.owned()).minus(following.recovering());
         ShardInstanceStatus status = Account.holder(now.getSpec(), now.statusOrSilent(),
-                new Account.Report(self(), conformsTo, lease, counted, clock.instant().toString()));
+                new Account.Report(self(), progress, lease, counted, recovered, retries.results(),
+                        clock.instant().toString()));
         long sent = tenure.promise(lease);
         if (!write(now, status)) {
             return false;
         }
         tenure.promised(sent, lease);
         reported = sent;
+        reportedProgress = progress;
+        unreported = false;
         expiry.cancel();
         expiry = time.after(tenure.remaining(), tenure::expire);
         return true;
@@ -360,6 +392,19 @@ public final class Membership {
         }
     }
 
+    /** Saves the state of the idle slots that no worker has taken over, for their next owner. To be called after the last turn, when no task can start. */
+    void saveRemainingState() {
+        counted = following.figures();
+        SlotSet idle = tenure.ownedOrLeaving().minus(tenure.busy());
+        // Without a lease another worker may have newer state already.
+        if (seen != null && !idle.isEmpty() && tenure.remaining().isPositive()) {
+            boolean ignored = releaseIdle(seen);
+            if (idle.intersects(tenure.owned())) {
+                following.leaves(idle.and(tenure.owned()), seen.epoch());
+            }
+        }
+    }
+
     /**
      * Says that the process has ended, so that nobody waits for its lease to. To be called when nothing is in work and nothing can begin any more.
      *
@@ -374,7 +419,8 @@ public final class Membership {
             }
             ShardInstanceSpec spec = now.get().getSpec();
             ShardInstanceStatus last = Account.holder(spec, now.get().statusOrSilent(), new Account.Report(
-                    self(State.Ended), spec.epoch(), lease, following.figures(), clock.instant().toString()));
+                    self(State.Ended), new Releases.Progress(spec.epoch(), null), lease, counted, SlotSet.NONE,
+                    retries.results(), clock.instant().toString()));
             if (write(now.get(), last)) {
                 return true;
             }

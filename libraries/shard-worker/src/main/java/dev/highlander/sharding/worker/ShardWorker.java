@@ -38,6 +38,8 @@ public final class ShardWorker implements AutoCloseable {
     private static final Duration LOOK_FOR_SUCCESSORS = Duration.ofMillis(500);
     /** Longer than all requests of a turn take to time out: an API server that is away is no reason for a restart. */
     private static final Duration LONGEST_TURN = Duration.ofMinutes(5);
+    /** For a task that has timed out to end, and for the last report. */
+    private static final Duration STOP_MARGIN = Duration.ofSeconds(2);
 
     /**
      * Whose worker it is.
@@ -59,6 +61,11 @@ public final class ShardWorker implements AutoCloseable {
     private final CountDownLatch finished = new CountDownLatch(1);
     private final TimeSource time;
     private volatile long lastTurn;
+    /** Set once no task can start: the reporter then ends with the last task. */
+    private volatile boolean finishing;
+    private final Object closing = new Object();
+    /** Guarded by {@code closing}. */
+    private boolean closed;
     /** Guarded by this. */
     private boolean woken;
 
@@ -136,7 +143,7 @@ public final class ShardWorker implements AutoCloseable {
         return tenure.remaining().isPositive();
     }
 
-    /** The result of {@link Processor#healthProblem}. A check that throws counts as a problem. */
+    /** Why it cannot read its objects, or else the result of {@link Processor#healthProblem}. A check that throws counts as a problem. */
     public Optional<String> healthProblem() {
         try {
             return duty.healthProblem();
@@ -164,7 +171,7 @@ public final class ShardWorker implements AutoCloseable {
     private void run() {
         int failures = 0;
         try {
-            while (!membership.isFinished()) {
+            while (!membership.isFinished() && !(finishing && tenure.inWork() == 0)) {
                 lastTurn = time.nanos();
                 try {
                     Duration next = membership.turn();
@@ -192,20 +199,33 @@ public final class ShardWorker implements AutoCloseable {
     }
 
     /**
-     * Lets others take the keys over, works on until they have, and ends. If there is nobody else, or it takes longer than the patience, what is in work is
-     * interrupted, and the keys rest until somebody comes.
+     * Lets others take the keys over, works on until they have, and ends. If there is nobody else, or it takes longer than the patience, it starts no more tasks,
+     * gives those in flight their whole timeout, and saves what was done for the next owner.
      */
     @Override
     public void close() {
+        synchronized (closing) {
+            if (!closed) {
+                closed = true;
+                shutDown();
+            }
+        }
+    }
+
+    private void shutDown() {
         membership.stop();
         wake();
+        long begin = System.nanoTime();
         try {
-            if (!awaitSuccessors()) {
+            if (!awaitSuccessors(begin)) {
                 log.info("shard={} stops with {} slots that no worker has taken over", place.identity().shard(),
                         tenure.owned().size());
-                reporter.interrupt();
-                finished.await();
+                // Tasks without a timeout of their own get the rest of the worker's.
+                finishTasks(duty.taskTimeout().isZero()
+                        ? place.patience().minusNanos(System.nanoTime() - begin)
+                        : duty.taskTimeout());
             }
+            saveRemainingState();
         } catch (InterruptedException ignored) {
             reporter.interrupt();
             Thread.currentThread().interrupt();
@@ -216,9 +236,29 @@ public final class ShardWorker implements AutoCloseable {
         informers.close();
     }
 
+    /** The reporter renews the lease meanwhile, and has ended when this returns. */
+    private void finishTasks(Duration taskTimeout) throws InterruptedException {
+        tenure.stopAdmitting();
+        finishing = true;
+        wake();
+        Duration timeout = tenure.inWork() == 0 ? STOP_MARGIN : taskTimeout.plus(STOP_MARGIN);
+        if (!finished.await(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
+            reporter.interrupt();
+            finished.await();
+        }
+    }
+
+    private void saveRemainingState() {
+        try {
+            membership.saveRemainingState();
+        } catch (RuntimeException e) {
+            log.warn("shard={} cannot save what it has done, so the next owner repeats it: {}",
+                    place.identity().shard(), e.toString());
+        }
+    }
+
     /** Returns whether others have taken over; gives up when there is nobody who could, as when all workers are ended at once. */
-    private boolean awaitSuccessors() throws InterruptedException {
-        long begin = System.nanoTime();
+    private boolean awaitSuccessors(long begin) throws InterruptedException {
         while (hasSuccessor() && System.nanoTime() - begin < place.patience().toNanos()) {
             if (finished.await(LOOK_FOR_SUCCESSORS.toMillis(), TimeUnit.MILLISECONDS)) {
                 return true;
@@ -231,6 +271,7 @@ public final class ShardWorker implements AutoCloseable {
         try {
             return store.list().stream()
                     .filter(other -> !other.getMetadata().getName().equals(place.identity().shard()))
+                    .filter(other -> !other.isDrainAsked() && other.statusOrSilent().readError().isEmpty())
                     .map(other -> other.statusOrSilent().holder())
                     .anyMatch(holder -> holder != null && holder.state() == State.Acting);
         } catch (KubernetesClientException ignored) {

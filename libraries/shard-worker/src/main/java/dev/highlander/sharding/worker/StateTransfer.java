@@ -10,12 +10,15 @@ import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
 import io.fabric8.kubernetes.api.model.OwnerReferenceBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
+import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.Comparator;
-import java.util.HashMap;
+import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,23 +32,31 @@ final class StateTransfer {
     /** What a config map can hold. */
     private static final int MOST = 1 << 20;
     /** Label; its value is the kind of memory. */
-    private static final String STATE = "shard.io/state";
+    static final String STATE = "shard.io/state";
     private static final String RANGES = "shard.io/ranges";
     private static final String EPOCH = "shard.io/epoch";
     private static final String KEY = "state";
+    private static final int THROTTLED = 429;
 
     private final KubernetesClient client;
     private final Identity identity;
     private final ShardConfig config;
     private final String kind;
     private final Memory memory;
-    /** What has been given up and is not yet kept, by the name that it is to get: it gives it up only once. Of the reporting thread alone. */
-    private final Map<String, byte[]> unkept = new HashMap<>();
+    /** Released from memory and not yet written. Of the reporting thread alone. */
+    private final Deque<ConfigMap> unwritten = new ArrayDeque<>();
+    /** The names under which those were released: a memory gives its state up only once. */
+    private final Set<String> released = new HashSet<>();
 
     /** What somebody remembers of keys. */
     interface Memory {
         /** Gives up what is remembered of some slots; empty if there is nothing. */
         byte[] release(SlotSet slots);
+
+        /** Whether {@link #release} gives up only as much as fits into a ConfigMap, and is to be called until it returns nothing. */
+        default boolean releasesInParts() {
+            return false;
+        }
 
         /** Takes what another has given up. */
         void adopt(SlotSet slots, byte[] state);
@@ -68,22 +79,41 @@ final class StateTransfer {
     void leaves(SlotSet slots, long epoch) {
         // With one epoch slots may leave for several others, each with a state of its own.
         String name = identity.shard() + "-" + kind + "-" + epoch + "-" + slots.stream().min().orElse(0);
-        keep(name, slots, epoch, unkept.computeIfAbsent(name, ignored -> memory.release(slots)));
-        unkept.remove(name);
+        if (!released.contains(name)) {
+            release(name, slots, epoch);
+            released.add(name);
+        }
+        writeReleased();
     }
 
-    private void keep(String name, SlotSet slots, long epoch, byte[] state) {
-        if (state.length == 0) {
-            return;
+    private void release(String name, SlotSet slots, long epoch) {
+        for (int part = 0; part == 0 || memory.releasesInParts(); part++) {
+            byte[] state = memory.release(slots);
+            if (state.length == 0) {
+                return;
+            }
+            if (state.length > MOST) {
+                log.error("shard={} epoch={} {} of {} bytes does not go along: at most {} do", identity.shard(), epoch,
+                        kind, state.length, MOST);
+            } else {
+                unwritten.add(configMap(part == 0 ? name : name + "-" + part, slots, epoch, state));
+            }
         }
-        if (state.length > MOST) {
-            log.error("shard={} epoch={} {} of {} bytes does not go along: at most {} do", identity.shard(), epoch,
-                    kind,
-                    state.length, MOST);
-            return;
+    }
+
+    /** Writes what a failed {@link #leaves} has left unwritten. */
+    void writeReleased() {
+        while (!unwritten.isEmpty()) {
+            create(unwritten.getFirst());
+            unwritten.removeFirst();
         }
+        released.clear();
+    }
+
+    /** A ConfigMap whose state the next owners of some slots adopt. */
+    ConfigMap configMap(String name, SlotSet slots, long epoch, byte[] state) {
         String ranges = slots.ranges().stream().map(HashRange::toString).collect(Collectors.joining(","));
-        ConfigMap map = new ConfigMapBuilder().withNewMetadata().withName(name)
+        return new ConfigMapBuilder().withNewMetadata().withName(name)
                 .withNamespace(identity.namespace())
                 .withLabels(Map.of(ShardNames.CONFIG, identity.config(), STATE, kind))
                 .withAnnotations(Map.of(RANGES, ranges, EPOCH, Long.toString(epoch)))
@@ -91,28 +121,40 @@ final class StateTransfer {
                         .withKind(config.getKind()).withName(identity.config()).withUid(config.getMetadata().getUid())
                         .build())
                 .endMetadata().withBinaryData(Map.of(KEY, Base64.getEncoder().encodeToString(state))).build();
+    }
+
+    private void create(ConfigMap map) {
         try {
             client.resource(map).create();
         } catch (KubernetesClientException e) {
-            if (ShardStore.isUncertain(e)) {
+            if (isTransient(e)) {
                 throw e;
             }
             if (e.getCode() != ShardStore.CONFLICT) {
                 // A refusal would be the same again, and the keys are worth more than what is known of them.
-                log.error("shard={} epoch={} {} of {} bytes does not go along: {}", identity.shard(), epoch, kind,
-                        state.length, e.getMessage());
+                log.error("shard={} epoch={} {} does not go along: {}", identity.shard(), epoch(map), kind,
+                        e.getMessage());
             }
         }
     }
 
-    /** Gives the processor what others have left for slots that are this worker's from now on. */
-    void inherits(SlotSet gained) {
-        List<ConfigMap> states = client.configMaps().inNamespace(identity.namespace())
-                .withLabels(Map.of(ShardNames.CONFIG, identity.config(), STATE, kind)).list().getItems().stream()
+    /** Whether the same write may succeed later. */
+    static boolean isTransient(KubernetesClientException failure) {
+        return ShardStore.isUncertain(failure) || failure.getCode() == THROTTLED;
+    }
+
+    /** The saved state of all kinds, oldest first. */
+    List<ConfigMap> list() {
+        return client.configMaps().inNamespace(identity.namespace()).withLabel(ShardNames.CONFIG, identity.config())
+                .withLabel(STATE).list().getItems().stream()
                 .sorted(Comparator.comparingLong(StateTransfer::epoch)).toList();
-        for (ConfigMap map : states) {
+    }
+
+    /** Gives the memory what others have left, among the {@linkplain #list saved state}, for slots that are this worker's from now on. */
+    void inherits(SlotSet gained, List<ConfigMap> saved) {
+        for (ConfigMap map : saved) {
             SlotSet slots = slots(map);
-            if (slots.intersects(gained)) {
+            if (kind.equals(map.getMetadata().getLabels().get(STATE)) && slots.intersects(gained)) {
                 memory.adopt(slots.and(gained),
                         Base64.getDecoder().decode(map.getBinaryData().getOrDefault(KEY, "")));
                 keepRest(map, slots.minus(gained));

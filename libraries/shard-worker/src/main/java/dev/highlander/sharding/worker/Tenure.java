@@ -31,6 +31,7 @@ public final class Tenure {
     private final Runnable letGo;
     private final Set<Permit> inWork = ConcurrentHashMap.newKeySet();
     private volatile String token;
+    private volatile boolean admitting = true;
     private volatile Grant grant = Grant.NONE;
     /** Guarded by this for writing. */
     private volatile Lease lease = new Lease(false, 0);
@@ -97,7 +98,7 @@ public final class Tenure {
      * @return leave, to be closed when the work is done; nothing if the key is not this process's, or not any more
      */
     public Optional<Permit> enter(int slot) {
-        while (owns(slot)) {
+        while (admits(slot)) {
             Grant seen = grant;
             if (!seen.mine || !seen.slots.contains(slot)) {
                 continue; // It has changed this moment.
@@ -105,7 +106,7 @@ public final class Tenure {
             // First seen to be at work, then asked whether it may: who takes the slot away does it the other way round.
             Permit permit = new Permit(slot, new Epoch(seen.since.of(slot)), this::leave);
             inWork.add(permit);
-            if (grant.epoch == seen.epoch && owns(slot)) {
+            if (grant.epoch == seen.epoch && admits(slot)) {
                 return Optional.of(permit);
             }
             permit.close();
@@ -113,9 +114,19 @@ public final class Tenure {
         return Optional.empty();
     }
 
+    /** Whether a task of a slot may start at this moment. */
+    boolean admits(int slot) {
+        return admitting && owns(slot);
+    }
+
+    /** No task starts from now on. Those in flight continue under the lease. */
+    void stopAdmitting() {
+        admitting = false;
+    }
+
     private void leave(Permit permit) {
         inWork.remove(permit);
-        if (!grant.mine || !grant.leaving.isEmpty()) {
+        if (!admitting || !grant.mine || !grant.leaving.isEmpty()) {
             letGo.run();
         }
     }
@@ -130,6 +141,19 @@ public final class Tenure {
     public SlotSet owned() {
         Grant now = grant;
         return now.mine ? now.slots : SlotSet.NONE;
+    }
+
+    /** The slots that it owns, and those that are leaving it. */
+    SlotSet ownedOrLeaving() {
+        Grant now = grant;
+        return now.mine
+                ? now.leaving.stream().map(one -> SlotSet.of(one.hashRanges())).reduce(now.slots, SlotSet::plus)
+                : SlotSet.NONE;
+    }
+
+    /** The slots with a task in flight. */
+    SlotSet busy() {
+        return SlotSet.of(inWork.stream().mapToInt(Permit::slot));
     }
 
     /** How long the lease stands; not positive if it does not. */

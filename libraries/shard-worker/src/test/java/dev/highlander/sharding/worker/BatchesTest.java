@@ -80,8 +80,8 @@ class BatchesTest {
     void whatHasFailedIsTriedByItself() throws Exception {
         Batches batches = batches(noting());
         go.release(2);
-        batches.process(Tasks.of("bad", 2));
-        batches.process(Tasks.of("good", 2));
+        batches.process(Tasks.of("bad", 2), () -> true);
+        batches.process(Tasks.of("good", 2), () -> true);
         assertThat(seen).containsExactly(List.of("bad"), List.of("good"));
     }
 
@@ -106,14 +106,15 @@ class BatchesTest {
                 throw new IllegalStateException(e);
             }
         });
-        assertThatThrownBy(() -> batches.process(Tasks.of("a", 1))).isInstanceOf(InterruptedException.class);
+        assertThatThrownBy(() -> batches.process(Tasks.of("a", 1), () -> true))
+                .isInstanceOf(InterruptedException.class);
         assertThat(ended.getCount()).isZero();
     }
 
     private static Thread begin(Batches batches, Task task) {
         return Thread.ofPlatform().start(() -> {
             try {
-                batches.process(task);
+                batches.process(task, () -> true);
             } catch (Exception e) {
                 throw new IllegalStateException(e);
             }

@@ -34,7 +34,11 @@ class KeyWorkTest {
     private final List<String> tries = new CopyOnWriteArrayList<>();
     private final Processing processing = new Processing(Optional.empty(), Optional.empty(), Optional.empty(),
             Optional.empty(), 4, 1, Duration.ofSeconds(20), 2);
-    private final KeyWork work = new KeyWork(tenure, Claims.NONE, this::process, processing, "shard", "uid", time,
+    private final Failures failures = new Failures();
+    private final CrashJournal journal = new CrashJournal(failures,
+            (_, _) -> tries.add("a write, though no worker has died"), time);
+    private final KeyWork work = new KeyWork(tenure, Claims.NONE, failures, journal, this::process, processing, "shard",
+            "uid", time,
             InstantSource.system());
 
     /** Objects in memory, all of slot 7. */
@@ -103,9 +107,9 @@ class KeyWorkTest {
         own();
         work.start(objects);
         work.offer(objects.put("bad", 1));
-        await().until(() -> work.deadLetters().size() == 1);
-        assertThat(work.deadLetters().getFirst().key()).isEqualTo("Thing/n/bad");
-        assertThat(work.deadLetters().getFirst().reason()).isEqualTo("it is bad");
+        await().until(() -> failures.deadLetters().size() == 1);
+        assertThat(failures.deadLetters().getFirst().key()).isEqualTo("Thing/n/bad");
+        assertThat(failures.deadLetters().getFirst().reason()).isEqualTo("it is bad");
         assertThat(tries).containsExactly("Thing/n/bad@1 1", "Thing/n/bad@1 2");
         work.offer(objects.put("bad", 2));
         await().until(() -> tries.size() == 4);
@@ -133,14 +137,14 @@ class KeyWorkTest {
         own();
         Processing settings = new Processing(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), 1,
                 batch, Duration.ofSeconds(20), 2);
-        try (KeyWork broken = new KeyWork(tenure, Claims.NONE, _ -> {
+        try (KeyWork broken = new KeyWork(tenure, Claims.NONE, failures, journal, _ -> {
             throw new NoClassDefFoundError("org/example/Missing");
         }, settings, "shard", "uid", time, InstantSource.system())) {
             broken.start(objects);
             broken.offer(objects.put("a", 1));
             broken.offer(objects.put("b", 1));
-            await().until(() -> broken.deadLetters().size() == 2);
-            assertThat(broken.deadLetters())
+            await().until(() -> failures.deadLetters().size() == 2);
+            assertThat(failures.deadLetters())
                     .allMatch(letter -> letter.attempts() == 2 && letter.reason().contains("NoClassDefFoundError"));
         }
     }

@@ -6,6 +6,7 @@ import dev.highlander.sharding.ring.SlotSet;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class MarksTest {
@@ -34,7 +35,15 @@ class MarksTest {
     }
 
     @Test
-    void moreThanAnObjectCanHoldIsCutOff() {
+    void deletedObjectsAreForgottenButNotThoseThatAreLeaving() {
+        Marks marks = new Marks();
+        IntStream.range(0, 11_000).forEach(i -> marks.done(object(i, 5), i));
+        marks.keep(slots(1, 2), 1, () -> Stream.of(object(0, 5)));
+        assertThat(IntStream.range(0, 11_000).filter(i -> marks.isDone(object(i, 5)))).containsExactly(0, 1);
+    }
+
+    @Test
+    void onePartFitsIntoAConfigMap() {
         Marks marks = new Marks();
         for (int i = 0; i < 70_000; i++) {
             marks.done(object(i, 5), i % SlotSet.SLOTS);

@@ -8,6 +8,7 @@ import dev.highlander.resources.shard.ShardInstance;
 import dev.highlander.resources.shard.ShardInstanceSpec;
 import dev.highlander.resources.shard.ShardInstanceSpec.Arriving;
 import dev.highlander.resources.shard.ShardInstanceSpec.Leaving;
+import dev.highlander.resources.shard.ShardInstanceStatus.PartialRelease;
 import dev.highlander.sharding.ShardStore;
 import dev.highlander.sharding.ring.SlotSet;
 import dev.highlander.testkit.ManualTime;
@@ -16,6 +17,7 @@ import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -153,17 +155,22 @@ class MembershipTest {
     }
 
     @Test
-    void nothingIsFreeWhileItIsInWork() {
+    void idleSlotsAreReleasedAtOnceAndABusyOneAfterItsTask() {
         owning();
         try (Permit _ = tenure.enter(SlotSet.SLOTS - 1).orElseThrow()) {
             leave();
             membership.turn();
-            assertThat(done).containsExactly("follows 8192");
+            assertThat(done).as("the epoch, which an older manager reads, stays back").containsExactly("gives up 8191",
+                    "reports 1", "follows 8192");
+            assertThat(store.present.statusOrSilent().release())
+                    .isEqualTo(new PartialRelease(2, SlotSet.of(IntStream.of(SlotSet.SLOTS - 1)).ranges()));
             assertThat(tenure.enter(SlotSet.SLOTS - 1)).as("no more of it begins").isEmpty();
+            assertThat(membership.turn()).as("it does not poll").isEqualTo(Duration.ofSeconds(10));
         }
         done.clear();
         membership.turn();
-        assertThat(done).startsWith("gives up 8192", "reports 2");
+        assertThat(done).startsWith("gives up 1", "reports 2");
+        assertThat(store.present.statusOrSilent().release()).isNull();
     }
 
     @Test

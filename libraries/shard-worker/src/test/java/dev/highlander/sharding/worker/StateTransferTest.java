@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.highlander.resources.shard.ShardConfig;
 import dev.highlander.sharding.ring.SlotSet;
 import dev.highlander.testkit.TestCluster;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,7 +43,7 @@ class StateTransferTest {
         }
     }
 
-    private StateTransfer transfer(String shard, Memory memory) {
+    private StateTransfer transfer(String shard, StateTransfer.Memory memory) {
         ShardConfig config = new ShardConfig();
         config.setMetadata(new ObjectMetaBuilder().withName("c").withNamespace("default").withUid("u").build());
         return new StateTransfer(cluster.client(), new Identity("default", "c", shard, "", ""), config, "state",
@@ -59,7 +60,7 @@ class StateTransferTest {
         new Random(1).nextBytes(state);
         old.state = state;
         transfer("a", old).leaves(slots(0, 100), 7);
-        transfer("b", next).inherits(slots(0, 100));
+        transfer("b", next).inherits(slots(0, 100), transfer("b", next).list());
         assertThat(next.state).isEqualTo(state);
         assertThat(cluster.client().configMaps().inNamespace("default").list().getItems()).isEmpty();
     }
@@ -71,7 +72,7 @@ class StateTransferTest {
         from.leaves(slots(0, 100), 7);
         old.state = new byte[]{2};
         from.leaves(slots(100, 200), 7);
-        transfer("b", next).inherits(slots(100, 200));
+        transfer("b", next).inherits(slots(100, 200), transfer("b", next).list());
         assertThat(next.state).containsExactly(2);
         assertThat(next.adopted).containsExactly(slots(100, 200));
     }
@@ -81,7 +82,30 @@ class StateTransferTest {
         StateTransfer transfer = transfer("a", old);
         old.state = new byte[]{5};
         transfer.leaves(slots(0, 100), 7);
-        transfer.inherits(slots(0, 100));
+        transfer.inherits(slots(0, 100), transfer.list());
         assertThat(old.state).containsExactly(5);
+    }
+
+    @Test
+    void marksAndDeadLettersBeyondOneConfigMapAllArrive() {
+        List<ObjectMeta> objects = IntStream.range(0, 70_000)
+                .mapToObj(i -> new ObjectMetaBuilder().withUid("uid-" + i).withResourceVersion("1").build()).toList();
+        Marks marks = new Marks();
+        objects.forEach(object -> marks.done(object, 3));
+        assertThat(objects).allMatch(moved(marks, new Marks())::isDone);
+
+        Failures failures = new Failures();
+        IntStream.range(0, 1000).forEach(i -> failures
+                .put(new Failure(0, "Node", "node-" + i, "1", 3, 0, 0, false, "", 0).failed("x".repeat(5000), 1, i)));
+        Failures arrived = moved(failures, new Failures());
+        assertThat(arrived.deadLetterCount()).isEqualTo(1000);
+        assertThat(arrived.deadLetters().getFirst().reason()).hasSize(601);
+    }
+
+    private <T extends StateTransfer.Memory> T moved(T from, T to) {
+        transfer("a", from).leaves(SlotSet.ALL, 7);
+        StateTransfer receiver = transfer("b", to);
+        receiver.inherits(SlotSet.ALL, receiver.list());
+        return to;
     }
 }

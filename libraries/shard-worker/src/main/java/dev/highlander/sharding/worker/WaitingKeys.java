@@ -1,0 +1,48 @@
+package dev.highlander.sharding.worker;
+
+import dev.highlander.resources.shard.ShardInstanceStatus.WaitingObject;
+import dev.highlander.sharding.ring.SlotSet;
+import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Since when each key has been queued, in flight or between attempts. Times are milliseconds since 1970. Thread-safe. */
+final class WaitingKeys {
+    private final Map<Key, Wait> waits = new ConcurrentHashMap<>();
+
+    private record Wait(long since, long lastOffered, long offers) {}
+
+    void offered(Key key, long now) {
+        waits.merge(key, new Wait(now, now, 1), (old, ignored) -> new Wait(old.since, now, old.offers + 1));
+    }
+
+    /** To be read before the object is, and passed to {@link #settled}. */
+    long offers(Key key) {
+        Wait wait = waits.get(key);
+        return wait == null ? 0 : wait.offers;
+    }
+
+    /** The key waits no longer, unless it was offered again meanwhile. */
+    void settled(Key key, long offers) {
+        waits.computeIfPresent(key, (ignored,
+                wait) -> wait.offers == offers ? null : new Wait(wait.lastOffered, wait.lastOffered, wait.offers));
+    }
+
+    /** The object of some slots that has waited longest. */
+    Optional<WaitingObject> oldest(KeySource keys, SlotSet slots) {
+        long since = Long.MAX_VALUE;
+        String name = null;
+        for (Map.Entry<Key, Wait> entry : waits.entrySet()) {
+            GenericKubernetesResource object = entry.getValue().since < since ? keys.get(entry.getKey()) : null;
+            if (object != null && slots.contains(keys.slotOf(object))) {
+                since = entry.getValue().since;
+                name = object.getKind() + "/" + entry.getKey().name();
+            }
+        }
+        return name == null
+                ? Optional.empty()
+                : Optional.of(new WaitingObject(name, Instant.ofEpochMilli(since).toString()));
+    }
+}
