@@ -138,6 +138,9 @@ rules:
   - apiGroups: ["apps"]
     resources: ["statefulsets"]
     verbs: ["get", "list", "watch", "create", "update", "delete"]
+  - apiGroups: ["policy"]
+    resources: ["poddisruptionbudgets"]
+    verbs: ["list", "create", "update", "delete"]
   # To tell why workers do not start. Pods are created only as a dry run.
   - apiGroups: [""]
     resources: ["pods"]

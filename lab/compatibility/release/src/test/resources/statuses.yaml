@@ -162,8 +162,10 @@ shardReasons:
   rows:
     Balanced: ["`Ready`: every worker owns its keys, and none move"]
     Changing: ["`Reconciling`: workers are joining or rolling out, or keys are moving"]
+    DeadLetters: ["`Ready`: the workers run, but some objects have used up their attempts", "fix the cause, then [retry them](../shards/failures.md#dead-letters)"]
     Deleting: ["`Reconciling`: it is deleted, and waits until no worker acts"]
     Invalid: ["`Stalled`: a field of the spec is invalid. What runs is left as it is", "correct the field that the message names"]
+    MetricUnavailable: ["`Ready`: the query of `spec.metric` fails, and no worker is removed while its value is unknown", "read the manager's log"]
     NameClash: ["`Stalled`: an unrelated ServiceAccount, Role, RoleBinding or StatefulSet has the config's name", "rename the config, or remove that object"]
     NoConfig: ["`Stalled`, on a ShardInstance: it names no ShardConfig that exists, and owns no keys", "delete it; workers create their own"]
     PolicyOutdated: ["`Stalled`: the config has a template, and the [admission policy](../security.md#shards) is that of 0.2.0", "apply `deploy/shards/manager.yaml`"]
@@ -171,6 +173,7 @@ shardReasons:
     RequestRejected: ["`Stalled`: the API server rejects one of the manager's requests", "fix what the message quotes"]
     Unschedulable: ["`Reconciling`: no node fits a worker", "add capacity, or lower `resources`"]
     Valid: ["`Accepted`: the spec is valid"]
+    WorkerCannotRead: ["`Stalled`, also on the ShardInstance: a worker cannot list its objects, and other workers take its share", "fix what the message quotes, usually a missing permission"]
     WorkerFailing: ["`Stalled`: a worker's container cannot start, or keeps crashing", "read that pod's events and log"]
     WorkersRejected: ["`Stalled`: admission rejects the workers' pods", "fix what the message quotes, such as Pod Security or a quota"]
 shardPhases:
@@ -187,8 +190,9 @@ shardPhases:
 shardEvents:
   title: Events of shards
   column: event
-  text: "`Scaled` is a Kubernetes event. The others are in the console's history of shards."
+  text: "`DeadLetters` and `Scaled` are Kubernetes events. The others are in the console's history of shards."
   rows:
+    DeadLetters: ["Warning: a config that had no dead letters has some", "see `highlander shards get`"]
     Drain: ["a shard was asked to own nothing"]
     Ended: ["a shard's worker has ended"]
     Joined: ["a shard has got a worker"]

@@ -103,6 +103,19 @@ class ShardConfigStatusTest {
     }
 
     @Test
+    void workersHaveABudgetAndAGracePeriodForTheirTasksAndRestartForMigrationSettings() {
+        ShardConfig config = config("settings", Map.of(), "processor: {timeout: 10m}");
+        PodTemplateSpec before = set(config).getSpec().getTemplate();
+        assertThat(before.getSpec().getTerminationGracePeriodSeconds()).isEqualTo(660);
+        assertThat(await()
+                .until(client.policy().v1().podDisruptionBudget().inNamespace("settings")
+                        .withName("work-shard-workers")::get, Objects::nonNull)
+                .getSpec().getUnhealthyPodEvictionPolicy()).isEqualTo("AlwaysAllow");
+        patch(config, "{\"migration\":{\"statePreserving\":true}}");
+        await().until(() -> !set(config).getSpec().getTemplate().equals(before));
+    }
+
+    @Test
     void aWorkerIsReadyOnceItIsAdmitted() {
         ShardConfig config = config("ready", Map.of(), "maxShards: 1");
         try (ShardWorker worker = startWorker(config)) {

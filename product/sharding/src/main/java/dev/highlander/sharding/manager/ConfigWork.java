@@ -5,7 +5,6 @@ import dev.highlander.reconcile.Events;
 import dev.highlander.reconcile.Outcome;
 import dev.highlander.resources.shard.ShardConfig;
 import dev.highlander.resources.shard.ShardConfigSpec;
-import dev.highlander.resources.shard.ShardConfigSpec.Processing;
 import dev.highlander.resources.shard.ShardConfigSpec.Workers;
 import dev.highlander.resources.shard.ShardConfigStatus;
 import dev.highlander.resources.shard.ShardInstance;
@@ -24,6 +23,9 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -60,6 +62,8 @@ final class ConfigWork {
     private final ScalingPolicy scaling = new ScalingPolicy();
     private final PrometheusMetric metric;
     private final WorkerSet workerSet;
+    private final WorkerBudget budget;
+    private final WorkerAvailability availability = new WorkerAvailability();
     private int desired;
     /** The generation of the config for which the workers have their rights. */
     private long authorized = -1;
@@ -70,6 +74,7 @@ final class ConfigWork {
 
     private ConfigWork(Tools tools, ShardConfig config, ShardConfigSpec spec) {
         this.workerSet = new WorkerSet(tools.client(), tools.settings(), tools.time());
+        this.budget = new WorkerBudget(tools.client(), tools.time());
         this.tools = tools;
         this.namespace = config.getMetadata().getNamespace();
         this.name = config.getMetadata().getName();
@@ -98,7 +103,8 @@ final class ConfigWork {
         ShardConfigStatus old = config.statusOrUnknown();
         ShardConfig next = config
                 .with(new ShardConfigStatus(Math.max(old.term(), lastTerm) + 1, old.observedGeneration(), old.shards(),
-                        old.desiredShards(), old.load(), old.moving(), old.lastScaleTime(), old.conditions()));
+                        old.desiredShards(), old.load(), old.moving(), old.lastScaleTime(), old.conditions(),
+                        old.deadLetterCount(), old.oldestWaiting()));
         return new ConfigWork(tools, tools.client().resource(next).updateStatus(), spec);
     }
 
@@ -167,7 +173,15 @@ final class ConfigWork {
         removeTheEmpty(done.shards(), managed);
         scale(seen.config(), spec, done.shards(), managed);
         Optional<State> obstacle = managed ? deploy(seen, done.shards()) : Optional.empty();
-        report(seen.config(), done.shards(), obstacle.orElseGet(() -> progress(seen.spec(), done.shards(), managed)));
+        State progress = ConfigProgress.of(spec, done.shards(), desired, metric.isFailing());
+        // A stalled worker is why a rollout does not end, so the rollout must not hide it.
+        report(seen.config(), done.shards(),
+                obstacle.filter(
+                        state -> state.type() == Conditions.Type.Stalled || progress.type() != Conditions.Type.Stalled)
+                        .orElse(progress));
+        if (seen.workers() != null && seen.workers().hasOwnerReferenceFor(seen.config())) {
+            budget.reconcile(seen.config(), seen.workers());
+        }
         return Outcome.again(term.next(LOOK_AGAIN));
     }
 
@@ -206,9 +220,13 @@ final class ConfigWork {
     private void scale(ShardConfig config, ShardConfigSpec spec, List<Shard> shards, boolean managed) {
         List<Shard> ready = shards.stream().filter(Shard::isReady).toList();
         int count = managed ? desired : Math.max(1, ready.size());
-        boolean calm = ready.size() == count && shards.stream().noneMatch(Shard::isMoving);
+        WorkerAvailability.Snapshot workers = managed
+                ? availability.observe(desired, ordinals(shards, Shard::isReady), ordinals(shards, Shard::unwanted),
+                        spec.healthCheckInterval(), tools.time().nanos())
+                : new WorkerAvailability.Snapshot(Set.of(), !ready.isEmpty());
+        boolean calm = workers.settled() && !Shard.areRebalancing(shards);
         Demand demand = new Demand(count, load(ready), ready.stream().mapToLong(s -> s.status().queueDepth()).sum(),
-                metric.read(spec.metric()));
+                metric.read(spec.metric()), ready.size(), workers.unusable());
         ScalingDecision decision = scaling.decide(spec, demand, calm, tools.time().nanos());
         if (decision instanceof ScalingDecision.ScaleTo(int next, String reason) && next != desired) {
             log.info("config={}/{} workers={} wanted={} reason={}", namespace, name, desired, next, reason);
@@ -216,6 +234,11 @@ final class ConfigWork {
             tools.events().normal(config, "Scaled", scaledMessage(desired, next, reason));
             desired = next;
         }
+    }
+
+    private Set<Integer> ordinals(List<Shard> shards, Predicate<Shard> which) {
+        return shards.stream().filter(which).map(shard -> WorkerSet.ordinal(name, shard.name()))
+                .filter(ordinal -> ordinal >= 0 && ordinal < desired).collect(Collectors.toSet());
     }
 
     /** The message of the event {@code Scaled}. It ends with the reason as logs and metrics have it. */
@@ -272,22 +295,6 @@ final class ConfigWork {
                 shards.stream().filter(Shard::isReady).count() >= desired);
     }
 
-    private State progress(ShardConfigSpec spec, List<Shard> shards, boolean managed) {
-        long ready = shards.stream().filter(Shard::isReady).count();
-        if (ready < desired) {
-            return State.reconciling("Changing", ready + " of " + desired + " workers have joined");
-        }
-        if (shards.stream().allMatch(Shard::isEmpty)) {
-            return State.reconciling("Changing", "the keys are not assigned yet");
-        }
-        if (shards.stream().anyMatch(Shard::isMoving)) {
-            return State.reconciling("Changing", "keys are moving between workers");
-        }
-        // Unmanaged workers and the processor "workloads" find their objects themselves.
-        boolean idle = managed && spec.sharded().isEmpty() && spec.processor().flatMap(Processing::workloads).isEmpty();
-        return idle ? State.READY_WITHOUT_KEYS : State.READY;
-    }
-
     private void report(ShardConfig config, List<Shard> shards, State state) {
         List<Shard> ready = shards.stream().filter(Shard::isReady).toList();
         int moving = (int) shards.stream().filter(Shard::isMoving).count();
@@ -300,9 +307,14 @@ final class ConfigWork {
         ShardConfigStatus next = new ShardConfigStatus(term.number(), generation, ready.size(), desired,
                 Math.abs(load - old.load()) < LOAD_STEP ? old.load() : Math.round(load * 100) / 100.0, moving,
                 scaled ? now : old.lastScaleTime(),
-                Conditions.of(state, old.conditions(), now, generation));
+                Conditions.of(state, old.conditions(), now, generation), ConfigProgress.deadLetterCount(shards),
+                ConfigProgress.oldestWaiting(shards).orElse(null));
         if (!next.equals(old)) {
             tools.client().resource(config.with(next)).updateStatus();
+            if (old.deadLetterCount() == 0 && next.deadLetterCount() > 0) {
+                tools.events().warning(config, ConfigProgress.DEAD_LETTERS,
+                        ConfigProgress.deadLetterMessage(next.deadLetterCount()));
+            }
             if (state.type() == Conditions.Type.Stalled
                     && old.conditions().stream().noneMatch(condition -> condition.reason().equals(state.reason()))) {
                 tools.events().warning(config, state.reason(), state.message());

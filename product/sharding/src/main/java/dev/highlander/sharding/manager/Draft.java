@@ -4,6 +4,7 @@ import dev.highlander.resources.shard.HashRange;
 import dev.highlander.resources.shard.ShardInstanceSpec;
 import dev.highlander.resources.shard.ShardInstanceSpec.Arriving;
 import dev.highlander.resources.shard.ShardInstanceSpec.Leaving;
+import dev.highlander.resources.shard.ShardInstanceStatus.WorkerProcess;
 import dev.highlander.sharding.ring.SlotSet;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -23,6 +24,7 @@ final class Draft {
     final Shard shard;
     private String holder;
     private SlotSet held;
+    private SlotSet recovering;
     private final List<Moving> leaving = new ArrayList<>();
     private final List<Moving> arriving = new ArrayList<>();
     private final List<String> reasons = new ArrayList<>();
@@ -33,6 +35,7 @@ final class Draft {
         ShardInstanceSpec spec = shard.spec();
         holder = spec.holder();
         held = SlotSet.of(spec.hashRanges());
+        recovering = SlotSet.of(spec.recovering());
         spec.leaving().forEach(one -> leaving
                 .add(new Moving(one.to(), one.epoch(), one.since(), SlotSet.of(one.hashRanges()))));
         spec.arriving().forEach(one -> arriving
@@ -70,6 +73,30 @@ final class Draft {
                 : token.isEmpty() ? "its worker has ended" : "its worker is new");
         failed = silent;
         holder = token;
+        if (shard.worker().filter(process -> process.state() != WorkerProcess.State.Ended).isPresent()) {
+            markRecovering(held);
+            leaving.forEach(move -> markRecovering(move.slots().minus(shard.released(move))));
+        }
+    }
+
+    SlotSet recovering() {
+        return recovering;
+    }
+
+    void markRecovering(SlotSet slots) {
+        recovering = recovering.plus(slots);
+    }
+
+    /** Removes the mark from the slots that the worker has recovered. */
+    void clearRecovered() {
+        if (recovering.isEmpty() || shard.worker().isEmpty()) {
+            return;
+        }
+        SlotSet recovered = recovering.and(SlotSet.of(shard.status().recovered()));
+        if (!recovered.isEmpty()) {
+            recovering = recovering.minus(recovered);
+            reasons.add(recovered.size() + " slots are recovered");
+        }
     }
 
     void own(SlotSet slots, String why) {
@@ -120,7 +147,8 @@ final class Draft {
                 leaving.stream().map(one -> new Leaving(one.other(), one.epoch() == 0 ? epoch : one.epoch(),
                         one.epoch() == 0 ? now.toString() : one.since(), one.slots().ranges())).toList(),
                 arriving.stream().map(one -> new Arriving(one.other(), one.epoch() == 0 ? epoch : one.epoch(),
-                        one.slots().ranges())).toList());
+                        one.slots().ranges())).toList(),
+                recovering.and(leaving.stream().map(Moving::slots).reduce(held, SlotSet::plus)).ranges());
         return new Turn.Write(spec, failed, String.join("; ", reasons));
     }
 

@@ -120,7 +120,8 @@ final class Instances {
                 0,
                 old.lastHeartbeat(), 0, old.capacity(), 0, 0, List.of(), old.processed(), old.failed(),
                 old.deadLetters(),
-                InstanceConditions.of(ShardPhase.Failed, old.conditions(), clock.instant().toString()));
+                InstanceConditions.of(ShardPhase.Failed, old.conditions(), clock.instant().toString()),
+                old.deadLetterCount(), old.oldestWaiting(), "", null, List.of(), old.retries());
         try {
             picture.put(store.updateStatus(at.with(next)));
         } catch (KubernetesClientException e) {

@@ -23,7 +23,7 @@ final class LoadRounds {
 
     /** Looks whether a round may begin: nothing has moved for a lease, in which each worker reports a whole measurement. */
     boolean isDue(ShardConfigSpec config, List<Shard> shards, long now) {
-        if (shards.stream().anyMatch(Shard::isMoving)) {
+        if (Shard.areRebalancing(shards)) {
             lastMove = now;
         }
         return goesByLoad(config) && now - lastMove >= config.healthCheckInterval().toNanos();

@@ -51,6 +51,7 @@ public final class Orchestrator {
         if (orchestrator.claim()) {
             return orchestrator.turn(Ring.EMPTY);
         }
+        orchestrator.drafts.values().forEach(Draft::clearRecovered);
         orchestrator.appoint();
         return orchestrator.turn(orchestrator.move());
     }
@@ -157,20 +158,21 @@ public final class Orchestrator {
         }
     }
 
-    /** Rules 3 and 5: what nobody acts on goes to its new owner; what is not let go of in time goes back. */
+    /** Rules 3 and 5: what nobody acts on goes to its new owner; a busy slot follows when its task ends; a move without a timely response is cancelled. */
     private void giveWhatIsFree(Ring now) {
         for (Draft draft : drafts.values()) {
             for (Draft.Moving moving : draft.leaving()) {
-                if (draft.shard.hasLetGo(moving.epoch())) {
-                    give(moving.slots(), now, "from " + draft.name() + ", which let go of epoch " + moving.epoch());
-                } else if (draft.shard.overdue().contains(moving.epoch()) && draft.shard.isMember()) {
+                if (draft.shard.hasAcknowledged(moving.epoch())) {
+                    give(draft.shard.released(moving), draft.recovering(), now,
+                            "from " + draft.name() + ", which let go of epoch " + moving.epoch());
+                } else if (draft.shard.overdue().contains(moving.epoch()) && !draft.isVacant()) {
                     draft.strikeLeaving(moving.slots());
                     draft.own(moving.slots(), "back, for it did not let go of them in time");
                 }
             }
         }
         if (situation.unownedAreFree()) {
-            give(freeSlots(), now, "that nobody had");
+            give(freeSlots(), SlotSet.NONE, now, "that nobody had");
         }
     }
 
@@ -189,8 +191,11 @@ public final class Orchestrator {
         return Objects.requireNonNull(drafts.get(name), name);
     }
 
-    private void give(SlotSet slots, Ring to, String why) {
-        to.split(slots).forEach((name, part) -> draft(name).own(part, why));
+    private void give(SlotSet slots, SlotSet recovering, Ring to, String why) {
+        to.split(slots).forEach((name, part) -> {
+            draft(name).own(part, why);
+            draft(name).markRecovering(part.and(recovering));
+        });
     }
 
     /** From preparation to transfer: who has been told and has said so is sent its slots. */
@@ -210,7 +215,7 @@ public final class Orchestrator {
                         draft.strikeArriving(vain);
                     }
                     if (!wanted.isEmpty() && source != null && !source.shard.isSilent() && draft.shard.isReady()
-                            && draft.shard.hasLetGo(moving.epoch())) {
+                            && draft.shard.hasAcknowledged(moving.epoch())) {
                         source.send(wanted, draft.name());
                     }
                 }
@@ -247,14 +252,20 @@ public final class Orchestrator {
         }
     }
 
-    /** Shards that have something under way which their workers still act on, or may. */
+    /** The sources that count against {@code migration.maxConcurrent}. One that only waits for a task does not, or it would delay other workers' moves. */
     private Set<String> giving() {
         Set<String> giving = new HashSet<>();
         for (Draft draft : drafts.values()) {
-            if (!draft.leaving().isEmpty() && !draft.isVacant()) {
+            if (!draft.isVacant()
+                    && draft.leaving().stream().anyMatch(moving -> !draft.shard.busy().containsAll(moving.slots()))) {
                 giving.add(draft.name());
             }
-            draft.arriving().forEach(moving -> giving.add(moving.other()));
+            for (Draft.Moving moving : draft.arriving()) {
+                Draft source = drafts.get(moving.other());
+                if (source == null || !source.shard.busy().containsAll(moving.slots())) {
+                    giving.add(moving.other());
+                }
+            }
         }
         return giving;
     }

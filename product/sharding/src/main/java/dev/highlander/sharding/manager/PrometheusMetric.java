@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A user's own figure, asked for in the background now and then. {@link #read} never waits. What is older than a minute counts as unknown, and an unknown
- * figure asks for nothing.
+ * figure prevents scaling down.
  */
 final class PrometheusMetric {
     private static final Logger log = LoggerFactory.getLogger(PrometheusMetric.class);
@@ -59,6 +59,11 @@ final class PrometheusMetric {
         return known.isPresent() && time.since(knownAt).compareTo(STALE) < 0 ? known : OptionalDouble.empty();
     }
 
+    /** Whether the last query failed. */
+    synchronized boolean isFailing() {
+        return troubled;
+    }
+
     private void ask(Metric metric) {
         if (client == null) {
             client = HttpClient.newBuilder().connectTimeout(PATIENCE).build();
@@ -93,7 +98,11 @@ final class PrometheusMetric {
                     || (!data.path("resultType").asText().equals("scalar") && result.size() != 1)) {
                 throw new IllegalArgumentException("expected one number, found " + shortened(body));
             }
-            return Double.parseDouble(pair.path(1).asText());
+            double value = Double.parseDouble(pair.path(1).asText());
+            if (!Double.isFinite(value)) {
+                throw new IllegalArgumentException("expected a finite number, found " + value);
+            }
+            return value;
         } catch (IOException e) {
             throw new IllegalArgumentException("expected JSON, found " + shortened(body), e);
         }

@@ -1,13 +1,21 @@
 package dev.highlander.sharding.manager;
 
+import dev.highlander.resources.shard.HashRange;
 import dev.highlander.resources.shard.ShardInstanceSpec;
+import dev.highlander.resources.shard.ShardInstanceSpec.Arriving;
+import dev.highlander.resources.shard.ShardInstanceSpec.Leaving;
 import dev.highlander.resources.shard.ShardInstanceStatus;
+import dev.highlander.resources.shard.ShardInstanceStatus.PartialRelease;
+import dev.highlander.resources.shard.ShardInstanceStatus.WaitingObject;
 import dev.highlander.resources.shard.ShardInstanceStatus.WorkerProcess;
 import dev.highlander.resources.shard.ShardInstanceStatus.WorkerProcess.State;
 import dev.highlander.sharding.health.Health;
 import dev.highlander.sharding.ring.Member;
+import dev.highlander.sharding.ring.SlotSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * One shard as its manager sees it.
@@ -52,9 +60,49 @@ public record Shard(ShardInstanceSpec spec, ShardInstanceStatus status, Health h
         return !spec.leaving().isEmpty() || !spec.arriving().isEmpty();
     }
 
-    /** Whether its worker acts on nothing more that was taken away up to an epoch. */
-    boolean hasLetGo(long epoch) {
-        return isVacant() || (worker().isPresent() && status.epoch() >= epoch);
+    /** Whether its worker has responded to the spec of an epoch: it is prepared for what arrives, and has released what leaves unless that is {@link #busy}. */
+    boolean hasAcknowledged(long epoch) {
+        return isVacant() || (worker().isPresent()
+                && (status.epoch() >= epoch || release().filter(partial -> partial.epoch() >= epoch).isPresent()));
+    }
+
+    /** The leaving slots on which its worker has reported a task in flight. */
+    SlotSet busy() {
+        return release().map(partial -> SlotSet.of(partial.busy())).orElse(SlotSet.NONE);
+    }
+
+    private Optional<PartialRelease> release() {
+        return worker().map(ignored -> status.release());
+    }
+
+    /** The slots of a move on which its worker no longer acts. */
+    SlotSet released(Draft.Moving move) {
+        return hasAcknowledged(move.epoch()) ? move.slots().minus(busy()) : SlotSet.NONE;
+    }
+
+    /** Whether any slots are moving, apart from those that only wait for a task. */
+    static boolean areRebalancing(List<Shard> shards) {
+        List<Shard> moving = shards.stream().filter(Shard::isMoving).toList();
+        SlotSet busy = moving.stream().map(Shard::busy).reduce(SlotSet.NONE, SlotSet::plus);
+        return moving.stream()
+                .flatMap(shard -> Stream.concat(shard.spec.leaving().stream().map(Leaving::hashRanges),
+                        shard.spec.arriving().stream().map(Arriving::hashRanges)))
+                .anyMatch(ranges -> !busy.containsAll(SlotSet.of(ranges)));
+    }
+
+    /** Whether its worker reports that it cannot read its objects. */
+    public boolean cannotRead() {
+        return !status.readError().isEmpty() && worker().isPresent();
+    }
+
+    /** Its dead letters. The last report of a shard without slots is obsolete. */
+    public int deadLetterCount() {
+        return isEmpty() ? 0 : status.deadLetterCount();
+    }
+
+    /** Its object that has waited longest. */
+    public Optional<WaitingObject> oldestWaiting() {
+        return isEmpty() ? Optional.empty() : Optional.ofNullable(status.oldestWaiting());
     }
 
     /** Whether its process has not been heard of for a whole lease. */
@@ -82,7 +130,8 @@ public record Shard(ShardInstanceSpec spec, ShardInstanceStatus status, Health h
 
     /** Whether it may own something: also while its new process has not yet reported, or its old one is silent and not given up. */
     boolean isMember() {
-        return !unwanted && !isVacant() && worker().map(process -> process.state() == State.Acting).orElse(true);
+        return !unwanted && !isVacant() && !cannotRead()
+                && worker().map(process -> process.state() == State.Acting).orElse(true);
     }
 
     /** Whether it may get more than it has. */
@@ -92,7 +141,8 @@ public record Shard(ShardInstanceSpec spec, ShardInstanceStatus status, Health h
 
     /** All of it that a manager decides by; most reports of a worker change nothing of that. */
     record Essence(ShardInstanceSpec spec, Health health, boolean unwanted, Set<Long> overdue,
-            Optional<WorkerProcess> holder, Optional<WorkerProcess> candidate, long epoch, Member member) {}
+            Optional<WorkerProcess> holder, Optional<WorkerProcess> candidate, long epoch,
+            Optional<PartialRelease> release, boolean cannotRead, List<HashRange> recovered, Member member) {}
 
     /**
      * What a manager decides by.
@@ -102,7 +152,7 @@ public record Shard(ShardInstanceSpec spec, ShardInstanceStatus status, Health h
     Essence essence(boolean byLoad) {
         Member member = member(1); // what is usual follows from the essences of the others
         return new Essence(spec, health, unwanted, overdue, Optional.ofNullable(status.holder()),
-                Optional.ofNullable(status.candidate()), status.epoch(),
+                Optional.ofNullable(status.candidate()), status.epoch(), release(), cannotRead(), status.recovered(),
                 byLoad ? member : member.withoutLoad());
     }
 

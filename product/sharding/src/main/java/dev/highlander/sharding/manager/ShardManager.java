@@ -199,7 +199,8 @@ public final class ShardManager implements AutoCloseable {
         long generation = Objects.requireNonNullElse(config.getMetadata().getGeneration(), 0L);
         ShardConfigStatus next = new ShardConfigStatus(old.term(), generation, old.shards(), old.desiredShards(),
                 old.load(), old.moving(), old.lastScaleTime(),
-                Conditions.of(state, old.conditions(), tools.clock().instant().toString(), generation));
+                Conditions.of(state, old.conditions(), tools.clock().instant().toString(), generation),
+                old.deadLetterCount(), old.oldestWaiting());
         if (!next.equals(old)) {
             tools.client().resource(config.with(next)).updateStatus();
         }

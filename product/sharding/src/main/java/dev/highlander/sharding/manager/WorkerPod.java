@@ -2,6 +2,7 @@ package dev.highlander.sharding.manager;
 
 import dev.highlander.resources.schema.RecordWriter;
 import dev.highlander.resources.shard.ShardConfigSpec;
+import dev.highlander.resources.shard.ShardConfigSpec.Migration;
 import dev.highlander.resources.shard.ShardConfigSpec.Workers;
 import dev.highlander.resources.shard.ShardNames;
 import io.fabric8.kubernetes.api.model.CapabilitiesBuilder;
@@ -32,9 +33,11 @@ import java.util.stream.Stream;
 final class WorkerPod {
     /** A hash of the fields that workers read only at their start. */
     static final String STARTED_WITH = "shard.io/started-with";
+    /** The migration settings that workers read. They are not in that hash, because a new hash would restart the workers of 0.5.0. */
+    static final String MIGRATION = "shard.io/migration";
 
     private static final String WORKER = "worker";
-    /** Longer than a worker's shutdown timeout. */
+    /** Longer than a worker waits for successors. A task that starts at the end of that wait needs its timeout on top. */
     private static final long GRACE_SECONDS = 60;
     private static final String ZONE = "topology.kubernetes.io/zone";
     /** That of Highlander's image. */
@@ -54,11 +57,15 @@ final class WorkerPod {
         WorkerProbes.add(pod, worker(pod), spec, settings);
         pod.setServiceAccountName(spec.workers().flatMap(Workers::serviceAccountName).orElse(name));
         pod.setTerminationGracePeriodSeconds(
-                Objects.requireNonNullElse(pod.getTerminationGracePeriodSeconds(), GRACE_SECONDS));
+                Objects.requireNonNullElse(pod.getTerminationGracePeriodSeconds(), GRACE_SECONDS
+                        + spec.processor().map(processing -> processing.timeout().toSeconds()).orElse(0L)));
         ObjectMetaBuilder metadata = new ObjectMetaBuilder();
         given.map(PodTemplateSpec::getMetadata)
                 .ifPresent(own -> metadata.withLabels(own.getLabels()).withAnnotations(own.getAnnotations()));
         metadata.addToLabels(ShardNames.CONFIG, name).addToAnnotations(STARTED_WITH, startedWith(spec));
+        Migration migration = spec.migration().orElse(Migration.DEFAULT);
+        metadata.addToAnnotations(MIGRATION,
+                "timeout=" + migration.timeout() + ",statePreserving=" + migration.statePreserving());
         return new PodTemplateSpec(metadata.build(), spec.zones().isEmpty() ? pod : spread(pod, name, spec.zones()));
     }
 

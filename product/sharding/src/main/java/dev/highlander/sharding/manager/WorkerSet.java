@@ -83,7 +83,8 @@ final class WorkerSet {
         if (adoptedBy != null) {
             wanted.getMetadata().getAnnotations().put(ADOPTED_BY, adoptedBy);
         }
-        if (!fingerprint(running).equals(fingerprint(wanted)) || !present.hasOwnerReferenceFor(config)) {
+        if (!fingerprint(running).equals(fingerprint(wanted)) || migrationChanged(config, spec, running, wanted)
+                || !present.hasOwnerReferenceFor(config)) {
             return update(present, set(config, secured(config, spec, wanted), replicas));
         }
         if (present.getSpec().getReplicas() != replicas) {
@@ -235,6 +236,16 @@ final class WorkerSet {
         return annotations.get(WorkerPod.STARTED_WITH) + " " + worker.getImage() + " " + worker.getCommand() + " "
                 + template.getSpec().getServiceAccountName() + " " + amounts(worker.getResources().getRequests())
                 + amounts(worker.getResources().getLimits()) + " " + template.getSpec().getAffinity();
+    }
+
+    /** A template of 0.5.0 does not say which settings its workers have, so they restart at the next edit of a config that has any. */
+    private static boolean migrationChanged(ShardConfig config, ShardConfigSpec spec, PodTemplateSpec running,
+            PodTemplateSpec wanted) {
+        String started = running.getMetadata().getAnnotations().get(WorkerPod.MIGRATION);
+        return started == null
+                ? spec.migration().isPresent() && !Objects.equals(config.getMetadata().getGeneration(),
+                        config.statusOrUnknown().observedGeneration())
+                : !started.equals(wanted.getMetadata().getAnnotations().get(WorkerPod.MIGRATION));
     }
 
     /** The API server rewrites a quantity such as 0.5 as 500m. */

@@ -50,19 +50,26 @@ public final class ScalingPolicy {
         double aim = config.costPolicy().map(ShardConfigSpec.CostPolicy::targetLoad)
                 .orElse((config.scaleUpThreshold() + config.scaleDownThreshold()) / 2);
         boolean fits = demand.load() <= config.scaleUpThreshold() && demand.load() >= config.scaleDownThreshold();
-        int byLoad = enough(demand.shards() * demand.load(), aim);
-        Wish wish = new Wish(now, fits ? demand.shards() : byLoad, "Load");
-        if (config.costPolicy().isPresent() && byLoad < wish.shards()) {
+        int byLoad = demand.replicasFor(enough(demand.ready() * demand.load(), aim));
+        // Workers that are still to come are not cancelled while the others are overloaded.
+        int forLoad = demand.load() > config.scaleUpThreshold() ? Math.max(byLoad, demand.shards()) : byLoad;
+        Wish wish = new Wish(now, fits ? demand.shards() : forLoad, "Load");
+        if (config.costPolicy().isPresent() && demand.load() <= config.scaleUpThreshold() && byLoad < wish.shards()) {
             wish = new Wish(now, byLoad, "Cost");
         }
         if (config.queueDepthThreshold() > 0
-                && demand.queued() > (long) config.queueDepthThreshold() * demand.shards()) {
+                && demand.queued() > (long) config.queueDepthThreshold() * demand.ready()) {
             // What waits need not be worked off at once: at most twice as many.
-            int byQueue = Math.min(2 * demand.shards(), enough((double) demand.queued(), config.queueDepthThreshold()));
+            int byQueue = demand.replicasFor(
+                    Math.min(2 * demand.ready(), enough((double) demand.queued(), config.queueDepthThreshold())));
             wish = byQueue > wish.shards() ? new Wish(now, byQueue, "QueueDepth") : wish;
         }
-        if (config.metric().isPresent() && demand.metric().isPresent()) {
-            int byMetric = enough(demand.metric().getAsDouble(), config.metric().get().target());
+        if (config.metric().isPresent()) {
+            // An unknown metric may be what needs the present workers, so it allows more of them but not fewer.
+            double value = demand.metric().orElse(Double.NaN);
+            int byMetric = Double.isFinite(value)
+                    ? demand.replicasFor(enough(value, config.metric().get().target()))
+                    : demand.shards();
             wish = byMetric > wish.shards() ? new Wish(now, byMetric, "Metric") : wish;
         }
         return new Wish(now, Math.clamp(wish.shards(), config.minShards(), config.maxShards()), wish.reason());

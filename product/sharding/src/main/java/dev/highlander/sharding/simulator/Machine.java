@@ -2,6 +2,7 @@ package dev.highlander.sharding.simulator;
 
 import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.resources.shard.ShardInstance;
+import dev.highlander.resources.shard.ShardInstanceStatus;
 import dev.highlander.sharding.ShardStore;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.time.Duration;
@@ -29,6 +30,7 @@ final class Machine implements TimeSource, ShardStore {
     private boolean cut;
     private boolean dead;
     private long told;
+    private boolean legacy;
     /** One write in so many goes astray; 0 for none. */
     private int strayOdds;
 
@@ -89,6 +91,11 @@ final class Machine implements TimeSource, ShardStore {
         strayOdds = odds;
     }
 
+    /** From now on its statuses have only the fields that a worker of 0.5.0 writes. */
+    void writeLegacyStatus() {
+        legacy = true;
+    }
+
     void die() {
         dead = true;
         server.unwatch(watcher);
@@ -138,7 +145,14 @@ final class Machine implements TimeSource, ShardStore {
 
     @Override
     public ShardInstance updateStatus(ShardInstance shard) {
-        return write(() -> server.update(shard, true));
+        return write(() -> server.update(legacy ? shard.with(legacy(shard.statusOrSilent())) : shard, true));
+    }
+
+    private static ShardInstanceStatus legacy(ShardInstanceStatus status) {
+        return new ShardInstanceStatus(status.phase(), status.epoch(), status.holder(), status.candidate(),
+                status.heartbeat(), status.leaseMillis(), status.lastHeartbeat(), status.load(), status.capacity(),
+                status.queueDepth(), status.keys(), status.assignedResources(), status.processed(), status.failed(),
+                status.deadLetters(), status.conditions());
     }
 
     @Override

@@ -13,6 +13,8 @@ import java.util.Random;
 /**
  * One run: workers come, go, die, stand still and are cut off, managers replace each other and do not always hear of it, writes arrive late; then all is calm,
  * and everything must have exactly one owner again, soon, and stay with it. At last one worker joins and one leaves, and no more may move than must.
+ *
+ * <p>Tasks are slow, fail or kill their worker, and a third of the workers report as 0.5.0 does. A last move checks that a slow task delays only its slot.
  */
 public final class ShardSimulation {
     private static final int MOST_WORKERS = 8;
@@ -84,6 +86,9 @@ public final class ShardSimulation {
     private void start(String name, String pod) {
         SimulatedWorker worker = new SimulatedWorker(events, server, chance, witness, name, pod,
                 config.healthCheckInterval());
+        if (!calm && chance.nextInt(3) == 0) {
+            worker.machine.writeLegacyStatus();
+        }
         worker.machine.stray(50);
         workers.add(worker);
     }
@@ -103,7 +108,7 @@ public final class ShardSimulation {
         }
         workers.removeIf(worker -> worker.machine.isDead());
         Duration lease = config.healthCheckInterval();
-        switch (workers.isEmpty() ? 0 : chance.nextInt(10)) {
+        switch (workers.isEmpty() ? 0 : chance.nextInt(14)) {
             case 0, 1 -> {
                 if (workers.size() < MOST_WORKERS) {
                     join();
@@ -121,6 +126,14 @@ public final class ShardSimulation {
                 } else {
                     cut(manager.machine, upTo(lease), manager::catchUp);
                 }
+            }
+            case 9, 10, 11 -> {
+                SimulatedWorker slow = any();
+                slow.machine.run(() -> slow.runSlowTask(upTo(lease.multipliedBy(2))));
+            }
+            case 12 -> {
+                SimulatedWorker doomed = any();
+                doomed.machine.run(doomed::runFatalTask);
             }
             default -> replaceManager();
         }
@@ -191,6 +204,7 @@ public final class ShardSimulation {
             witness.violate("hand-overs do not end: " + moving);
         }
         joinAndLeave();
+        leaveWithSlowTask();
         return new Result(seed, witness.violations(), witness.effects(), witness.refused(), recovered,
                 server.revision());
     }
@@ -208,6 +222,27 @@ public final class ShardSimulation {
         int had = eldest.tenure.owned().size();
         eldest.end();
         judge("leaves", movesUntilRest(), had);
+    }
+
+    /** All slots but the slow task's must be served long before it ends, and that one afterwards. */
+    private void leaveWithSlowTask() {
+        join();
+        SimulatedWorker leaver = workers.getLast();
+        workers.forEach(worker -> worker.machine.stray(0));
+        Duration enough = config.healthCheckInterval().multipliedBy(4);
+        pass(enough, true);
+        SlotSet slow = SlotSet.of(leaver.tenure.owned().stream().limit(1));
+        slow.forEach(slot -> leaver.run(slot, enough.plus(config.healthCheckInterval()), () -> {}));
+        leaver.end();
+        pass(enough, true);
+        if (slow.isEmpty() || !witness.served().equals(SlotSet.ALL.minus(slow))) {
+            witness.violate(
+                    "a slow task in " + slow + " pauses " + SlotSet.ALL.minus(witness.served()).size() + " slots");
+        }
+        pass(config.healthCheckInterval().multipliedBy(2), true);
+        if (!witness.served().equals(SlotSet.ALL)) {
+            witness.violate("the slot of a slow task does not follow the others");
+        }
     }
 
     /** Whether no other process wants its shard. */

@@ -14,6 +14,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.Random;
 import java.util.stream.IntStream;
 
@@ -35,6 +36,8 @@ final class SimulatedWorker {
     private final Membership membership;
     /** What is in work, and under which name it began. */
     final Map<Permit, String> working = new HashMap<>();
+    /** The slots that came marked as recovering. */
+    SlotSet inheritedRecovering = SlotSet.NONE;
     private long turnAt = Long.MAX_VALUE;
     private boolean ending;
 
@@ -115,11 +118,49 @@ final class SimulatedWorker {
     }
 
     private void begin(int busy) {
-        tenure.enter(slot(busy)).ifPresent(permit -> {
+        run(slot(busy), some(LONGEST_WORK), () -> {
+            // One task in ten fails, and is tried again, also if its slot is leaving by then.
+            if (chance.nextInt(10) == 0) {
+                events.after(AGAIN, () -> machine.run(() -> begin(busy)));
+            }
+        });
+    }
+
+    /** Starts a slow task, in a slot that its next owner works on at once. */
+    void runSlowTask(Duration length) {
+        anyBusySlot().ifPresent(slot -> run(slot, length, () -> {}));
+    }
+
+    /** Starts a task that kills this process. */
+    void runFatalTask() {
+        anyBusySlot().ifPresent(slot -> tenure.enter(slot).ifPresent(permit -> {
+            working.put(permit, tenure.token());
+            witness.begins(this, permit);
+            events.after(some(LONGEST_WORK), () -> machine.run(() -> {
+                if (Witness.acts(this)) {
+                    witness.killedBy(slot);
+                }
+                machine.die();
+            }));
+        }));
+    }
+
+    private OptionalInt anyBusySlot() {
+        int first = chance.nextInt(BUSY_SLOTS);
+        return IntStream.range(first, first + BUSY_SLOTS).map(busy -> slot(busy % BUSY_SLOTS)).filter(tenure::owns)
+                .findFirst();
+    }
+
+    /** Starts a task, if the tenure allows it. */
+    void run(int slot, Duration length, Runnable afterwards) {
+        tenure.enter(slot).ifPresent(permit -> {
             String token = tenure.token();
             working.put(permit, token);
             witness.begins(this, permit);
-            events.after(some(LONGEST_WORK), () -> machine.run(() -> finish(permit, token)));
+            events.after(length, () -> machine.run(() -> {
+                finish(permit, token);
+                afterwards.run();
+            }));
         });
     }
 
@@ -150,6 +191,17 @@ final class SimulatedWorker {
                         + some(chance.nextInt(10) == 0 ? LONGEST_PREPARATION : LONGEST_WORK).toNanos();
             }
             return events.now() >= preparedAt;
+        }
+
+        @Override
+        public void inherits(SlotSet gained, SlotSet recovering) {
+            inheritedRecovering = inheritedRecovering.minus(gained).plus(recovering);
+        }
+
+        /** Until it has begun a task in them. */
+        @Override
+        public SlotSet recovering() {
+            return witness.fatalSlots();
         }
 
         @Override

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * Sees everything in true time, and notes what must not be: two workers that may work on one slot at one instant; a slot that begins to be worked on while
@@ -20,6 +21,7 @@ final class Witness {
     /** The target's memory: for each slot the highest epoch, and who showed it. */
     private final long[] highest = new long[SlotSet.SLOTS];
     private final String[] shown = new String[SlotSet.SLOTS];
+    private SlotSet fatalSlots = SlotSet.NONE;
     private long effects;
     private long refused;
     private long moves;
@@ -57,12 +59,28 @@ final class Witness {
 
     /** A key comes into work: nobody else may have one of its slot in work still, but for those whose lease is over. */
     void begins(SimulatedWorker by, Permit permit) {
+        if (fatalSlots.contains(permit.slot())) {
+            fatalSlots = fatalSlots.minus(SlotSet.of(IntStream.of(permit.slot())));
+            if (!by.inheritedRecovering.contains(permit.slot())) {
+                violate(by.name + " is not told that slot " + permit.slot() + " has killed a worker");
+            }
+        }
         for (SimulatedWorker other : workers) {
             if (other != by && acts(other)
                     && other.working.keySet().stream().anyMatch(work -> work.slot() == permit.slot())) {
                 violate(by.name + " begins with slot " + permit.slot() + " on which " + other.name + " works still");
             }
         }
+    }
+
+    /** A task has killed its worker, so the slot's next task must know of that. */
+    void killedBy(int slot) {
+        fatalSlots = fatalSlots.plus(SlotSet.of(IntStream.of(slot)));
+    }
+
+    /** The slots that have had no task since one killed its worker. */
+    SlotSet fatalSlots() {
+        return fatalSlots;
     }
 
     /** An effect reaches the target, which refuses an epoch that is lower than one that it has seen. */

@@ -143,6 +143,17 @@ class ScalingPolicyTest {
     }
 
     @Test
+    void anUnknownMetricAllowsMoreWorkersButNotFewer() {
+        ShardConfigSpec config = config(
+                "{\"metric\":{\"url\":\"http://localhost\",\"query\":\"backlog\",\"target\":1}}");
+        shards = 4;
+        run(config, 3600, 0);
+        assertThat(shards).isEqualTo(4);
+        run(config, 3600, 4);
+        assertThat(shards).isEqualTo(8);
+    }
+
+    @Test
     void boundsHoldAtOnce() {
         ShardConfigSpec config = config("{\"minShards\":5}");
         apply(policy.decide(config, new Demand(2, 0.5, 0, OptionalDouble.empty()), true, now));
