@@ -19,6 +19,7 @@ spec:
   processor:
     concurrency: 2
     batch: 20
+    resyncPeriod: 5m         # objects that failed all their attempts get another one this often
     exec:
       # The objects come as a list in JSON from the standard input, each with its lease and epoch in its annotations. What is noted here witness.sh reads.
       command:

@@ -210,6 +210,30 @@ groups:
         annotations:
           summary: "The failover of {{ $labels.type }} {{ $labels.namespace }}/{{ $labels.name }} waits for the outage tolerance"
           description: No witness can confirm that the old holder has stopped. status.guard.protectionMessage says how to force it.
+      - alert: HighlanderShardDeadLetters
+        expr: sum by (namespace, config) (shard_controller_dead_letters) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: ShardConfig {{ $labels.namespace }}/{{ $labels.config }} has dead letters
+          description: Objects are unprocessed after all attempts. `highlander shards get` shows why, and `highlander shards retry` tries them again.
+      - alert: HighlanderShardMoveStuck
+        expr: max by (namespace, config) (shard_controller_moves_in_flight) > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: ShardConfig {{ $labels.namespace }}/{{ $labels.config }} has been moving keys for 15 minutes
+          description: A task does not end, or a worker does not respond. `highlander shards get` names the oldest waiting object.
+      - alert: HighlanderShardWorkerCannotRead
+        expr: max by (namespace, config) (shard_controller_worker_cannot_read) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: ShardConfig {{ $labels.namespace }}/{{ $labels.config }} has a worker that cannot read its objects
+          description: The other workers, if any, have its share. `highlander shards get` shows the error.
       - alert: HighlanderConfigurationRefused
         expr: k8_highlander_config_last_reload_successful == 0
         for: 5m

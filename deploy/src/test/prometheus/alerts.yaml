@@ -75,6 +75,27 @@ tests:
       - eval_time: 35m
         alertname: HighlanderGuardAtRisk
         exp_alerts: [{exp_labels: {severity: warning, job: h, tenant: t, type: service, name: db, namespace: n}, exp_annotations: {summary: "service n/db would not survive the loss of its node", description: "The console and `highlander describe` give the cause and the remedy."}}]
+  # One alert for each ShardConfig, and none for a short move.
+  - interval: 1m
+    input_series:
+      - {series: 'shard_controller_dead_letters{namespace="n",config="c",shard="c-0"}', values: '3x20'}
+      - {series: 'shard_controller_dead_letters{namespace="n",config="c",shard="c-1"}', values: '1x20'}
+      - {series: 'shard_controller_worker_cannot_read{namespace="n",config="c",shard="c-2"}', values: '1x20'}
+      - {series: 'shard_controller_moves_in_flight{namespace="n",config="c"}', values: '1x20'}
+      - {series: 'shard_controller_moves_in_flight{namespace="n",config="quick"}', values: '2x5 0 2x14'}
+    alert_rule_test:
+      - {eval_time: 4m, alertname: HighlanderShardDeadLetters, exp_alerts: []}
+      - eval_time: 16m
+        alertname: HighlanderShardDeadLetters
+        exp_alerts: [{exp_labels: {severity: warning, namespace: n, config: c}, exp_annotations: {summary: "ShardConfig n/c has dead letters", description: "Objects are unprocessed after all attempts. `highlander shards get` shows why, and `highlander shards retry` tries them again."}}]
+      - {eval_time: 4m, alertname: HighlanderShardMoveStuck, exp_alerts: []}
+      - eval_time: 16m
+        alertname: HighlanderShardMoveStuck
+        exp_alerts: [{exp_labels: {severity: warning, namespace: n, config: c}, exp_annotations: {summary: "ShardConfig n/c has been moving keys for 15 minutes", description: "A task does not end, or a worker does not respond. `highlander shards get` names the oldest waiting object."}}]
+      - {eval_time: 4m, alertname: HighlanderShardWorkerCannotRead, exp_alerts: []}
+      - eval_time: 16m
+        alertname: HighlanderShardWorkerCannotRead
+        exp_alerts: [{exp_labels: {severity: warning, namespace: n, config: c}, exp_annotations: {summary: "ShardConfig n/c has a worker that cannot read its objects", description: "The other workers, if any, have its share. `highlander shards get` shows the error."}}]
   # A pause has an alert of its own.
   - interval: 30s
     input_series:

@@ -1,6 +1,7 @@
 package dev.highlander.app.roles;
 
 import dev.highlander.reconcile.NamespacedName;
+import dev.highlander.resources.shard.ShardInstanceStatus.WaitingObject;
 import dev.highlander.sharding.manager.ManagerListener;
 import dev.highlander.sharding.manager.Shard;
 import io.prometheus.metrics.core.metrics.Counter;
@@ -9,6 +10,7 @@ import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.core.metrics.Histogram;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -27,6 +29,11 @@ public final class ShardMetrics implements ManagerListener {
 
     /** Registers them. */
     public ShardMetrics(PrometheusRegistry registry) {
+        this(registry, InstantSource.system());
+    }
+
+    ShardMetrics(PrometheusRegistry registry, InstantSource clock) {
+        registerUndoneWork(registry, clock);
         scalings = Counter.builder().name(PREFIX + "scaling_operations").help("Changes of the number of workers.")
                 .labelNames("direction", "reason").register(registry);
         moves = Histogram.builder().name(PREFIX + "migration_duration_seconds")
@@ -62,6 +69,21 @@ public final class ShardMetrics implements ManagerListener {
                     each(shard -> shard.status().processed(), (value, names) -> to.call(value, with(names, "done")));
                     each(shard -> shard.status().failed(), (value, names) -> to.call(value, with(names, "failed")));
                 }).register(registry);
+    }
+
+    private void registerUndoneWork(PrometheusRegistry registry, InstantSource clock) {
+        GaugeWithCallback.builder().name(PREFIX + "dead_letters").help("Objects that have used up their attempts.")
+                .labelNames(SHARD).callback(to -> each(Shard::deadLetterCount, to::call)).register(registry);
+        GaugeWithCallback.builder().name(PREFIX + "oldest_waiting_seconds")
+                .help("How long the oldest object has been queued, in flight or between attempts; 0 if none is.")
+                .labelNames(SHARD)
+                .callback(to -> each(shard -> shard.oldestWaiting().flatMap(WaitingObject::queuedAt)
+                        .map(since -> Math.max(0, Duration.between(since, clock.instant()).toSeconds())).orElse(0L),
+                        to::call))
+                .register(registry);
+        GaugeWithCallback.builder().name(PREFIX + "worker_cannot_read")
+                .help("1 while the shard's worker cannot read its objects.").labelNames(SHARD)
+                .callback(to -> each(shard -> shard.cannotRead() ? 1 : 0, to::call)).register(registry);
     }
 
     /** Takes a value with its labels. */

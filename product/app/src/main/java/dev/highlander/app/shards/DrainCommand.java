@@ -80,7 +80,8 @@ abstract class DrainCommand extends ClusterCommand {
     /** {@code highlander shards drain}. */
     @Command(name = "drain", mixinStandardHelpOptions = true, description = {
         "Moves all keys of a shard to other workers, and waits for that. Its worker keeps running without keys.",
-        "No key has two owners meanwhile; each pauses for milliseconds."}, footer = {"", "Examples:",
+        "No key has two owners meanwhile; each pauses for milliseconds, or until the tasks of its slot have ended."}, footer = {
+            "", "Examples:",
             "  highlander shards drain orders-2",
             "  highlander shards drain orders-2 orders-3 --timeout 0      without waiting",
             "  highlander shards undrain orders-2                         gives it keys again", "",

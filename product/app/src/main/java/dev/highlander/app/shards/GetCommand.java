@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -28,7 +29,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Lists how keys are divided. */
-@Command(name = "get", mixinStandardHelpOptions = true, description = "Lists ShardConfigs and their shards: holder, share of the ring, and load.", footer = {
+@Command(name = "get", mixinStandardHelpOptions = true, description = "Lists ShardConfigs and their shards: holder, share of the ring, load, dead letters and the oldest waiting object.", footer = {
     "", "Examples:", "  highlander shards get", "  highlander shards get orders -n shop -o wide",
     "  highlander shards get --watch                a line for each change",
     "  highlander shards get -A -o json | jq '.[].shards[].load'", "",
@@ -36,10 +37,11 @@ import picocli.CommandLine.Parameters;
     "Exit code 0, 1 if the API server does not respond, 2 for a usage or configuration error."})
 final class GetCommand extends ClusterCommand {
     private static final List<String> CONFIGS = List.of("CONFIG", "STRATEGY", "WORKERS", "LOAD", "KEYS", "MOVES",
-            "SPREAD", "STATE");
+            "SPREAD", "STATE", "DEAD LETTERS");
     private static final List<String> SHARDS = List.of("SHARD", "STATE", "HOLDER", "SHARE", "KEYS", "LOAD", "QUEUE",
             "HEARTBEAT");
-    private static final List<String> WIDE = List.of("ZONE", "EPOCH", "DONE", "FAILED", "GIVEN UP");
+    private static final int LETTERS_SHOWN = 5;
+    private static final List<String> WIDE = List.of("ZONE", "EPOCH", "DONE", "FAILED", "DEAD LETTERS");
 
     @Parameters(arity = "0..*", paramLabel = "CONFIG", description = "Only these ShardConfigs.")
     List<String> names = new ArrayList<>();
@@ -96,6 +98,28 @@ final class GetCommand extends ClusterCommand {
                     .forEach(shard -> shards.row(row(division, shard(shard, clock.instant())))));
             shards.print(out());
         }
+        divisions.forEach(this::printUndone);
+    }
+
+    private void printUndone(DivisionView division) {
+        String config = everywhere ? division.namespace() + "/" + division.name() : division.name();
+        division.shards().stream().filter(shard -> shard.waitingSince().isPresent())
+                .min(Comparator.comparing(shard -> shard.waitingSince().orElseThrow()))
+                .ifPresent(
+                        shard -> out().println("\n" + config + ": the oldest waiting object is " + shard.oldestWaiting()
+                                + ", for " + Ages.since(shard.waitingSince().orElseThrow().toString(), clock.instant())
+                                + " on " + shard.name()));
+        List<String> letters = division.shards().stream().flatMap(shard -> shard.givenUp().stream())
+                .limit(output.form() == OutputOptions.Form.wide ? Long.MAX_VALUE : LETTERS_SHOWN).toList();
+        if (!letters.isEmpty()) {
+            out().println("\n" + config + ": dead letters, which highlander shards retry tries again:");
+            // A reason is a processor's output, and may hold line breaks and escape sequences.
+            letters.forEach(letter -> out().println("  " + letter.replaceAll("\\p{Cc}+", " ")));
+            long more = division.shards().stream().mapToLong(Shard::deadLetterCount).sum() - letters.size();
+            if (more > 0) {
+                out().println("  and %,d more".formatted(more));
+            }
+        }
     }
 
     private void follow(KubernetesClient client) throws IOException, InterruptedException {
@@ -117,7 +141,7 @@ final class GetCommand extends ClusterCommand {
 
     private static String essence(Shard shard) {
         return shard.state() + shard.holder() + shard.epoch() + " " + shard.keys() + " " + Math.round(10 * shard.load())
-                + shard.givenUp();
+                + " " + shard.deadLetterCount() + shard.givenUp();
     }
 
     private List<String> head(List<String> columns) {
@@ -139,7 +163,7 @@ final class GetCommand extends ClusterCommand {
         return List.of(division.name(), dash(division.strategy()), acting + "/" + division.wanted(),
                 percent(division.load()), "%,d".formatted(division.keys()), Integer.toString(division.moves().size()),
                 division.peakToMean() == 0 ? "-" : String.format(Locale.ROOT, "%.2f", division.peakToMean()),
-                division.state());
+                division.state(), "%,d".formatted(division.shards().stream().mapToLong(Shard::deadLetterCount).sum()));
     }
 
     private List<String> shard(Shard shard, Instant now) {
@@ -149,7 +173,7 @@ final class GetCommand extends ClusterCommand {
                 shard.heartbeat().map(at -> Ages.since(at.toString(), now)).orElse("-")));
         if (output.form() == OutputOptions.Form.wide) {
             cells.addAll(List.of(dash(shard.zone()), Long.toString(shard.epoch()), Long.toString(shard.processed()),
-                    Long.toString(shard.failed()), Integer.toString(shard.givenUp().size())));
+                    Long.toString(shard.failed()), Integer.toString(shard.deadLetterCount())));
         }
         return cells;
     }

@@ -24,6 +24,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -36,11 +37,11 @@ import picocli.CommandLine.Spec;
 /** Runs one worker of a ShardConfig. */
 @Command(name = "worker", mixinStandardHelpOptions = true, description = {
     "Runs a worker, which processes its share of a ShardConfig's keys. The shard manager normally starts workers as pods.",
-    "On SIGTERM it first hands its keys over."}, footer = {"", "Examples:",
+    "On SIGTERM it first hands its keys over, and lets its tasks finish."}, footer = {"", "Examples:",
         "  highlander shards worker --config orders --kubeconfig ~/.kube/config",
         "  highlander shards worker --config orders --namespace shop --shard orders-a --zone north"})
 public final class ShardWorkerCommand implements Callable<Integer> {
-    /** Less than a pod's grace period, so that it can still say that it has ended. */
+    /** How long it waits for successors. A managed pod's grace period covers this and one task's timeout. */
     private static final Duration PATIENCE = Duration.ofSeconds(40);
 
     @Option(names = "--config", required = true, paramLabel = "NAME", description = "The ShardConfig.")
@@ -79,17 +80,27 @@ public final class ShardWorkerCommand implements Callable<Integer> {
         return Foreground.run(stop -> {
             try (Closing closing = new Closing()) {
                 AtomicReference<Optional<ShardWorker>> worker = new AtomicReference<>(Optional.empty());
+                Supplier<Optional<ShardWorker>> started = worker::get;
                 if (healthPort != null) {
-                    output.line("health on port " + closing.add("health", health(healthPort, worker::get)).port());
+                    output.line("health on port " + closing.add("health", health(healthPort, started)).port());
                 }
                 SystemTime time = closing.add("time", new SystemTime("shard-timer"));
                 KubernetesClient client = closing.add("client",
                         Clusters.connect(Optional.ofNullable(kubeconfig), Optional.ofNullable(context)));
                 ShardWorker.Place place = place(client, identity(System.getenv()));
-                worker.set(Optional.of(closing.add("worker", start(client, place, time))));
+                closing.add("worker", () -> started.get().ifPresent(ShardWorker::close));
+                worker.set(Optional.of(start(client, place, time)));
                 output.line("shard " + place.identity().shard() + " of " + place.identity().namespace() + "/" + config
                         + " has joined");
-                stop.await();
+                while (!stop.await(place.wanted().healthCheckInterval().toMillis(), TimeUnit.MILLISECONDS)) {
+                    Optional<ShardWorker.Place> changed = WorkerSettings.changed(client, place);
+                    if (changed.isPresent()) {
+                        output.line("restarting: the ShardConfig has changed");
+                        place = changed.get();
+                        started.get().ifPresent(ShardWorker::close);
+                        worker.set(Optional.of(start(client, place, time)));
+                    }
+                }
                 output.line("stopping: others take the keys over");
             }
             output.line("stopped");

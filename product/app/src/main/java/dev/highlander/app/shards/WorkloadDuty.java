@@ -5,6 +5,7 @@ import dev.highlander.reconcile.Outcome;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.shard.ShardConfigSpec.Workloads;
 import dev.highlander.resources.shard.ShardInstanceStatus;
+import dev.highlander.sharding.internal.ReadHealth;
 import dev.highlander.sharding.ring.KeyRule;
 import dev.highlander.sharding.ring.SlotSet;
 import dev.highlander.sharding.worker.Duty;
@@ -20,6 +21,7 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
@@ -34,6 +36,7 @@ final class WorkloadDuty implements Duty {
     private final WorkloadController controller;
     private final LoadMeter load;
     private final int capacity;
+    private final ReadHealth readHealth;
     private final LongAdder turns = new LongAdder();
     private final LongAdder failures = new LongAdder();
     private SlotSet followed = SlotSet.NONE;
@@ -50,6 +53,7 @@ final class WorkloadDuty implements Duty {
                 .of(new RenderIdentity(identity.shard(), CLUSTER, workloads.tenant()), identity.namespace(), false)
                 .within(lease);
         this.tenure = tenure;
+        this.readHealth = new ReadHealth(lease, time);
         this.capacity = settings.workers();
         this.load = new LoadMeter(capacity, time::nanos);
         this.controller = WorkloadController.start(client, settings, List.of(), clock, time, new WorkloadListener() {
@@ -87,12 +91,18 @@ final class WorkloadDuty implements Duty {
 
     @Override
     public Membership.Figures figures() {
+        readHealth.observe(controller.synced(), Optional.empty(), tenure.remaining());
         SlotSet owned = tenure.owned();
         List<WorkloadKey> mine = controller.workloads().stream().filter(key -> owned.contains(slotOf(key))).toList();
         return new Membership.Figures(load.read(), capacity, controller.waiting(), mine.size(),
                 mine.stream().limit(ShardInstanceStatus.SAMPLE)
                         .map(key -> key.kind().resourceKind() + "/" + key.namespace() + "/" + key.name()).toList(),
-                turns.sum(), failures.sum(), List.of());
+                turns.sum(), failures.sum(), List.of(), 0, Optional.empty(), readHealth.error());
+    }
+
+    @Override
+    public Optional<String> healthProblem() {
+        return readHealth.error();
     }
 
     @Override

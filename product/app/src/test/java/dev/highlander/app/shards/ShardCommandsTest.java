@@ -11,15 +11,18 @@ import dev.highlander.ownership.time.SystemTime;
 import dev.highlander.resources.custom.CustomResources;
 import dev.highlander.resources.document.Problems;
 import dev.highlander.resources.shard.ShardConfig;
+import dev.highlander.resources.shard.ShardInstance;
 import dev.highlander.resources.shard.ShardNames;
 import dev.highlander.sharding.manager.ManagerListener;
 import dev.highlander.sharding.manager.ManagerSettings;
 import dev.highlander.sharding.manager.ShardManager;
 import dev.highlander.sharding.worker.Identity;
 import dev.highlander.sharding.worker.ShardWorker;
+import dev.highlander.sharding.worker.Task;
 import dev.highlander.testkit.TestCluster;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
 import io.fabric8.kubernetes.api.model.ObjectMetaBuilder;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.Duration;
@@ -27,6 +30,9 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -41,6 +47,8 @@ class ShardCommandsTest {
     private final TestCluster cluster = TestCluster.start();
     private final SystemTime time = new SystemTime("test-time");
     private final List<AutoCloseable> closed = new ArrayList<>();
+    private final List<String> processed = new CopyOnWriteArrayList<>();
+    private volatile boolean targetDown = true;
 
     /** What a command has said, and its exit code. */
     private record Said(int code, String out, String err) {}
@@ -56,7 +64,7 @@ class ShardCommandsTest {
         config.setMetadata(new ObjectMetaBuilder().withName("demo").withNamespace("default").build());
         config.setSpec((ObjectNode) new JsonMapper().readTree(
                 """
-                        {"healthCheckInterval": "5s", "workers": {"managed": false}, "loadBalanceStrategy": "round-robin",
+                        {"healthCheckInterval": "5s", "workers": {"managed": false}, "loadBalanceStrategy": "round-robin", "processor": {"attempts": 1},
                          "sharded": [{"apiVersion": "v1", "kind": "ConfigMap", "labelSelector": {"matchLabels": {"app": "demo"}}}]}
                         """));
         ShardConfig created = cluster.client().resource(config).create();
@@ -67,7 +75,7 @@ class ShardCommandsTest {
             closed.add(ShardWorker.start(cluster.client(),
                     new ShardWorker.Place(new Identity("default", "demo", name, "", ""), created,
                             created.read(new Problems()).orElseThrow(), Duration.ZERO),
-                    _ -> {}, time, InstantSource.system()));
+                    this::process, time, InstantSource.system()));
         }
         await().atMost(Duration.ofSeconds(60)).until(() -> json(run("get", "-o", "json")).at("/0/state").asText()
                 .equals("Ready") && json(run("get", "-o", "json")).at("/0/shards/1/share").asDouble() == 0.5);
@@ -80,6 +88,15 @@ class ShardCommandsTest {
         }
         time.close();
         cluster.close();
+    }
+
+    private void process(Task task) throws IOException {
+        if (task.name().contains("/order-")) {
+            if (targetDown) {
+                throw new IOException("the target\nis down");
+            }
+            processed.add(task.name());
+        }
     }
 
     private Said run(String... arguments) throws Exception {
@@ -106,6 +123,39 @@ class ShardCommandsTest {
                 .containsPattern("demo-0 +Running +\\S+ +50\\.0 %").contains("HEARTBEAT");
         assertThat(run("get", "-A", "-o", "name").out()).isEqualToIgnoringNewLines("default/demo-0default/demo-1");
         assertThat(run("get", "-o", "yaml").out()).contains("strategy: \"round-robin\"");
+    }
+
+    @Test
+    void deadLettersAreShownAndRetriedOneOrAll() throws Exception {
+        for (int i = 0; i < 50; i++) {
+            cluster.client().resource(new ConfigMapBuilder().withNewMetadata().withName("order-" + i)
+                    .withLabels(Map.of("app", "demo")).endMetadata().build()).create();
+        }
+        await().untilAsserted(() -> assertThat(run("get").out()).containsPattern("Degraded +50")
+                .contains(": the target is down", "and 45 more"));
+        targetDown = false;
+
+        assertThat(run("retry", "configmap/order-7").out()).isEqualTo("1 dead letter queued again\n");
+        await().until(() -> processed.equals(List.of("ConfigMap/default/order-7")));
+        assertThat(run("retry", "demo", "ConfigMap/default/order-7").err()).contains("is not a dead letter");
+        assertThat(run("retry", "pod/order-7").err()).contains("expected one of the kinds in spec.sharded");
+        assertThat(run("retry", "configmap/").err()).contains("expected KIND/NAME");
+        assertThat(run("retry").out()).isEqualTo("49 dead letters queued again\n");
+        await().until(() -> processed.size() == 50);
+        assertThat(cluster.client().resources(ShardInstance.class).list().getItems())
+                .allMatch(shard -> shard.getMetadata().getAnnotations().isEmpty());
+    }
+
+    @Test
+    void anUnmanagedWorkerRestartsOnlyForSettingsThatItReads() {
+        ShardConfig earlier = cluster.client().resources(ShardConfig.class).withName("demo").require();
+        Supplier<Optional<ShardWorker.Place>> changed = () -> WorkerSettings.changed(cluster.client(),
+                new ShardWorker.Place(new Identity("default", "demo", "a", "", ""), earlier,
+                        earlier.read(new Problems()).orElseThrow(), Duration.ZERO));
+        earlier.getSpec().put("maxShards", 7);
+        assertThat(changed.get()).isEmpty();
+        earlier.getSpec().withObject("/processor").put("attempts", 5);
+        assertThat(changed.get().orElseThrow().wanted().processor().orElseThrow().attempts()).isOne();
     }
 
     @Test

@@ -10,7 +10,7 @@ import java.util.Optional;
  * @param namespace of the config
  * @param name of the config
  * @param strategy by which rule slots are given to shards
- * @param state {@code Ready}, {@code Changing}, {@code Ending}, or {@code Refused} if the config cannot be understood
+ * @param state {@code Ready}, {@code Degraded} with dead letters, {@code Stalled}, {@code Changing}, {@code Ending}, or {@code Refused} if the config cannot be understood
  * @param trouble what is wrong with the config; empty if nothing is
  * @param wanted how many workers there are to be; as many as there are if they join by themselves
  * @param least fewest workers
@@ -46,7 +46,7 @@ public record DivisionView(String namespace, String name, String strategy, Strin
      * What one worker owns, and how it does.
      *
      * @param name the shard's
-     * @param state its phase, or {@code Drained}, {@code Draining}, {@code Vacant}
+     * @param state its phase, or {@code Drained}, {@code Draining}, {@code Vacant}, {@code Stalled}
      * @param draining whether a user wants it to own nothing
      * @param holder the pod, or the process, that acts for it; empty if none does
      * @param zone where that runs; empty if unknown
@@ -58,18 +58,30 @@ public record DivisionView(String namespace, String name, String strategy, Strin
      * @param queued keys that wait
      * @param processed keys done since the worker began
      * @param failed tries that failed since then
-     * @param givenUp keys that were given up until they change; the latest
+     * @param givenUp its latest dead letters
      * @param heartbeat when its worker last reported
      * @param leaseMillis for how long that lets it act
      * @param owned its slots
+     * @param deadLetterCount all its dead letters
+     * @param oldestWaiting the object that has waited longest; empty if none waits
+     * @param waitingSince when that was queued
      */
     public record Shard(String name, String state, boolean draining, String holder, String zone, long epoch,
             double share, int keys, double load, int capacity, int queued, long processed, long failed,
-            List<String> givenUp, Optional<Instant> heartbeat, long leaseMillis, List<Span> owned) {
+            List<String> givenUp, Optional<Instant> heartbeat, long leaseMillis, List<Span> owned, int deadLetterCount,
+            String oldestWaiting, Optional<Instant> waitingSince) {
         /** Copies the lists. */
         public Shard {
             givenUp = List.copyOf(givenUp);
             owned = List.copyOf(owned);
+        }
+
+        /** A shard that lists all its dead letters, and has no waiting object. */
+        public Shard(String name, String state, boolean draining, String holder, String zone, long epoch, double share,
+                int keys, double load, int capacity, int queued, long processed, long failed, List<String> givenUp,
+                Optional<Instant> heartbeat, long leaseMillis, List<Span> owned) {
+            this(name, state, draining, holder, zone, epoch, share, keys, load, capacity, queued, processed, failed,
+                    givenUp, heartbeat, leaseMillis, owned, givenUp.size(), "", Optional.empty());
         }
     }
 

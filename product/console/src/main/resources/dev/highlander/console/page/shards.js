@@ -7,8 +7,8 @@ import { eventItem, h, sinceText } from './view.js';
 
 /** More than anybody reads on one page; the ring shows all. */
 const MOST_ROWS = 200;
-const TONES = { Running: 'good', Migrating: 'care', Draining: 'care', Terminating: 'care', Pending: 'care', Failed: 'bad' };
-const STATES = { Ready: 'good', Changing: 'care', Ending: 'care', Refused: 'bad' };
+const TONES = { Running: 'good', Migrating: 'care', Draining: 'care', Terminating: 'care', Pending: 'care', Failed: 'bad', Stalled: 'bad' };
+const STATES = { Ready: 'good', Changing: 'care', Ending: 'care', Degraded: 'bad', Stalled: 'bad', Refused: 'bad' };
 
 let state = null;
 /** The shard that stands out in each ring, by the config's full name. */
@@ -51,11 +51,15 @@ function legend(d) {
 
 function facts(d, acting) {
   const one = (name, value, more) => h('div', {}, h('dt', {}, name), h('dd', {}, value, more ? h('small', {}, ` ${more}`) : ''));
+  const deadLetters = d.shards.reduce((sum, shard) => sum + shard.deadLetterCount, 0);
+  const [oldest] = d.shards.filter((shard) => shard.waitingSince).sort((a, b) => Date.parse(a.waitingSince) - Date.parse(b.waitingSince));
   return h('dl', { class: 'facts' },
     one('Workers', `${acting} of ${d.wanted}`, `${d.least} to ${d.most}`),
     one('Mean load', percent(d.load), `target ${Math.round(100 * d.scaleDownBelow)}–${Math.round(100 * d.scaleUpAbove)} %`),
     one('Keys', d.keys.toLocaleString()),
     one('Largest share', d.peakToMean ? `${d.peakToMean.toFixed(2)} ×` : '–', 'the mean'),
+    deadLetters ? one('Dead letters', deadLetters.toLocaleString()) : '',
+    oldest ? one('Oldest waiting', sinceText(oldest.waitingSince, 'ago'), oldest.oldestWaiting) : '',
     d.unowned ? one('Unowned', percent(d.unowned / d.slots)) : '');
 }
 
@@ -75,7 +79,7 @@ function table(d, name) {
 function row(d, name, shard, index) {
   const pressed = chosen.get(name) === shard.name;
   const late = shard.heartbeat && shard.leaseMillis && now() - Date.parse(shard.heartbeat) > shard.leaseMillis;
-  const trouble = shard.givenUp.length ? `${shard.givenUp.length} given up until they change: ${shard.givenUp[0]}` : '';
+  const trouble = shard.givenUp.length ? `Dead letters: ${shard.deadLetterCount.toLocaleString()}. Latest: ${shard.givenUp[0]}` : '';
   return h('tr', { 'data-key': shard.name },
     h('td', {}, h('button', { class: 'pick', type: 'button', 'data-config': name, 'data-shard': shard.name, 'aria-pressed': String(pressed), title: 'Show on the ring' },
       h('span', { class: `swatch ${colour(index)}`, 'aria-hidden': 'true' }), h('span', { class: 'name' }, shard.name)),

@@ -156,7 +156,8 @@ public final class Division {
     public boolean isMember(ShardInstance shard) {
         return !shard.isDrainAsked() && shard.getMetadata().getDeletionTimestamp() == null && !isSurplus(shard)
                 && !shard.getSpec().holder().isEmpty()
-                && worker(shard).map(process -> process.state() == WorkerProcess.State.Acting).orElse(true);
+                && worker(shard).map(process -> process.state() == WorkerProcess.State.Acting
+                        && shard.statusOrSilent().readError().isEmpty()).orElse(true);
     }
 
     /** Whether the manager makes the workers, and so says how many there are. */

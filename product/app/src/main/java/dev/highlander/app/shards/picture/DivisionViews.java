@@ -12,6 +12,7 @@ import dev.highlander.resources.shard.ShardInstance;
 import dev.highlander.resources.shard.ShardInstanceSpec;
 import dev.highlander.resources.shard.ShardInstanceStatus;
 import dev.highlander.resources.shard.ShardInstanceStatus.DeadLetter;
+import dev.highlander.resources.shard.ShardInstanceStatus.WaitingObject;
 import dev.highlander.resources.shard.ShardInstanceStatus.WorkerProcess;
 import dev.highlander.resources.shard.ShardPhase;
 import dev.highlander.sharding.ring.SlotSet;
@@ -35,8 +36,9 @@ public final class DivisionViews {
         List<Shard> shards = division.shards().stream().map(shard -> shard(division, shard)).toList();
         List<ShardInstance> members = division.shards().stream().filter(division::isMember).toList();
         return new DivisionView(division.namespace(), division.name(),
-                spec.map(wanted -> wanted.loadBalanceStrategy().toString()).orElse(""), state(division),
-                division.trouble(), division.isManaged() ? status.desiredShards() : members.size(),
+                spec.map(wanted -> wanted.loadBalanceStrategy().toString()).orElse(""), state(division, shards),
+                spec.isEmpty() ? division.trouble() : condition(division, "Stalled").map(Condition::message).orElse(""),
+                division.isManaged() ? status.desiredShards() : members.size(),
                 spec.map(ShardConfigSpec::minShards).orElse(0),
                 spec.map(ShardConfigSpec::maxShards).orElse(0), spec.map(ShardConfigSpec::scaleUpThreshold).orElse(1.0),
                 spec.map(ShardConfigSpec::scaleDownThreshold).orElse(0.0),
@@ -50,17 +52,27 @@ public final class DivisionViews {
         return Math.round(value * 100) / 100.0;
     }
 
-    private static String state(Division division) {
+    private static String state(Division division, List<Shard> shards) {
         if (division.config().getMetadata().getDeletionTimestamp() != null) {
             return "Ending";
         }
         if (division.spec().isEmpty()) {
             return "Refused";
         }
+        if (condition(division, "Stalled").isPresent()) {
+            return "Stalled";
+        }
+        if (condition(division, "Ready").isEmpty()) {
+            return "Changing";
+        }
+        return shards.stream().anyMatch(shard -> shard.deadLetterCount() > 0) ? "Degraded" : "Ready";
+    }
+
+    /** The config's condition of a type, if it is true. */
+    private static Optional<Condition> condition(Division division, String type) {
         return division.config().statusOrUnknown().conditions().stream()
-                .anyMatch(condition -> condition.type().equals("Ready") && condition.status() == Condition.Status.True)
-                        ? "Ready"
-                        : "Changing";
+                .filter(condition -> condition.type().equals(type) && condition.status() == Condition.Status.True)
+                .findFirst();
     }
 
     private static Shard shard(Division division, ShardInstance shard) {
@@ -68,12 +80,18 @@ public final class DivisionViews {
         ShardInstanceStatus status = shard.statusOrSilent();
         Optional<WorkerProcess> worker = Division.worker(shard);
         SlotSet held = division.held(name);
+        // Undone work moves with the slots, so the last report of a shard without any is obsolete.
+        ShardInstanceStatus undone = held.isEmpty() && shard.getSpec().leaving().isEmpty()
+                ? ShardInstanceStatus.SILENT
+                : status;
+        Optional<WaitingObject> waiting = Optional.ofNullable(undone.oldestWaiting());
         return new Shard(name, state(shard, held), shard.isDrainAsked(), worker.map(DivisionViews::name).orElse(""),
                 worker.map(WorkerProcess::zone).orElse(""), shard.getSpec().epoch(),
                 (double) held.size() / SlotSet.SLOTS, held.isEmpty() ? 0 : status.keys(), status.load(),
                 status.capacity(), status.queueDepth(), status.processed(), status.failed(),
-                status.deadLetters().stream().map(DivisionViews::text).toList(), instant(status.lastHeartbeat()),
-                status.leaseMillis(), spans(held.ranges()));
+                undone.deadLetters().stream().map(DivisionViews::text).toList(), instant(status.lastHeartbeat()),
+                status.leaseMillis(), spans(held.ranges()), undone.deadLetterCount(),
+                waiting.map(WaitingObject::key).orElse(""), waiting.flatMap(WaitingObject::queuedAt));
     }
 
     /** The worker's own word, unless its manager or its user knows better. */
@@ -86,6 +104,9 @@ public final class DivisionViews {
         }
         if (shard.isDrainAsked()) {
             return held.isEmpty() && spec.leaving().isEmpty() ? "Drained" : "Draining";
+        }
+        if (!shard.statusOrSilent().readError().isEmpty()) {
+            return "Stalled";
         }
         ShardPhase phase = shard.statusOrSilent().phase();
         boolean moving = !spec.leaving().isEmpty() || !spec.arriving().isEmpty();
