@@ -31,7 +31,7 @@ class ShardsCommandTest {
         JsonNode result = new JsonMapper().readTree(file.toFile());
         assertThat(result.path("figures")).extracting(figure -> figure.path("id").asText()).containsExactly("look-up",
                 "health", "decision", "balance", "operations", "operation-cpu", "manager-heap", "resources",
-                "resource-cpu", "migration", "pause", "longest-pause", "crash", "scaling");
+                "resource-cpu", "migration", "pause", "longest-pause", "crash", "slow-task-pause", "scaling");
         assertThat(result.path("placements")).hasSize(8);
         assertThat(out.toString()).contains("shard operations", "consistent-hash", "anchor");
     }

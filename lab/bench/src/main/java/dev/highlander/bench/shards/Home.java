@@ -2,15 +2,21 @@ package dev.highlander.bench.shards;
 
 import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.resources.custom.CustomResources;
+import dev.highlander.resources.shard.ShardInstance;
 import dev.highlander.resources.shard.ShardNames;
 import dev.highlander.sharding.manager.ManagerListener;
 import dev.highlander.sharding.manager.ManagerSettings;
 import dev.highlander.sharding.manager.ShardManager;
 import dev.highlander.testkit.TestCluster;
+import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.dsl.base.PatchContext;
+import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -32,6 +38,18 @@ final class Home implements AutoCloseable {
 
     KubernetesClient client() {
         return cluster.client();
+    }
+
+    /** Creates an object that {@link Configs#configMaps} selects. */
+    ConfigMap createObject(String name) {
+        return client().resource(new ConfigMapBuilder().withNewMetadata().withNamespace("default").withName(name)
+                .withLabels(Map.of("app", Configs.NAME)).endMetadata().build()).create();
+    }
+
+    void drain(String shard, boolean drained) {
+        client().resources(ShardInstance.class).inNamespace("default").withName(shard).patch(
+                PatchContext.of(PatchType.JSON_MERGE),
+                "{\"metadata\":{\"labels\":{\"" + ShardNames.DRAIN + "\":\"" + drained + "\"}}}");
     }
 
     /** A manager of all that is here. */

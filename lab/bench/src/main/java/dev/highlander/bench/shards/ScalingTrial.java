@@ -39,17 +39,24 @@ final class ScalingTrial {
                     .resource(client.getKubernetesSerialization().unmarshal(CONFIG, ShardConfig.class)).create();
             ShardWorker.Place place = new ShardWorker.Place(new Identity("default", "busy", "busy-0", "", ""), config,
                     Configs.spec(config), Duration.ZERO);
-            try (ShardWorker worker = ShardWorker.start(client, place, _ -> new CountDownLatch(1).await(), time,
+            CountDownLatch measured = new CountDownLatch(1);
+            try (ShardWorker worker = ShardWorker.start(client, place, _ -> measured.await(), time,
                     InstantSource.system())) {
-                home.await("the worker has everything", () -> worker.tenure().owned().equals(SlotSet.ALL));
-                client.resource("apiVersion: v1\nkind: Secret\nmetadata: {name: endless, namespace: default}").create();
-                home.await("the worker reports its load", () -> client.resources(ShardInstance.class)
-                        .inNamespace("default").withName("busy-0").require().statusOrSilent().load() > THRESHOLD);
-                long reported = time.nanos();
-                home.await("the StatefulSet grows", () -> client.apps().statefulSets().inNamespace("default")
-                        .withName("busy").require().getSpec().getReplicas() == 2);
-                return Row.of("scaling", "from a report of overload to a larger StatefulSet, with a window of 1 s",
-                        (time.nanos() - reported) / 1e6, "ms").atMost(5000);
+                try {
+                    home.await("the worker has everything", () -> worker.tenure().owned().equals(SlotSet.ALL));
+                    client.resource("apiVersion: v1\nkind: Secret\nmetadata: {name: endless, namespace: default}")
+                            .create();
+                    home.await("the worker reports its load", () -> client.resources(ShardInstance.class)
+                            .inNamespace("default").withName("busy-0").require().statusOrSilent().load() > THRESHOLD);
+                    long reported = time.nanos();
+                    home.await("the StatefulSet grows", () -> client.apps().statefulSets().inNamespace("default")
+                            .withName("busy").require().getSpec().getReplicas() == 2);
+                    return Row.of("scaling", "from a report of overload to a larger StatefulSet, with a window of 1 s",
+                            (time.nanos() - reported) / 1e6, "ms").atMost(5000);
+                } finally {
+                    // A worker that is closed waits for its task.
+                    measured.countDown();
+                }
             }
         }
     }

@@ -78,6 +78,8 @@ public final class ShardsRun {
         rows.addAll(new ManagerTrial(workers, keys * SCALE, time).run());
         progress.accept(String.format(Locale.ROOT, "workers hand %,d keys over, and one is lost", keys));
         rows.addAll(new WorkerTrial(keys, time).run());
+        progress.accept("a worker with a slow task is drained");
+        rows.add(SlowTaskTrial.run(keys, time));
         progress.accept("a worker is overloaded");
         rows.add(ScalingTrial.run(time));
         return report();

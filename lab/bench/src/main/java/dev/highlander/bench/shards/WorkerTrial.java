@@ -7,7 +7,6 @@ import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.reconcile.informer.Informers;
 import dev.highlander.resources.shard.ShardConfig;
 import dev.highlander.resources.shard.ShardInstance;
-import dev.highlander.resources.shard.ShardNames;
 import dev.highlander.sharding.manager.ShardManager;
 import dev.highlander.sharding.ring.KeyRule;
 import dev.highlander.sharding.ring.SlotSet;
@@ -16,10 +15,7 @@ import dev.highlander.sharding.worker.Processor;
 import dev.highlander.sharding.worker.ShardWorker;
 import dev.highlander.sharding.worker.Task;
 import io.fabric8.kubernetes.api.model.ConfigMap;
-import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import io.fabric8.kubernetes.client.dsl.base.PatchContext;
-import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import io.fabric8.kubernetes.client.informers.ResourceEventHandler;
 import java.io.IOException;
 import java.time.Duration;
@@ -27,7 +23,6 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -64,7 +59,7 @@ final class WorkerTrial {
 
     List<Row> run() throws TrialException, InterruptedException {
         try (Home home = new Home(time)) {
-            List<Integer> slots = fill(home.client());
+            List<Integer> slots = fill(home);
             ShardConfig config = home.client().resource(Configs.configMaps(LEASE)).create();
             try (ShardManager _ = home.manage("manager")) {
                 Hand one = hand(home.cluster.client("one", "system:masters"), config, "one");
@@ -86,12 +81,11 @@ final class WorkerTrial {
     }
 
     /** Makes the objects; returns the slot of each. */
-    private List<Integer> fill(KubernetesClient client) {
+    private List<Integer> fill(Home home) {
         KeyRule rule = KeyRule.parse("uid");
         List<Integer> slots = new ArrayList<>();
         for (int i = 0; i < keys; i++) {
-            ConfigMap made = client.resource(new ConfigMapBuilder().withNewMetadata().withNamespace("default")
-                    .withName("key-" + i).withLabels(Map.of("app", Configs.NAME)).endMetadata().build()).create();
+            ConfigMap made = home.createObject("key-" + i);
             slots.add(SlotSet.slotOf(rule.position(made)));
         }
         return slots;
@@ -130,7 +124,7 @@ final class WorkerTrial {
         long longestMigration = 0;
         List<Long> gaps = new ArrayList<>();
         long second = slots.stream().filter(two.worker.tenure().owned()::contains).count();
-        drain(home, two, true);
+        home.drain(two.name, true);
         home.await("one worker has everything", one::ownsAll);
         home.await("its keys are processed", () -> one.done.get() + two.done.get() >= keys + second);
         for (int turn = 0; turn < TURNS; turn++) {
@@ -142,8 +136,8 @@ final class WorkerTrial {
             Duration before = ProcessorTime.ofAll();
             try (Gaps watched = Gaps.watch(List.of(one.worker.tenure(), two.worker.tenure()), time)) {
                 long requested = time.nanos();
-                drain(home, from, true);
-                drain(home, to, false);
+                home.drain(from.name, true);
+                home.drain(to.name, false);
                 home.await("the other worker has everything", to::ownsAll);
                 home.await("all keys are processed", () -> to.done.get() >= keys);
                 longestMigration = Math.max(longestMigration, to.last.get() - requested);
@@ -154,8 +148,8 @@ final class WorkerTrial {
                 }
             }
         }
-        drain(home, one, false);
-        drain(home, two, false);
+        home.drain(one.name, false);
+        home.drain(two.name, false);
         long[] sorted = gaps.stream().mapToLong(Long::longValue).sorted().toArray();
         Arrays.sort(rates);
         Arrays.sort(cpu);
@@ -169,12 +163,6 @@ final class WorkerTrial {
                         sorted[sorted.length / 2] / 1e6, "ms"),
                 Row.of("longest-pause", "the longest of %,d such pauses".formatted(sorted.length),
                         sorted[sorted.length - 1] / 1e6, "ms").atMost(50));
-    }
-
-    private static void drain(Home home, Hand hand, boolean drained) {
-        home.client().resources(ShardInstance.class).inNamespace("default").withName(hand.name)
-                .patch(PatchContext.of(PatchType.JSON_MERGE),
-                        "{\"metadata\":{\"labels\":{\"" + ShardNames.DRAIN + "\":\"" + drained + "\"}}}");
     }
 
     private Row crash(Home home, ShardConfig config, List<Integer> slots, Hand one, Hand two)
