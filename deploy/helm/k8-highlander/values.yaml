@@ -135,6 +135,16 @@ log:
   level: info
   format: json
 
+notifications:
+  # -- Who is told of failures (docs/controller/notifications.md), such as {name: ops, format: slack}.
+  receivers: []
+  # -- A Secret with each receiver's URL under the receiver's name.
+  existingSecret: ""
+  # -- The console's address in links.
+  consoleUrl: ""
+  # -- How long a workload may be unhealthy before that is reported. Empty: 5m.
+  unhealthyAfter: ""
+
 # -- What is to run once: processes, cronJobs, services, persistentSets (docs/controller/workloads.md). A change is followed without a restart.
 workloads: {}
 # -- A ConfigMap with a whole config.yaml, in the release's namespace, instead of the one that is made of these values. What stands there

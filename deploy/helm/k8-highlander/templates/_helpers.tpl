@@ -174,6 +174,23 @@ raft:
 cluster:
   name: {{ $values.cluster.name | quote }}
 {{- /* Only what is set, so that the file still suits an older image. */}}
+{{- if ($values.notifications).receivers }}
+{{- $notifications := dict "receivers" (deepCopy $values.notifications.receivers) }}
+{{- range $key := list "consoleUrl" "unhealthyAfter" }}
+{{- with get $values.notifications $key }}{{ $_ := set $notifications $key . }}{{ end }}
+{{- end }}
+{{- range $notifications.receivers }}
+{{- if and (eq .format "ping") (not (hasKey . "workloads")) }}
+{{- fail (printf "the ping receiver %s needs workloads: its cron job, or [] if an annotation chooses it" .name) }}
+{{- end }}
+{{- if not .urlEnv }}
+{{- $_ := required (printf "the receiver %s needs notifications.existingSecret, with its URL under the key %s" .name .name) $values.notifications.existingSecret }}
+{{- $_ := set . "urlFile" (printf "/etc/highlander/notifications/%s" .name) }}
+{{- end }}
+{{- end }}
+notifications:
+  {{- toYaml $notifications | nindent 2 }}
+{{- end }}
 {{- $guard := dict }}
 {{- with $values.image.architectures }}{{ $_ := set $guard "architectures" . }}{{ end }}
 {{- range $key := list "default" "fencingDrivers" "architectures" "registries" "registryMirrors" "plainHttpRegistries" }}

@@ -192,6 +192,11 @@ spec:
           mountPath: /etc/highlander/redis
           readOnly: true
         {{- end }}
+        {{- if ($values.notifications).existingSecret }}
+        - name: notifications
+          mountPath: /etc/highlander/notifications
+          readOnly: true
+        {{- end }}
         {{- if ($values.guard).registrySecret }}
         - name: registry
           mountPath: /etc/highlander/registry
@@ -243,6 +248,14 @@ spec:
     - name: redis-tls
       secret:
         secretName: {{ $values.redis.tlsSecret }}
+        defaultMode: 288 # 0440
+    {{- end }}
+    {{- with ($values.notifications).existingSecret }}
+    - name: notifications
+      secret:
+        secretName: {{ . }}
+        # A missing URL must not keep a controller from starting.
+        optional: true
         defaultMode: 288 # 0440
     {{- end }}
     {{- with ($values.guard).registrySecret }}

@@ -243,6 +243,24 @@ class ChartTest {
     }
 
     @Test
+    void receiversReadTheirUrlsFromAnOptionalSecret() throws Exception {
+        HelmRelease release = HelmRelease.install(cluster, "notify", "notify",
+                Map.of("notifications.existingSecret", "hooks",
+                        "notifications.receivers[0].name", "ops", "notifications.receivers[0].format", "slack"));
+
+        PodSpec pod = template(release).getSpec();
+        assertThat(pod.getVolumes()).filteredOn("name", "notifications").singleElement()
+                .extracting("secret.secretName", "secret.optional").containsExactly("hooks", true);
+        assertThat(pod.getContainers().getFirst().getVolumeMounts()).filteredOn("name", "notifications")
+                .map(mount -> mount.getMountPath() + "/ops")
+                .containsExactly(
+                        loaded(release).config().notifications().receivers().getFirst().urlFile().orElseThrow());
+        assertThatThrownBy(() -> release.upgrade(Map.of("notifications.existingSecret", "")))
+                .hasMessageContaining("needs notifications.existingSecret");
+        release.uninstall();
+    }
+
+    @Test
     void anUpgradeKeepsSecretsAndRestartsControllersOnlyForWhatTheyDoNotFollow() {
         HelmRelease release = HelmRelease.installWithCrds(cluster, "k8-highlander", "k8-highlander",
                 Map.of("redis.addr", "my-redis:6379"));

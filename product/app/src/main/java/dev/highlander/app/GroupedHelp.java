@@ -13,7 +13,7 @@ final class GroupedHelp implements IHelpSectionRenderer {
             new Group("Guard workloads", List.of("doctor", "inject", "uninject", "drill", "lock")),
             new Group("Inspect", List.of("status", "workloads", "describe", "runs", "logs", "events", "pods")),
             new Group("Operate workloads",
-                    List.of("switchover", "restart", "run", "stop", "suspend", "resume", "pause", "unpause")),
+                    List.of("switchover", "restart", "run", "stop", "suspend", "resume", "pause", "unpause", "notify")),
             new Group("Run controllers",
                     List.of("controller", "validate", "leader", "history", "step-down", "epoch", "raft", "shards")),
             new Group("Run the embedded cluster",

@@ -7,6 +7,7 @@ import dev.highlander.app.guard.DrillCommand;
 import dev.highlander.app.guard.InjectCommand;
 import dev.highlander.app.guard.LockCommand;
 import dev.highlander.app.guard.UninjectCommand;
+import dev.highlander.app.internal.notify.NotifyCommand;
 import dev.highlander.app.operate.DescribeCommand;
 import dev.highlander.app.operate.EventsCommand;
 import dev.highlander.app.operate.HistoryCommand;
@@ -64,6 +65,7 @@ final class HighlanderCommand implements Runnable {
             OrderCommand.Suspend.class, OrderCommand.Resume.class, OrderCommand.Restart.class, OrderCommand.Run.class,
             OrderCommand.Stop.class, RunsCommand.class,
             PauseCommand.Pause.class, PauseCommand.Unpause.class,
+            NotifyCommand.class,
             SwitchoverCommand.class, DrillCommand.class, LockCommand.class, InjectCommand.class, UninjectCommand.class,
             LogsCommand.class, StepDownCommand.class,
             EpochCommand.class, RaftCommand.class, ValidateCommand.class, DoctorCommand.class, ShardsCommand.class,

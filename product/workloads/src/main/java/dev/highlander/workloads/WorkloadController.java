@@ -15,6 +15,8 @@ import dev.highlander.workloads.internal.apply.RecordStore;
 import dev.highlander.workloads.internal.cron.CronStrategy;
 import dev.highlander.workloads.internal.desired.Rendering;
 import dev.highlander.workloads.internal.failover.lease.ControllerWitness;
+import dev.highlander.workloads.internal.notify.Notifier;
+import dev.highlander.workloads.internal.notify.Sender;
 import dev.highlander.workloads.internal.outage.NodeLoss;
 import dev.highlander.workloads.internal.outage.NodeLossReader;
 import dev.highlander.workloads.internal.snapshot.Snapshot;
@@ -335,6 +337,12 @@ public final class WorkloadController implements AutoCloseable {
     /** A cron job's runs with their kept output, the newest first. Waits for the API server. */
     public List<RecordedRun> runs(WorkloadKey key) {
         return context.runs.list(key).reversed();
+    }
+
+    /** Sends what is due, if this controller leads. Call it every second, from one thread that may wait for the API server. Its types are no API. */
+    public Notifier.Status sendNotifications(Sender sender) {
+        return term.flatMap(LeaderTerm::notifier).map(notifier -> notifier.tick(sender))
+                .orElse(Notifier.Status.STANDBY);
     }
 
     /** The logs of workloads. */

@@ -1,22 +1,24 @@
 package dev.highlander.release;
 
-import dev.highlander.app.roles.ShardMetrics;
 import dev.highlander.app.controller.ConfiguredCertificate;
+import dev.highlander.app.internal.notify.NotificationMetrics;
+import dev.highlander.app.roles.ShardMetrics;
 import dev.highlander.app.up.CertificateMetrics;
-import dev.highlander.controlplane.apiserver.objects.StorageQuota;
 import dev.highlander.console.metrics.HighlanderMetrics;
 import dev.highlander.console.metrics.StateMetrics;
 import dev.highlander.console.model.StatusSource;
 import dev.highlander.controlplane.apiserver.fairness.FlowControl;
 import dev.highlander.controlplane.apiserver.fairness.FlowLimits;
+import dev.highlander.controlplane.apiserver.kinds.Registry;
 import dev.highlander.controlplane.apiserver.metrics.RequestMetrics;
 import dev.highlander.controlplane.apiserver.metrics.StoreMetrics;
-import dev.highlander.controlplane.apiserver.kinds.Registry;
+import dev.highlander.controlplane.apiserver.objects.StorageQuota;
 import dev.highlander.controlplane.store.Store;
 import dev.highlander.ownership.time.SystemTime;
 import io.prometheus.metrics.model.registry.Collector;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.lang.reflect.Field;
+import java.time.InstantSource;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +35,7 @@ final class MetricInventory {
             var _ = controller.raft(() -> 0, () -> 0);
             StateMetrics.register(controller.registry(), Samples.of(StatusSource.class));
             ConfiguredCertificate.exportExpiry(List.of(), controller.registry());
+            var _ = new NotificationMetrics(controller.registry(), InstantSource.system());
             add(inventory, controller.registry());
         }
         PrometheusRegistry others = new PrometheusRegistry();

@@ -1,6 +1,7 @@
 package dev.highlander.release;
 
 import dev.highlander.app.controller.ConfiguredCertificate;
+import dev.highlander.app.internal.notify.NotificationMetrics;
 import dev.highlander.app.roles.ShardMetrics;
 import dev.highlander.app.up.CertificateMetrics;
 import dev.highlander.console.metrics.HighlanderMetrics;
@@ -16,6 +17,7 @@ import dev.highlander.controlplane.store.Store;
 import dev.highlander.ownership.time.SystemTime;
 import io.prometheus.metrics.model.registry.MetricType;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -32,6 +34,7 @@ final class MetricReference {
         var _ = controller.raft(() -> 0, () -> 0);
         StateMetrics.register(controller.registry(), Samples.of(StatusSource.class));
         ConfiguredCertificate.exportExpiry(List.of(), controller.registry());
+        var _ = new NotificationMetrics(controller.registry(), InstantSource.system());
 
         PrometheusRegistry shards = new PrometheusRegistry();
         var _ = new ShardMetrics(shards);

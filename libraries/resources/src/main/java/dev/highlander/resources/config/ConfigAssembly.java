@@ -71,7 +71,7 @@ final class ConfigAssembly {
                 leader(storage), metrics(), workloads(namespace), workloadsComplete,
                 read(Setting.PRUNE, true, ConfigAssembly::flag, "expected true or false"),
                 read(Setting.ALL_NAMESPACES, false, ConfigAssembly::flag, "expected true or false"),
-                remainsFollower(storage), guard());
+                remainsFollower(storage), guard(), file.notifications());
         return problems.hasErrors() ? Optional.empty() : Optional.of(config);
     }
 

@@ -22,7 +22,8 @@ import java.util.stream.Stream;
  * @param settings only those written, and not written as nothing
  * @param workloads the mapping under {@code workloads}, if there is one
  */
-record FileContent(Map<Setting, Value.Scalar> settings, Optional<Value.Mapping> workloads) {
+record FileContent(Map<Setting, Value.Scalar> settings, Optional<Value.Mapping> workloads,
+        NotificationConfig notifications) {
     private static final String GRACE_PERIOD = "terminationGracePeriod";
     private static final String SPANNER = "spanner";
     /** These may be written as a list, or as in a variable. */
@@ -32,17 +33,22 @@ record FileContent(Map<Setting, Value.Scalar> settings, Optional<Value.Mapping> 
     static FileContent of(Optional<Value> document, Problems problems) {
         Map<Setting, Value.Scalar> settings = new EnumMap<>(Setting.class);
         if (document.isEmpty() || (document.get() instanceof Value.Scalar scalar && scalar.look() == Look.NOTHING)) {
-            return new FileContent(settings, Optional.empty());
+            return new FileContent(settings, Optional.empty(), NotificationConfig.NONE);
         }
         if (!(document.get() instanceof Value.Mapping top)) {
             problems.add(Problem.error(document.get().at(), "", document.get().describe(),
                     "expected a mapping with keys such as `tenant` and `workloads`"));
-            return new FileContent(settings, Optional.empty());
+            return new FileContent(settings, Optional.empty(), NotificationConfig.NONE);
         }
         Optional<Value.Mapping> workloads = Optional.empty();
+        NotificationConfig notifications = NotificationConfig.NONE;
         for (Map.Entry<String, Value.Member> member : top.members().entrySet()) {
             if (member.getKey().equals("workloads")) {
                 workloads = mapping("workloads", member.getValue().value(), problems);
+            } else if (member.getKey().equals(NotificationSection.KEY)) {
+                if (!member.getValue().value().isNull()) {
+                    notifications = NotificationSection.read(member.getValue().value(), problems);
+                }
             } else if (member.getKey().equals(GRACE_PERIOD)) {
                 gracePeriod(member.getValue().value(), problems);
             } else if (member.getKey().equals(SPANNER)) {
@@ -52,7 +58,7 @@ record FileContent(Map<Setting, Value.Scalar> settings, Optional<Value.Mapping> 
                 setting("", member.getKey(), member.getValue(), settings, problems);
             }
         }
-        return new FileContent(settings, workloads);
+        return new FileContent(settings, workloads, notifications);
     }
 
     /** In the Go controller this times the controller's own shutdown, which here stops no pod and so waits for none. */
@@ -76,7 +82,9 @@ record FileContent(Map<Setting, Value.Scalar> settings, Optional<Value.Mapping> 
             mapping(name, member.value(), problems).ifPresent(mapping -> mapping.members()
                     .forEach((inner, value) -> setting(name + ".", inner, value, settings, problems)));
         } else {
-            List<String> all = Stream.concat(names(group), group.isEmpty() ? Stream.of("workloads") : Stream.empty())
+            List<String> all = Stream
+                    .concat(names(group),
+                            group.isEmpty() ? Stream.of("workloads", NotificationSection.KEY) : Stream.empty())
                     .toList();
             Problem unknown = Binder.unknownName(member.nameAt(), path, name, all);
             boolean mayHoldAnchors = group.isEmpty() && unknown.hint().isEmpty()

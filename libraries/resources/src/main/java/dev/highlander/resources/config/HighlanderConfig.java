@@ -29,15 +29,26 @@ import java.util.Optional;
  * @param allNamespaces whether custom resources without a tenant label are served in every namespace, not only in {@code namespace}
  * @param remainsFollower whether this controller never tries to lead
  * @param guard what applies to all guards
+ * @param notifications who is told of failures
  */
 public record HighlanderConfig(String id, String tenant, int port, Console console, String namespace,
         StorageType storageType,
         Redis redis,
         Optional<DatabaseUrl> databaseUrl, Raft raft, Cluster cluster, Logging logging, Leader leader, Metrics metrics,
         List<Workload> workloads, boolean workloadsComplete, boolean prune, boolean allNamespaces,
-        boolean remainsFollower, GuardConfig guard) {
+        boolean remainsFollower, GuardConfig guard, NotificationConfig notifications) {
     public HighlanderConfig {
         workloads = List.copyOf(workloads);
+    }
+
+    /** Without notifications. */
+    public HighlanderConfig(String id, String tenant, int port, Console console, String namespace,
+            StorageType storageType, Redis redis, Optional<DatabaseUrl> databaseUrl, Raft raft, Cluster cluster,
+            Logging logging, Leader leader, Metrics metrics, List<Workload> workloads, boolean workloadsComplete,
+            boolean prune, boolean allNamespaces, boolean remainsFollower, GuardConfig guard) {
+        this(id, tenant, port, console, namespace, storageType, redis, databaseUrl, raft, cluster, logging, leader,
+                metrics, workloads, workloadsComplete, prune, allNamespaces, remainsFollower, guard,
+                NotificationConfig.NONE);
     }
 
     /** Without settings for guards. */
@@ -159,13 +170,14 @@ public record HighlanderConfig(String id, String tenant, int port, Console conso
     public HighlanderConfig with(List<Workload> others) {
         return new HighlanderConfig(id, tenant, port, console, namespace, storageType, redis, databaseUrl, raft,
                 cluster, logging, leader, metrics, others, workloadsComplete, prune, allNamespaces, remainsFollower,
-                guard);
+                guard, notifications);
     }
 
     /** The settings that only a restart changes: all but the workloads and their pruning. */
     public HighlanderConfig withoutWorkloads() {
         return new HighlanderConfig(id, tenant, port, console, namespace, storageType, redis, databaseUrl, raft,
-                cluster, logging, leader, metrics, List.of(), false, true, allNamespaces, remainsFollower, guard);
+                cluster, logging, leader, metrics, List.of(), false, true, allNamespaces, remainsFollower, guard,
+                notifications);
     }
 
     /** Whether what an earlier file created, and {@link #workloads} does not list, is removed. */

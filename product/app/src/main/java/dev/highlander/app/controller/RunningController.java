@@ -4,6 +4,7 @@ import dev.highlander.app.Configuration;
 import dev.highlander.app.UserError;
 import dev.highlander.app.console.ConsoleEntrance;
 import dev.highlander.app.console.ControllerOrders;
+import dev.highlander.app.internal.notify.Notifications;
 import dev.highlander.app.lifecycle.Closing;
 import dev.highlander.app.lifecycle.Hangup;
 import dev.highlander.app.lifecycle.Periodic;
@@ -116,6 +117,8 @@ public final class RunningController implements AutoCloseable {
                                 ? controller.workloads().foreignResources()
                                 : List.of(),
                         time, clock)));
+        closing.add("notifications", Notifications.start(config, ConsoleEntrance.url(config.console(), console.port()),
+                controller.workloads(), metrics.registry(), time, clock));
         closing.add("verdicts",
                 Periodic.start("verdicts", Duration.ofSeconds(5), time, controller.workloads()::refreshVerdicts));
         closing.add("election-permissions",

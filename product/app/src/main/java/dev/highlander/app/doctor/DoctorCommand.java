@@ -219,6 +219,10 @@ public final class DoctorCommand implements Callable<Integer> {
         report.run("crds", new CrdCheck(client));
         report.run("fencing", new FencingCheck(client, config.namespace(), config.tenant()));
         report.run("gates", new GateCheck(client, config.namespace()));
+        if (!config.notifications().receivers().isEmpty()) {
+            report.run("notify", new NotificationCheck(client, config.namespace(), config.tenant(),
+                    config.notifications().receivers())::findings);
+        }
         return Optional.of(client);
     }
 

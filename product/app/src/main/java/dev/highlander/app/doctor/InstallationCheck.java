@@ -49,6 +49,9 @@ record InstallationCheck(KubernetesClient client, Optional<String> tenant) imple
             }
             installed.namespaceOf(name)
                     .ifPresent(found -> findings.addAll(new FencingCheck(client, found, name).run()));
+            installed.namespaceOf(name).or(() -> Optional.of("default").filter(_ -> installed.embedded()))
+                    .ifPresent(
+                            found -> findings.addAll(new NotificationCheck(client, found, name, List.of()).findings()));
         });
         return findings;
     }

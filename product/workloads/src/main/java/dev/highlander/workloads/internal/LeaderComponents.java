@@ -27,6 +27,9 @@ import dev.highlander.workloads.internal.failover.OutageRecorder;
 import dev.highlander.workloads.internal.failover.StorageReader;
 import dev.highlander.workloads.internal.failover.lease.GuardTarget;
 import dev.highlander.workloads.internal.label.LabelReconciler;
+import dev.highlander.workloads.internal.notify.Notifier;
+import dev.highlander.workloads.internal.notify.StateStore;
+import dev.highlander.workloads.internal.notify.WorkloadObserver;
 import dev.highlander.workloads.internal.observe.ConfigMapDigests;
 import dev.highlander.workloads.internal.persistent.PersistentSupervisor;
 import dev.highlander.workloads.internal.provision.GuardProvisioner;
@@ -44,7 +47,8 @@ import java.util.function.Consumer;
 
 /** Wires the components that exist only while a controller leads. */
 record LeaderComponents(WorkloadReconciler declared, RolloutReconciler rollouts, FailoverController failovers,
-        TimelineWriter timelines, LabelReconciler labels, RunRecorder runs, AttemptReporter attempts) {
+        TimelineWriter timelines, LabelReconciler labels, RunRecorder runs, AttemptReporter attempts,
+        Notifier notifier) {
 
     /** {@code requeue} puts a workload into the term's queue. */
     static LeaderComponents of(ControllerContext context, Authority authority, Events events,
@@ -78,7 +82,14 @@ record LeaderComponents(WorkloadReconciler declared, RolloutReconciler rollouts,
                         context.injected, context.desired, context.time),
                 new LabelReconciler(leader, authority, context.injected, context.guards, context.settings,
                         context.registries, () -> context.controllerPods.get(), context.time),
-                runs, attempts);
+                runs, attempts, notifier(context, leader, authority));
+    }
+
+    private static Notifier notifier(ControllerContext context, LeaderApi leader, Authority authority) {
+        return new Notifier(new WorkloadObserver(context.desired, context.injected, context.runs,
+                key -> context.injectedReports.of(key).orElseGet(() -> context.reports.of(key)).status()),
+                new StateStore(leader.reader(), context.settings.namespace(), context.settings.identity().tenant()),
+                authority, leader.api(), context.clock);
     }
 
     /** A key is both only while a workload changes from declared to injected, or back. */

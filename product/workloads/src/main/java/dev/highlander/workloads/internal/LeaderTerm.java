@@ -19,6 +19,7 @@ import dev.highlander.workloads.internal.failover.FailoverController;
 import dev.highlander.workloads.internal.failover.NodeMarkers;
 import dev.highlander.workloads.internal.failover.lease.GuardReport;
 import dev.highlander.workloads.internal.injected.InjectedWorkload;
+import dev.highlander.workloads.internal.notify.Notifier;
 import dev.highlander.workloads.internal.plan.Plan;
 import dev.highlander.workloads.internal.plan.Planner;
 import dev.highlander.workloads.internal.pod.InjectedMarks;
@@ -115,6 +116,11 @@ public final class LeaderTerm implements AutoCloseable {
                         parts.runs().queue().metrics(),
                         parts.labels().queue().metrics())
                 .allMatch(work -> work.ready() == 0 && work.inHand() == 0);
+    }
+
+    /** Empty until the caches have synced, and once a newer leader is known. */
+    public Optional<Notifier> notifier() {
+        return Optional.of(parts.notifier()).filter(_ -> context.informers.synced() && !superseded.get());
     }
 
     /** The error of one workload whose last reconciliation failed. */

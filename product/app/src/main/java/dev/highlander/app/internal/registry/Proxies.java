@@ -27,7 +27,7 @@ public final class Proxies {
     }
 
     /** The proxy for a request, with a port. Its user information is a secret. */
-    Optional<URI> select(String scheme, String host, int port) throws IOException {
+    public Optional<URI> select(String scheme, String host, int port) throws IOException {
         String name = host.toLowerCase(Locale.ROOT).replaceAll("[\\[\\]]", "");
         Optional<InetAddress> address = address(name);
         if (!covers(scheme) || name.equals("localhost") || address.filter(InetAddress::isLoopbackAddress).isPresent()

@@ -51,6 +51,7 @@ import org.slf4j.LoggerFactory;
  * nothing to remember has no record. Thread-safe.
  */
 public final class RecordStore {
+    private static final String LAST_MISSED = "highlander.plexobject.io/last-missed";
     /** Why a backlog cannot be stored. */
     public static final String OUTDATED_CRD = "the CRD of WorkloadRecords is of an earlier version, which cannot hold past times to run;"
             + " run `kubectl apply --server-side --force-conflicts -f deploy/crds`";
@@ -185,9 +186,26 @@ public final class RecordStore {
             WorkloadRecord next = blank(key.namespace(), name(key),
                     Map.of(Marks.APP, key.name(), Marks.KIND, key.kind().type()));
             next.setSpec(history);
-            pending.written(key, base.map(old -> api.replace(old, next)).orElseGet(() -> api.create(next)));
+            pending.written(key, base.map(old -> api.replace(keepMissed(old), next)).orElseGet(() -> api.create(next)));
             changed.run();
         }
+    }
+
+    /** The last scheduled time that a cron job has missed, even if runs have started on time since; empty if there is none. */
+    public String lastMissed(WorkloadKey key) {
+        return record(key).map(found -> new MarkedObject(keepMissed(found)).annotation(LAST_MISSED)).orElse("");
+    }
+
+    /** Copies the missed time into an annotation, because the next run can clear it before it was reported. */
+    private static WorkloadRecord keepMissed(WorkloadRecord record) {
+        String missed = historyOf(Optional.of(record)).schedule().missed();
+        if (missed.isEmpty()) {
+            return record;
+        }
+        WorkloadRecord copy = new WorkloadRecord();
+        copy.setSpec(record.getSpec());
+        copy.setMetadata(new ObjectMetaBuilder(record.getMetadata()).addToAnnotations(LAST_MISSED, missed).build());
+        return copy;
     }
 
     /** Whether the installed CRD has the field for a history's backlog. Without it, the API server drops that silently. */
