@@ -287,8 +287,14 @@ spec:
                       format: int32
                       minimum: 1
                       maximum: 1000
-                      description: Consecutive failed attempts after which an object becomes a dead letter until it changes.
+                      description: Consecutive failed attempts after which an object becomes a dead letter.
                       default: 10
+                    resyncPeriod:
+                      type: string
+                      pattern: ^([0-9]+(\.[0-9]+)?(ns|us|µs|ms|s|m|h))+$
+                      maxLength: 32
+                      description: How often each dead letter gets one more attempt; at least 1s. If unset, it waits for a
+                        change or for `highlander shards retry`.
                   description: What is done with each object.
                 workers:
                   type: object
@@ -2885,6 +2891,26 @@ spec:
                   x-kubernetes-list-map-keys:
                     - type
                   description: The config's conditions.
+                deadLetterCount:
+                  type: integer
+                  format: int32
+                  minimum: 0
+                  description: The number of objects that have used up their attempts.
+                oldestWaiting:
+                  type: object
+                  required:
+                    - key
+                    - since
+                  properties:
+                    key:
+                      type: string
+                      maxLength: 65536
+                      description: The object, as kind/namespace/name.
+                    since:
+                      type: string
+                      maxLength: 65536
+                      description: When its worker queued it.
+                  description: The object that has been queued, in flight or between attempts for longest.
               description: The observed state.
               default:
                 observedGeneration: 0
@@ -2924,4 +2950,9 @@ spec:
           type: integer
           jsonPath: .status.moving
           description: Moves in flight.
+          priority: 1
+        - name: Dead Letters
+          type: integer
+          jsonPath: .status.deadLetterCount
+          description: Objects that have used up their attempts.
           priority: 1

@@ -193,6 +193,28 @@ spec:
                               description: The last position.
                         description: The positions.
                   description: Ranges that are moving to this shard.
+                recovering:
+                  type: array
+                  maxItems: 8192
+                  items:
+                    type: object
+                    required:
+                      - start
+                      - end
+                    properties:
+                      start:
+                        type: integer
+                        format: int64
+                        minimum: 0
+                        maximum: 4294967295
+                        description: The first position.
+                      end:
+                        type: integer
+                        format: int64
+                        minimum: 0
+                        maximum: 4294967295
+                        description: The last position.
+                  description: Ranges whose earlier worker died. Their tasks are recorded, to find an object that kills workers.
               description: The desired state.
             status:
               type: object
@@ -348,7 +370,7 @@ spec:
                         type: string
                         maxLength: 65536
                         description: When the retries ended.
-                  description: Keys that failed too often, and are not retried until they change.
+                  description: 'The latest dead letters: objects that have used up their attempts.'
                 conditions:
                   type: array
                   items:
@@ -393,6 +415,103 @@ spec:
                   x-kubernetes-list-map-keys:
                     - type
                   description: The shard's conditions.
+                deadLetterCount:
+                  type: integer
+                  format: int32
+                  minimum: 0
+                  description: The number of all its dead letters.
+                oldestWaiting:
+                  type: object
+                  required:
+                    - key
+                    - since
+                  properties:
+                    key:
+                      type: string
+                      maxLength: 65536
+                      description: The object, as kind/namespace/name.
+                    since:
+                      type: string
+                      maxLength: 65536
+                      description: When its worker queued it.
+                  description: The object that has been queued, in flight or between attempts for longest.
+                readError:
+                  type: string
+                  maxLength: 65536
+                  description: Why the worker cannot read its objects. Its keys then move to other workers.
+                release:
+                  type: object
+                  required:
+                    - epoch
+                    - busy
+                  properties:
+                    epoch:
+                      type: integer
+                      format: int64
+                      minimum: 0
+                      description: The epoch up to which the worker has released all ranges but the busy ones.
+                    busy:
+                      type: array
+                      maxItems: 8192
+                      items:
+                        type: object
+                        required:
+                          - start
+                          - end
+                        properties:
+                          start:
+                            type: integer
+                            format: int64
+                            minimum: 0
+                            maximum: 4294967295
+                            description: The first position.
+                          end:
+                            type: integer
+                            format: int64
+                            minimum: 0
+                            maximum: 4294967295
+                            description: The last position.
+                      description: Leaving ranges with a task in flight.
+                  description: Set while tasks in flight delay a part of a move.
+                recovered:
+                  type: array
+                  maxItems: 8192
+                  items:
+                    type: object
+                    required:
+                      - start
+                      - end
+                    properties:
+                      start:
+                        type: integer
+                        format: int64
+                        minimum: 0
+                        maximum: 4294967295
+                        description: The first position.
+                      end:
+                        type: integer
+                        format: int64
+                        minimum: 0
+                        maximum: 4294967295
+                        description: The last position.
+                  description: The ranges of spec.recovering whose objects have been processed again.
+                retries:
+                  type: array
+                  items:
+                    type: object
+                    required:
+                      - request
+                    properties:
+                      request:
+                        type: string
+                        maxLength: 65536
+                        description: The name of the request's annotation.
+                      queued:
+                        type: integer
+                        format: int32
+                        minimum: 0
+                        description: How many dead letters were queued again.
+                  description: The worker's responses to `highlander shards retry`.
               description: The observed state.
       subresources:
         status: {}
