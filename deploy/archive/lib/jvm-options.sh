@@ -1,4 +1,5 @@
-# The options of the JVM, for ./highlander and for bin/highlander of the archive. Sourced with the arguments of the command; sets $options.
+# The options of the JVM, for ./highlander and for bin/highlander of the archive. Sourced with the arguments of the command; sets $options,
+# and $cache_name to the file of its start-up cache.
 
 # The heap may grow to an eighth of the memory that there is, or that this container may have: 320 MiB at least, and 3 GiB at most, above which references
 # take more time. It stays small as long as that is enough (HeapLimit).
@@ -54,6 +55,20 @@ lock_omits() {
   esac
 }
 
+# A client command starts like a lock, but the workloads that it lists may need the usual heap.
+client_options="$lock_options -Xmx${HIGHLANDER_HEAP:-${mib}m}"
+
+# Whether the arguments only print help or ask a console directly. A port-forward needs the Kubernetes client, which is in the large cache.
+is_client() {
+  case ${1:-} in
+    '' | -h | --help | help | -V | --version | version | --train-client) return 0 ;;
+    status | workloads | describe | runs | logs | events | pods | leader | history) ;;
+    run | stop | suspend | resume | restart | switchover | pause | unpause | step-down) ;;
+    *) return 1 ;;
+  esac
+  case "${0##*/} $*" in kubectl-highlander* | *' --kubeconfig'* | *' --context'* | *' --controller-namespace'* | *' --tenant'*) return 1 ;; esac
+}
+
 # The product's commands use the serial collector, whose heap OldGenerationLimit keeps in proportion to the live data.
 # A collector that the user has chosen stays.
 case ${1:-} in
@@ -69,3 +84,11 @@ case ${1:-} in
       *) options="-XX:+UseSerialGC -Xms24m $common" ;;
     esac ;;
 esac
+
+cache_name=highlander.aot
+if [ "${1:-}" = lock ]; then
+  cache_name=lock.aot
+elif is_client "$@" && [ "$options" != "$common" ]; then # not with the user's collector
+  cache_name=client.aot
+  options="$client_options ${HIGHLANDER_JAVA_OPTS:-}"
+fi

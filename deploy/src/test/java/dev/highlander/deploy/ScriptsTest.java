@@ -75,8 +75,25 @@ class ScriptsTest {
         String start = run("./highlander bench", 1);
 
         assertThat(List.of(start, Files.readString(built.resolve("training.log")),
+                Files.readString(built.resolve("training-client.log")),
                 Files.readString(built.resolve("training-lock.log"))))
                 .allMatch(arguments -> arguments.contains("-XX:-AOTAdapterCaching"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"./highlander,client", "./highlander --help,client", "./highlander logs -f job,client",
+        "./highlander up,highlander",
+        "./highlander --config a.yaml,highlander", "./highlander workloads --context=a,highlander",
+        "HIGHLANDER_JAVA_OPTS=-XX:+UseG1GC ./highlander workloads,highlander"})
+    void eachCommandStartsWithItsCache(String command, String cache) throws Exception {
+        Path built = home.resolve("lab/app/target/highlander");
+        Files.createDirectories(built.resolve("lib"));
+        for (String file : List.of("built", "highlander.aot", "client.aot")) {
+            Files.createFile(built.resolve(file));
+        }
+        program(jdk.resolve("bin/java"), "echo \"$@\"");
+
+        assertThat(run(command, 0)).contains("/" + cache + ".aot ").containsOnlyOnce("GC ");
     }
 
     @Test

@@ -55,6 +55,7 @@ final class Installation {
     /** Trains the start-up caches with the installation's own launcher, so that both use the same JVM options. */
     void addStartupCache(Path work, Consumer<String> warnings) throws IOException, InterruptedException {
         train("highlander.aot", work, warnings, "up", "--ephemeral", "--train", "--port", "0", "--api-port", "0");
+        train("client.aot", work, warnings, "--train-client");
         train("lock.aot", work, warnings, "lock", "training", "--train", "--timeout", "1m", "--", "true");
     }
 

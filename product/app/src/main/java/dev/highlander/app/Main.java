@@ -27,6 +27,9 @@ public final class Main {
 
     /** Runs a command and returns its exit code. */
     static int run(String... arguments) {
+        if (arguments.length == 1 && arguments[0].equals(ClientTraining.ARGUMENT)) {
+            return ClientTraining.run();
+        }
         String[] ordered = commandFirst(arguments);
         String[] complete = KubectlPlugin.isActive() ? ordered : HighlanderCommand.withDefaultCommand(ordered);
         CommandLine commands = commandLine(complete);

@@ -83,10 +83,8 @@ final class ConsoleClient implements AutoCloseable {
             this.token = token;
             this.tunnel = tunnel;
             this.unreachable = unreachable;
-            HttpClient.Builder builder = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1)
-                    .connectTimeout(CONNECT_TIMEOUT);
-            tls.ifPresent(builder::sslContext);
-            this.http = builder.build();
+            this.http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1)
+                    .connectTimeout(CONNECT_TIMEOUT).sslContext(tls.orElseGet(ConsoleTls::unused)).build();
         }
 
         /** A GET, or the POST of an order. */

@@ -39,6 +39,17 @@ final class ConsoleTls {
         }
     }
 
+    /** A context for plain HTTP, which trusts nobody. Without one, an HTTP client would take the time to read Java's trust store. */
+    static SSLContext unused() {
+        try {
+            SSLContext context = SSLContext.getInstance("TLS");
+            context.init(new KeyManager[0], new TrustManager[0], null);
+            return context;
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("this Java runtime has no TLS", e);
+        }
+    }
+
     /**
      * A context for a pod behind a port-forward. The API server has chosen the pod, so the certificate's names are not checked.
      *
