@@ -9,7 +9,7 @@ import picocli.CommandLine.IHelpSectionRenderer;
 /** Lists the commands by what they are for. A group without an installed command is left out. */
 final class GroupedHelp implements IHelpSectionRenderer {
     private static final List<Group> GROUPS = List.of(
-            new Group("Try it", List.of("up", "demo")),
+            new Group("Try it", List.of("up", "demo", "import")),
             new Group("Guard workloads", List.of("doctor", "inject", "uninject", "drill", "lock")),
             new Group("Inspect", List.of("status", "workloads", "describe", "runs", "logs", "events", "pods")),
             new Group("Operate workloads",

@@ -7,6 +7,7 @@ import dev.highlander.app.guard.DrillCommand;
 import dev.highlander.app.guard.InjectCommand;
 import dev.highlander.app.guard.LockCommand;
 import dev.highlander.app.guard.UninjectCommand;
+import dev.highlander.app.internal.importer.ImportCommand;
 import dev.highlander.app.internal.notify.NotifyCommand;
 import dev.highlander.app.operate.DescribeCommand;
 import dev.highlander.app.operate.EventsCommand;
@@ -46,6 +47,7 @@ import picocli.CommandLine.Spec;
     "  highlander drill db                          rehearses a failover, and times it",
     "  highlander controller --config my.yaml       runs the controller for an existing cluster",
     "  highlander --config my.yaml                  the same: options without a command are the controller's",
+    "  highlander import /etc/cron.d/backup         converts a crontab, or CronJobs, to workloads",
     "  highlander workloads                         lists the workloads and their state",
     "  highlander describe heartbeat                shows why it is down, and whether it ever ran twice",
     "  highlander suspend heartbeat                 stops a workload; see also resume, restart and logs",
@@ -69,7 +71,7 @@ final class HighlanderCommand implements Runnable {
             SwitchoverCommand.class, DrillCommand.class, LockCommand.class, InjectCommand.class, UninjectCommand.class,
             LogsCommand.class, StepDownCommand.class,
             EpochCommand.class, RaftCommand.class, ValidateCommand.class, DoctorCommand.class, ShardsCommand.class,
-            VersionCommand.class);
+            ImportCommand.class, VersionCommand.class);
     /** These look at all others. */
     private static final List<Class<?>> CURIOUS = List.of(CompletionCommand.class, HelpCommand.class);
     /** The help lists it first where it is installed. */

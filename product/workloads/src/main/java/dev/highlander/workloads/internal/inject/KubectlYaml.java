@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /** Writes YAML as kubectl does: with sorted keys, with quotes only where a text would otherwise be read as something else, and with lines as blocks. */
-final class KubectlYaml {
+public final class KubectlYaml {
     private static final YAMLMapper YAML = YAMLMapper.builder().disable(Feature.SPLIT_LINES)
             .disable(Feature.WRITE_DOC_START_MARKER).build();
     /** At least what YAML 1.1 or 1.2 reads as a number, a time, a boolean, null or a merge key. */
@@ -21,28 +21,38 @@ final class KubectlYaml {
     private KubectlYaml() {}
 
     static String write(JsonNode node) {
+        return write(node, true);
+    }
+
+    /** With the keys in the tree's order, for a file that people will edit. */
+    public static String writeInOrder(JsonNode node) {
+        return write(node, false);
+    }
+
+    private static String write(JsonNode node, boolean sorted) {
         StringWriter text = new StringWriter();
         try (YAMLGenerator yaml = YAML.getFactory().createGenerator(text)) {
-            write(node, yaml);
+            write(node, sorted, yaml);
         } catch (IOException e) {
             throw new UncheckedIOException("a tree cannot be written as YAML", e);
         }
         return text.toString();
     }
 
-    private static void write(JsonNode node, YAMLGenerator yaml) throws IOException {
+    private static void write(JsonNode node, boolean sorted, YAMLGenerator yaml) throws IOException {
         if (node.isObject()) {
             yaml.writeStartObject();
-            for (Map.Entry<String, JsonNode> field : node.propertyStream().sorted(Map.Entry.comparingByKey())
-                    .toList()) {
+            for (Map.Entry<String, JsonNode> field : sorted
+                    ? node.propertyStream().sorted(Map.Entry.comparingByKey()).toList()
+                    : node.properties()) {
                 yaml.writeFieldName(field.getKey());
-                write(field.getValue(), yaml);
+                write(field.getValue(), sorted, yaml);
             }
             yaml.writeEndObject();
         } else if (node.isArray()) {
             yaml.writeStartArray();
             for (JsonNode item : node) {
-                write(item, yaml);
+                write(item, sorted, yaml);
             }
             yaml.writeEndArray();
         } else if (node.isTextual()) {

@@ -1,0 +1,205 @@
+package dev.highlander.app.internal.importer;
+
+import static java.util.Objects.requireNonNull;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.highlander.app.UserError;
+import dev.highlander.resources.document.Location;
+import dev.highlander.resources.schema.Format;
+import dev.highlander.workloads.guard.internal.ImageConfig;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Reads a crontab(5) from the top, because a variable applies to the lines below it. */
+final class CrontabImporter {
+    private static final Pattern VARIABLE = Pattern.compile("([\"']?)([^\\s=\"']+)\\1\\s*=\\s*(.*)", Pattern.DOTALL);
+    private static final Pattern SUBSTITUTION = Pattern.compile("\\$\\(([^()]*)\\)");
+    private static final int MAX_LINE_LENGTH = 8192;
+    /** Cron does not catch up after an outage. This still lets a run start after a change of leaders. */
+    private static final int STARTING_DEADLINE_SECONDS = 300;
+
+    /** Whose jobs a crontab holds. */
+    sealed interface Owner {
+        /** Each line names its user. */
+        record PerLine() implements Owner {}
+
+        /** One user, as whom the jobs run. */
+        record Named(String user) implements Owner {}
+
+        /** Whoever imports it. The jobs name no user id, because a node without root can set none. */
+        record Caller(String user, String home) implements Owner {}
+    }
+
+    record Settings(Owner owner, Map<String, Account> accounts, String image, String timeZone) {}
+
+    private final Settings settings;
+    private final ImportedJobs jobs;
+    private final Map<String, String> variables = new LinkedHashMap<>();
+    private final Set<String> names = new HashSet<>();
+    private String timeZone;
+
+    CrontabImporter(Settings settings, ImportedJobs jobs) {
+        this.settings = settings;
+        this.jobs = jobs;
+        this.timeZone = settings.timeZone();
+        variables.put("SHELL", "/bin/sh");
+        variables.put("PATH", "/usr/bin:/bin");
+    }
+
+    void read(String source, String text) {
+        int number = 0;
+        for (String line : text.lines().map(String::strip).toList()) {
+            Location at = new Location(source, ++number, 1);
+            try {
+                if (!line.isEmpty() && !line.startsWith("#")) {
+                    line(at, line);
+                }
+            } catch (NotImportable e) {
+                jobs.leaveOut(at, e);
+            }
+        }
+    }
+
+    private void line(Location at, String line) throws NotImportable {
+        if (line.length() > MAX_LINE_LENGTH) {
+            throw new NotImportable("the line has more than " + MAX_LINE_LENGTH + " characters; move it into a script");
+        }
+        if (line.contains("\uFFFD") || line.contains("\0")) {
+            throw new NotImportable("the line is not UTF-8 text; convert the file, as with `iconv -f latin1 -t utf-8`");
+        }
+        Matcher variable = VARIABLE.matcher(line);
+        if (variable.matches()) {
+            variable(at, variable.group(2), variable.group(3).replaceFirst("^([\"'])(.*)\\1$", "$2"));
+        } else {
+            // In cronie, a leading minus only keeps the job out of the syslog.
+            job(at, line.replaceFirst("^-", ""));
+        }
+    }
+
+    private void variable(Location at, String name, String value) throws NotImportable {
+        if (!Format.VARIABLE.accepts(name)) {
+            throw new NotImportable("the variable `" + name + "`: " + Format.VARIABLE.expected());
+        }
+        variables.put(name, value);
+        if (name.equals("CRON_TZ")) {
+            timeZone = value.isEmpty() ? settings.timeZone() : value;
+            jobs.warn(at,
+                    "CRON_TZ becomes `timeZone`; if your cron ignores it, as Debian's does, the jobs below will run at other times");
+        } else if (name.equals("MAILTO") && !value.isEmpty()) {
+            jobs.warn(at, "MAILTO has no effect, as no mail is sent; `highlander logs` has the output");
+        } else if (name.equals("RANDOM_DELAY")) {
+            jobs.warn(at, "RANDOM_DELAY has no effect; give the jobs below a `jitter`");
+        }
+    }
+
+    private void job(Location at, String line) throws NotImportable {
+        int timeFields = line.startsWith("@") ? 1 : 5;
+        boolean userColumn = settings.owner() instanceof Owner.PerLine;
+        int columns = timeFields + (userColumn ? 2 : 1);
+        List<String> fields = List.of(line.split("\\s+", columns));
+        if (fields.size() < columns || fields.get(timeFields).matches("[*?].*|[-0-9,]+(\\s.*)?")) {
+            throw new NotImportable("expected NAME=value, or five time fields or a macro, "
+                    + (userColumn ? "a user, " : "") + "and a command, separated by spaces or tabs");
+        }
+        CrontabSchedule schedule = CrontabSchedule.of(fields.subList(0, timeFields));
+        CrontabCommand command = command(at, fields.getLast());
+        ObjectNode spec = switch (settings.owner()) {
+            case Owner.PerLine() -> specAs(fields.get(timeFields), schedule, command);
+            case Owner.Named(String user) -> specAs(user, schedule, command);
+            case Owner.Caller(String user, String home) -> {
+                rejectUserColumn(at, command);
+                yield spec(user, home, schedule, command);
+            }
+        };
+        jobs.add(at, spec.objectNode().put("name", unique(command.name())), spec);
+        if (schedule.weekdays().isPresent()) {
+            jobs.warn(at,
+                    "both day fields must match, which no schedule can say; the script checks the weekday with GNU date, and its runs on other days succeed without the command");
+        }
+    }
+
+    private CrontabCommand command(Location at, String field) throws NotImportable {
+        CrontabCommand command = CrontabCommand.parse(field);
+        if (command.text().isBlank() || command.text().endsWith("\\")) {
+            throw new NotImportable("the command is empty or ends with a backslash; write all of it on this line");
+        }
+        if (field.contains("$$(")) {
+            throw new NotImportable("Kubernetes would turn `$$(` into `$(`; move the command into a script");
+        }
+        if (!command.input().isEmpty()) {
+            jobs.warn(at,
+                    "as in cron, the command ends at `%`, and the rest is its standard input; write `\\%` for a percent sign");
+        }
+        if (field.contains("\\\\")) {
+            jobs.warn(at, "crons differ on `\\\\` in a command; it is imported as one backslash");
+        }
+        return command;
+    }
+
+    /** Users such as {@code backup} and {@code mail} could also be programs, so the file alone cannot settle it. */
+    private void rejectUserColumn(Location at, CrontabCommand command) {
+        String[] words = command.text().split("\\s+", 2);
+        if (words.length == 2 && settings.accounts().containsKey(words[0])) {
+            throw new UserError(at + ": `" + words[0]
+                    + "` may be a user or a program; pass --system if the file has a user column, or else --user NAME");
+        }
+    }
+
+    private ObjectNode specAs(String user, CrontabSchedule schedule, CrontabCommand command) throws NotImportable {
+        Account account = settings.accounts().get(user);
+        if (account == null) {
+            throw new NotImportable("the user `" + user
+                    + "` is unknown; pass --accounts with the passwd and group files of the crontab's machine");
+        }
+        ObjectNode spec = spec(user, account.home(), schedule, command);
+        ObjectNode identity = spec.withObject("/template/spec/securityContext").put("runAsUser", account.uid())
+                .put("runAsGroup", account.gid());
+        account.groups().forEach(group -> identity.withArrayProperty("supplementalGroups").add(group));
+        return spec;
+    }
+
+    private ObjectNode spec(String user, String home, CrontabSchedule schedule, CrontabCommand command) {
+        Map<String, String> environment = new LinkedHashMap<>(variables);
+        environment.putIfAbsent("HOME", home);
+        environment.putIfAbsent("USER", user);
+        environment.put("LOGNAME", user);
+        String shell = requireNonNull(environment.get("SHELL"));
+
+        List<String> entries = new ArrayList<>();
+        schedule.weekdayCheck(timeZone).ifPresent(entries::add);
+        if (!"/nonexistent".equals(environment.get("HOME"))) { // Debian's convention for a user without a home
+            entries.add("cd \"$HOME\"");
+        }
+        entries.addAll(command.script(shell));
+
+        ObjectNode spec = JsonNodeFactory.instance.objectNode().put("schedule", schedule.text())
+                .put("timeZone", timeZone).put("image", settings.image());
+        ArrayNode commands = spec.putObject("script").put("shell", CrontabCommand.scriptShell(shell))
+                .put("strict", false).putArray("commands");
+        // The kubelet would replace $(NAME) by a variable's value.
+        entries.forEach(entry -> commands.add(SUBSTITUTION.matcher(entry)
+                .replaceAll(match -> environment.containsKey(match.group(1)) ? "\\$$0" : "$0")));
+        environment.forEach((name, value) -> spec.withObjectProperty("env").put(name,
+                ImageConfig.literal(List.of(value)).getFirst()));
+        spec.put("backoffLimit", 0).put("concurrencyPolicy", "Allow").put("startingDeadlineSeconds",
+                STARTING_DEADLINE_SECONDS);
+        spec.withObject("/template/spec").put("automountServiceAccountToken", false);
+        return spec;
+    }
+
+    private String unique(String wanted) {
+        String name = wanted;
+        for (int number = 2; !names.add(name); number++) {
+            name = wanted + "-" + number;
+        }
+        return name;
+    }
+}

@@ -1,0 +1,118 @@
+package dev.highlander.app.internal.importer;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.highlander.app.UserError;
+import dev.highlander.resources.WorkloadKey;
+import dev.highlander.resources.WorkloadKind;
+import dev.highlander.resources.WorkloadReader;
+import dev.highlander.resources.custom.CustomResources;
+import dev.highlander.resources.document.JsonDocument;
+import dev.highlander.resources.document.Location;
+import dev.highlander.resources.document.Problem;
+import dev.highlander.resources.document.Problems;
+import dev.highlander.workloads.internal.inject.KubectlYaml;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** The result of an import: the jobs as YAML, and what could not be kept. Each job is checked as a controller would check it. */
+final class ImportedJobs {
+    /** The most that a config file may hold. Each job repeats a crontab's variables, so the result can be far larger than the input. */
+    private static final int MAX_CHARACTERS = 1 << 20;
+
+    /** The values of {@code --output}. */
+    enum Form {
+        config, resources
+    }
+
+    private final Form form;
+    private final Optional<String> defaultNamespace;
+    private final StringBuilder yaml = new StringBuilder();
+    private final Set<WorkloadKey> keys = new HashSet<>();
+    private final Set<String> messages = new LinkedHashSet<>();
+    private int leftOut;
+
+    ImportedJobs(Form form, Optional<String> defaultNamespace) {
+        this.form = form;
+        this.defaultNamespace = defaultNamespace;
+        if (form == Form.config) {
+            yaml.append("workloads:\n  cronJobs:\n");
+        }
+    }
+
+    void add(Location at, ObjectNode metadata, ObjectNode spec) throws NotImportable {
+        defaultNamespace.filter(_ -> !metadata.has("namespace"))
+                .ifPresent(namespace -> metadata.put("namespace", namespace));
+        check(at, new WorkloadKey(WorkloadKind.CRON_JOB, metadata.path("namespace").asText("default"),
+                metadata.path("name").asText()), spec);
+        String origin = "# from line " + at.line() + "\n";
+        if (form == Form.config) {
+            ObjectNode entry = metadata.deepCopy().retain("name", "namespace");
+            if (entry.size() < metadata.size()) {
+                warn(at, "the CronJob's own labels and annotations are not kept in a config file; use `-o resources`");
+            }
+            entry.setAll(spec);
+            yaml.append((origin + KubectlYaml.writeInOrder(entry.arrayNode().add(entry))).indent(2));
+        } else {
+            ObjectNode resource = spec.objectNode().put("apiVersion", CustomResources.GROUP + "/v1").put("kind",
+                    WorkloadKind.CRON_JOB.resourceKind());
+            resource.set("metadata", metadata);
+            resource.set("spec", spec);
+            yaml.append("---\n").append(origin).append(KubectlYaml.writeInOrder(resource));
+        }
+        if (yaml.length() > MAX_CHARACTERS) {
+            throw new UserError(place(at) + ": the result grows past 1 MiB here; import the file in parts");
+        }
+    }
+
+    /** Reports something that behaves differently after the import. */
+    void warn(Location at, String message) {
+        messages.add(place(at) + ": warning: " + message);
+    }
+
+    void leaveOut(Location at, NotImportable cause) {
+        leftOut++;
+        messages.add(place(at) + ": not imported: " + cause.getMessage());
+    }
+
+    int count() {
+        return keys.size();
+    }
+
+    int leftOut() {
+        return leftOut;
+    }
+
+    List<String> messages() {
+        return List.copyOf(messages);
+    }
+
+    String yaml() {
+        return yaml.toString();
+    }
+
+    private void check(Location at, WorkloadKey key, ObjectNode spec) throws NotImportable {
+        Problems problems = new Problems();
+        if (WorkloadReader.fromManifest(key, JsonDocument.of(at, spec), problems).isEmpty() || problems.hasErrors()) {
+            throw new NotImportable(
+                    problems.list().stream().filter(problem -> problem.severity() == Problem.Severity.ERROR)
+                            .map(ImportedJobs::describe).collect(Collectors.joining("; ")));
+        }
+        if (!keys.add(key)) {
+            throw new NotImportable(key + " is in the file twice; remove or rename one");
+        }
+        problems.list().forEach(problem -> warn(at, describe(problem)));
+    }
+
+    private static String describe(Problem problem) {
+        return problem.path() + ": " + problem.value().map(value -> "found `" + value + "`, ").orElse("")
+                + problem.expected() + problem.hint().map("; "::concat).orElse("");
+    }
+
+    private static String place(Location at) {
+        return at.source() + ":" + at.line();
+    }
+}
