@@ -2,6 +2,7 @@ package dev.highlander.workloads;
 
 import dev.highlander.guard.internal.witness.Promises;
 import dev.highlander.ownership.time.TimeSource;
+import dev.highlander.resources.ProcessSpec;
 import dev.highlander.resources.Workload;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
@@ -288,7 +289,9 @@ public final class WorkloadController implements AutoCloseable {
         List<String> nodes = reader.nodes();
         Optional<NodeLoss> loss = reader.read(node.isEmpty() && !nodes.isEmpty() ? nodes.getFirst() : node,
                 context.guardTargets(),
-                _ -> context.asController());
+                _ -> context.asController(),
+                key -> context.snapshots.readOrBare(key, OptionalLong.empty()).rendering().map(Rendering::spec)
+                        .map(spec -> ((ProcessSpec) spec).nodeLossPolicy()));
         return loss.isEmpty() ? Map.of("nodes", nodes) : Map.of("nodes", nodes, "loss", loss.get().document());
     }
 

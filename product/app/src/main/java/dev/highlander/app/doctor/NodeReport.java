@@ -27,7 +27,8 @@ record NodeReport(NodeLoss loss) {
             List<Pod> guarded = LivePods.matching(client.pods().inAnyNamespace(),
                     pod -> GuardedPod.isGuarded(pod.getSpec()));
             return new NodeReport(reader
-                    .read(node, FailoverCheck.targets(client, guarded), new InstalledControllers(client, given)::of)
+                    .read(node, FailoverCheck.targets(client, guarded), new InstalledControllers(client, given)::of,
+                            _ -> Optional.empty())
                     .orElseThrow(() -> new UserError("--node " + node + ": no such node; "
                             + NearestName.of(node, reader.nodes())
                                     .map(meant -> "did you mean " + meant + "?")

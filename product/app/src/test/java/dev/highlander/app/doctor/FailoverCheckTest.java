@@ -11,11 +11,13 @@ import dev.highlander.app.controller.Definitions;
 import dev.highlander.app.controller.OwnershipStore;
 import dev.highlander.app.controller.OwnershipStores;
 import dev.highlander.app.controller.RunningController;
+import dev.highlander.app.internal.outage.InstalledControllers;
 import dev.highlander.app.lifecycle.Closing;
 import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.guard.lease.LeaseRecord.Field;
 import dev.highlander.guard.lease.RemoteLeaseObject;
 import dev.highlander.ownership.time.SystemTime;
+import dev.highlander.resources.NodeLossPolicy;
 import dev.highlander.resources.ResourceAmounts;
 import dev.highlander.resources.config.HighlanderConfig;
 import dev.highlander.resources.custom.CustomResources;
@@ -28,7 +30,9 @@ import dev.highlander.workloads.internal.inject.InjectOptions;
 import dev.highlander.workloads.internal.inject.Injector;
 import dev.highlander.workloads.internal.inject.Manifest;
 import dev.highlander.workloads.internal.outage.NodeLoss;
+import dev.highlander.workloads.internal.outage.NodeLossReader;
 import dev.highlander.workloads.internal.outage.OutageFacts.Controller;
+import dev.highlander.workloads.internal.outage.OutageReader;
 import dev.highlander.workloads.internal.outage.Verdicts;
 import dev.highlander.workloads.internal.pod.InjectedMarks;
 import dev.highlander.workloads.internal.storage.CsiVolume;
@@ -431,6 +435,27 @@ class FailoverCheckTest {
         assertThat(doctor("--node", "../x")).contains("no such node");
         assertThat(doctor("--node", "a", "--failover")).contains("choose one");
         assertThat(doctor("--singletons", "-o", "json")).contains("\"name\" : \"shop\"");
+    }
+
+    @Test
+    void aDeclaredProcessIsJudgedByItsNodeLossPolicy() {
+        database("StatefulSet", DISK);
+        apply("""
+                ---
+                {apiVersion: v1, kind: Pod, metadata: {name: ticker-pod,
+                    labels: {app: ticker, managed-by: k8-highlander, highlander.plexobject.io/kind: process}},
+                  spec: {nodeName: a, containers: [{name: main, image: main}],
+                    tolerations: [{key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute, tolerationSeconds: 300}]}}
+                """);
+        assertThat(ticker(Optional.of(NodeLossPolicy.WAIT)).outcome()).isEqualTo(NodeLoss.Outcome.STAYS_DOWN);
+        assertThat(ticker(Optional.of(NodeLossPolicy.REPLACE)).after()).startsWith("6 min 20 s");
+        assertThat(ticker(Optional.empty()).outcome()).isEqualTo(NodeLoss.Outcome.UNKNOWN);
+    }
+
+    private NodeLoss.Effect ticker(Optional<NodeLossPolicy> policy) {
+        return new NodeLossReader(client, new OutageReader(client, Instant.EPOCH))
+                .read("a", List.of(), new InstalledControllers(client, Optional.empty())::of, _ -> policy).orElseThrow()
+                .effects().stream().filter(effect -> effect.name().equals("ticker")).findFirst().orElseThrow();
     }
 
     @Test

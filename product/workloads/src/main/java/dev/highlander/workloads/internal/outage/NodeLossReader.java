@@ -1,5 +1,7 @@
 package dev.highlander.workloads.internal.outage;
 
+import dev.highlander.resources.NodeLossPolicy;
+import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.schema.Format;
 import dev.highlander.workloads.guard.GuardedPod;
 import dev.highlander.workloads.internal.apply.ApiReader;
@@ -33,8 +35,10 @@ public record NodeLossReader(KubernetesClient client, OutageReader outages) {
      *
      * @param targets the guarded workloads of all nodes
      * @param controllers gives the controller that serves a pod
+     * @param policies gives the policy of a declared process, if its spec is known
      */
-    public Optional<NodeLoss> read(String node, List<GuardTarget> targets, Function<Pod, Controller> controllers) {
+    public Optional<NodeLoss> read(String node, List<GuardTarget> targets, Function<Pod, Controller> controllers,
+            Function<WorkloadKey, Optional<NodeLossPolicy>> policies) {
         ClusterReads reads = ClusterReads.of(new ApiReader(client));
         if (!Format.SUBDOMAIN.accepts(node) || reads.node(node).isEmpty()) {
             return Optional.empty();
@@ -54,7 +58,7 @@ public record NodeLossReader(KubernetesClient client, OutageReader outages) {
                 }
             }
         }
-        UnguardedSingletons unguarded = new UnguardedSingletons(client, outages);
+        UnguardedSingletons unguarded = new UnguardedSingletons(client, outages, policies);
         for (Pod pod : reads.podsOn(node)) {
             if (judged.contains(pod.getMetadata().getUid()) || new PodFacts(pod).ended() || pod.isMarkedForDeletion()) {
                 continue;

@@ -141,6 +141,11 @@ public final class OutageEstimator {
     static Delay eviction(Pod pod) {
         boolean replaced = pod.getMetadata().getOwnerReferences().stream()
                 .anyMatch(owner -> "ReplicaSet".equals(owner.getKind()));
+        return replaced ? afterToleration(pod, Duration.ZERO) : Delay.INDEFINITE;
+    }
+
+    /** Until a pod is evicted from its unreachable node, and then {@code more}. */
+    static Delay afterToleration(Pod pod, Duration more) {
         List<Toleration> tolerations = pod.getSpec().getTolerations().stream()
                 .filter(toleration -> List.of("", UNREACHABLE).contains(requireNonNullElse(toleration.getKey(), ""))
                         && List.of("", "NoExecute").contains(requireNonNullElse(toleration.getEffect(), "")))
@@ -148,8 +153,8 @@ public final class OutageEstimator {
         Optional<Long> seconds = tolerations.isEmpty()
                 ? Optional.of(0L)
                 : Optional.ofNullable(tolerations.getFirst().getTolerationSeconds());
-        return seconds.filter(_ -> replaced).map(tolerated -> new Delay(EARLIEST_TAINT.plusSeconds(tolerated),
-                LATEST_TAINT.plusSeconds(tolerated), Rest.NONE)).orElse(Delay.INDEFINITE);
+        return seconds.map(more::plusSeconds).map(tolerated -> new Delay(EARLIEST_TAINT.plus(tolerated),
+                LATEST_TAINT.plus(tolerated), Rest.NONE)).orElse(Delay.INDEFINITE);
     }
 
     private static OutagePart start(OutageFacts facts) {

@@ -1,5 +1,6 @@
 package dev.highlander.workloads.internal.outage;
 
+import dev.highlander.resources.NodeLossPolicy;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
 import dev.highlander.workloads.internal.apply.ApiReader;
@@ -10,6 +11,7 @@ import dev.highlander.workloads.internal.outage.NodeLoss.Outcome;
 import dev.highlander.workloads.internal.outage.OutageFacts.Candidates;
 import dev.highlander.workloads.internal.outage.OutagePart.Delay;
 import dev.highlander.workloads.internal.outage.OutagePart.Rest;
+import dev.highlander.workloads.internal.process.PodPlanner;
 import dev.highlander.workloads.internal.storage.ClassifiedVolume;
 import dev.highlander.workloads.internal.storage.PodStorage;
 import dev.highlander.workloads.internal.storage.PodVolume;
@@ -22,30 +24,34 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** What Kubernetes alone does with the unguarded singletons of a lost node. It lists a namespace's workloads once, so it is for one moment. */
+/** What happens to the unguarded singletons of a lost node. It lists a namespace's workloads once, so it is for one moment. */
 final class UnguardedSingletons {
     private static final String GUARD_IT = "`highlander doctor --singletons` tells whether it can be guarded";
+    private static final String SET_GUARD = "set `guard` in its workload";
 
     private final KubernetesClient client;
     private final OutageReader outages;
+    private final Function<WorkloadKey, Optional<NodeLossPolicy>> policies;
     /** By the path of their list: whether each one-replica object, by name, has a nodeName in its template. */
     private final Map<String, Map<String, Boolean>> singletons = new HashMap<>();
 
-    UnguardedSingletons(KubernetesClient client, OutageReader outages) {
+    UnguardedSingletons(KubernetesClient client, OutageReader outages,
+            Function<WorkloadKey, Optional<NodeLossPolicy>> policies) {
         this.client = client;
         this.outages = outages;
+        this.policies = policies;
     }
 
     /** Empty unless the pod is a declared process, has no owner, or is the only replica of a Deployment or StatefulSet. */
     Optional<Effect> effect(Pod pod) {
         Optional<WorkloadKey> declared = new MarkedObject(pod).workload();
         if (declared.isPresent() && declared.get().kind() == WorkloadKind.PROCESS) {
-            return Optional.of(new Effect(declared.get().name(), pod, Outcome.UNKNOWN, "",
-                    "it stays down unless its nodeLossPolicy is `replace`, with which it may run twice",
-                    "set `guard` in its workload"));
+            return Optional.of(process(declared.get(), pod));
         }
         if (pod.getMetadata().getOwnerReferences().isEmpty()) {
             return Optional.of(staysDown(pod.getMetadata().getName(), pod, "nothing recreates a pod that has no owner",
@@ -67,10 +73,22 @@ final class UnguardedSingletons {
         return Optional.of(pinned
                 ? staysDown(name, pod, "nodeName ties the pod to its node",
                         "use a nodeSelector that several nodes match")
-                : replacement(name, pod, stateful));
+                : replacement(name, pod, stateful, OutageEstimator.eviction(pod), GUARD_IT));
     }
 
-    private Effect replacement(String name, Pod pod, boolean stateful) {
+    private Effect process(WorkloadKey key, Pod pod) {
+        return policies.apply(key).map(policy -> switch (policy) {
+            case WAIT -> staysDown(key.name(), pod,
+                    "with nodeLossPolicy `wait`, it waits until the node is back or confirmed off", SET_GUARD);
+            case REPLACE -> replacement(key.name(), pod, false, OutageEstimator.afterToleration(pod,
+                    PodPlanner.SLOW_NODE.plusSeconds(
+                            Objects.requireNonNullElse(pod.getSpec().getTerminationGracePeriodSeconds(), 30L))),
+                    SET_GUARD);
+        }).orElseGet(() -> new Effect(key.name(), pod, Outcome.UNKNOWN, "",
+                "it stays down unless its nodeLossPolicy is `replace`, with which it may run twice", SET_GUARD));
+    }
+
+    private Effect replacement(String name, Pod pod, boolean stateful, Delay eviction, String remedy) {
         if (outages.hostsApiServer(pod.getSpec().getNodeName())) {
             return staysDown(name, pod, "no pod is replaced without the API server",
                     "keep the pod off that node, or run three API servers");
@@ -85,11 +103,10 @@ final class UnguardedSingletons {
         if (candidates instanceof Candidates.Full(String why)) {
             return staysDown(name, pod, why, "free or add capacity");
         }
-        Delay eviction = OutageEstimator.eviction(pod);
         if (eviction.rest() == Rest.INDEFINITE) {
             return staysDown(name, pod, stateful
                     ? "a StatefulSet does not replace its pod until the node is back or deleted"
-                    : "the pod tolerates an unreachable node for ever", GUARD_IT);
+                    : "the pod tolerates an unreachable node for ever", remedy);
         }
         if (candidates instanceof Candidates.Unknown(String why)) {
             return Effect.unknown(name, pod, why);
@@ -100,12 +117,16 @@ final class UnguardedSingletons {
                 return Effect.unknown(name, pod, volume.subject() + ": " + volume.unknown().get());
             }
             if (volume.needsDetach()) {
-                return staysDown(name, pod, volume.subject() + " stays attached as long as the lost pod exists",
-                        GUARD_IT);
+                return pod.getMetadata().getOwnerReferences().stream()
+                        .anyMatch(owner -> owner.getKind().equals("ReplicaSet"))
+                                ? staysDown(name, pod,
+                                        volume.subject() + " stays attached as long as the lost pod exists", remedy)
+                                : Effect.unknown(name, pod, "its new pod waits until Kubernetes detaches "
+                                        + volume.subject() + " by force");
             }
         }
         return Effect.of(name, pod, eviction,
-                "Kubernetes replaces the pod, which runs twice if the node is only cut off", GUARD_IT);
+                "the pod is replaced, and runs twice if the node is only cut off", remedy);
     }
 
     private Map<String, Boolean> readSingletons(String path) {
