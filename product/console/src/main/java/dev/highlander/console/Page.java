@@ -13,9 +13,10 @@ import java.util.regex.Pattern;
 /** The dashboard's pages and their files, read once from this build. */
 final class Page {
     private static final String SCRIPT = "text/javascript; charset=utf-8";
-    private static final List<String> SCRIPTS = List.of("actions.js", "console.js", "controllers.js", "health.js",
-            "leader.js",
-            "link.js", "logs.js", "morph.js", "nodes.js", "ring.js", "shards.js", "table.js", "timeline.js", "view.js",
+    private static final List<String> SCRIPTS = List.of("actions.js", "console.js", "controllers.js", "cron.js",
+            "health.js", "leader.js",
+            "link.js", "logs.js", "morph.js", "nodes.js", "ring.js", "runs.js", "shards.js", "table.js", "timeline.js",
+            "view.js",
             "workload.js");
     /** {@code /workloads/KIND/NAMESPACE/NAME}. The page is the same for all, so it reveals no name before sign-in. */
     private static final Pattern WORKLOAD = Pattern.compile("/workloads/[^/]+/[^/]+/[^/]+");

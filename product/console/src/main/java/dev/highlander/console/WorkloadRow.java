@@ -24,9 +24,10 @@ record WorkloadRow(WorkloadStatusView workload, boolean changedHands) {
         return workload.healthy();
     }
 
-    /** Whether it needs an operator, and will not recover by itself. */
+    /** Whether it will not recover without an operator, or is a cron job whose last run has failed. */
     boolean failed() {
-        return FAILED_PHASES.contains(workload.phase());
+        return FAILED_PHASES.contains(workload.phase())
+                || (!healthy() && Boolean.TRUE.equals(workload.details().get("lastRunFailed")));
     }
 
     boolean guarded() {

@@ -171,6 +171,7 @@ class PagesTest {
         shows("#pods", "legacy-importer-pod", "exit code 1", "import: <b>not found</b>");
         shows("#spec", "image: example/importer:0.9", "script:\n  commands:\n    - ", "    - import --all");
         shows("#events", "Warning: RestartLimitReached", "main exited");
+        assertThat(browser.texts("#timeline .state.bad")).containsExactly("Failed");
 
         open("/workloads/service/billing/legacy-importer");
         shows("#status", "Workload not found", "billing/legacy-importer");
@@ -211,10 +212,47 @@ class PagesTest {
     @Test
     void aCronJobShowsItsScheduleAndRuns() {
         open("/workloads/cronjob/default/daily-report");
-        shows("#cron", "30 10 * * *", "Europe/Berlin", "in 21 h", "manually", "BackoffLimitExceeded");
+        shows("#cron", "30 10 * * *", "Europe/Berlin", "in 21 h", "in your time zone", "manually",
+                "BackoffLimitExceeded");
         shows("#cron", "Backlog: 2 of 7 times succeeded, 1 failed, 4 waiting", "DeadlineExceeded");
         assertThat(browser.texts("#cron td[data-label=Result]")).containsExactly("Succeeded", "Succeeded", "Failed");
         assertThat(column("Period")).startsWith("Idle");
+    }
+
+    @Test
+    void aCronRowShowsItsRunsAndReadsThemAgainOnlyAfterAChange() {
+        source.addBackup("Running");
+        open("/");
+        shows("tr[data-key$=backup]", "Failed 1 h ago", "next in 2 h");
+        shows("tr[data-key$=backup] + tr td[colspan]", "disk full");
+        shows("#summary", "3 of them failed", "8 unguarded");
+        browser.find(".strip[aria-label$='Succeeded, Failed, Running']");
+        audit();
+
+        browser.run(
+                "const real = performance.now.bind(performance); let ahead = 0; performance.now = () => real() + (ahead += 11000)");
+        browser.find("#kind").sendKeys("Cron");
+        shows("#tally", "of 9");
+        source.addBackup("Stopped");
+        browser.find(".strip[aria-label$=Stopped]");
+        assertThat(source.backupHistoryReads).hasValue(2);
+    }
+
+    @Test
+    void aRunShowsItsDurationAttemptsAndOutputAndCanBeStopped() {
+        source.addBackup("Running");
+        open("/workloads/cronjob/default/backup");
+        browser.find(".durations .good[height='25%'] + .bad[height='100%']").click();
+        shows("#cron pre", "backup-2/2" + MARKUP);
+        shows(".attempts", "Attempt 1Interrupted", MARKUP, "Attempt 2Failed");
+        browser.find("[data-attempt='1']").click();
+        shows("#cron pre", "backup-2/1");
+        audit();
+
+        assertThat(browser.texts("#cron [data-post]")).containsExactly("Stop run");
+        browser.find("#cron [data-post]").click();
+        browser.find("#confirm-yes").click();
+        shows("#said", "stopping backup-3");
     }
 
     @Test

@@ -20,7 +20,7 @@ record SampleDetails(Instant now) {
     WorkloadDetail of(WorkloadStatusView workload) {
         return switch (workload.name()) {
             case "id-generator" -> guarded();
-            case "daily-report" -> cron();
+            case "daily-report", "backup" -> cron();
             case "legacy-importer" -> broken();
             case "heartbeat" -> overlapped();
             default -> WorkloadDetail.of(workload);

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -24,6 +25,8 @@ final class ScenarioSource extends SampleSource {
     static final String MARKUP = "<img id=\"injected\" src=x onerror=\"document.title='injected'\"></pre><b>'&amp;";
 
     volatile String liveLog = "started\n";
+    final AtomicInteger backupHistoryReads = new AtomicInteger();
+    private volatile String backupResult = "";
     private final Instant now;
     private volatile List<WorkloadStatusView> moreWorkloads = List.of();
     private volatile List<PodView> morePods = List.of();
@@ -55,6 +58,41 @@ final class ScenarioSource extends SampleSource {
                         "order-confirmation-mailer-5866fcb8fb-cg7pj", "standbys", 0, "lastFailoverTime",
                         now.minusSeconds(60).toString(), "lastFailoverCause", "switchover", "lastFailoverGapMillis",
                         49)));
+    }
+
+    /** Adds the cron job {@code default/backup}: a success, a failure of two attempts, and a run with this result. */
+    void addBackup(String result) {
+        backupResult = result;
+        moreWorkloads = List.of(new WorkloadStatusView(Kind.CRON_JOB, "default", "backup", true, false, "Scheduled", 0,
+                Optional.of(now), "disk full", "config.yaml",
+                Map.of("lastRunFailed", true, "jobResults", Map.of("backup-3", result), "nextScheduleTime",
+                        now.plusSeconds(9000).toString())));
+    }
+
+    @Override
+    public List<Object> runs(Name workload, Optional<String> run) {
+        if (!workload.name().equals("backup")) {
+            return super.runs(workload, run);
+        }
+        backupHistoryReads.incrementAndGet();
+        return List.of(Map.of("name", "backup-3", "result", backupResult),
+                Map.of("name", "backup-2", "result", "Failed", "startedAt", now.minusSeconds(4000), "finishedAt",
+                        now.minusSeconds(3960), "attemptCount", 2,
+                        "attempts",
+                        List.of(Map.of("result", "Interrupted", "message", MARKUP), Map.of("result", "Failed"))),
+                Map.of("name", "backup-1", "result", "Succeeded", "startedAt", now.minusSeconds(8000), "finishedAt",
+                        now.minusSeconds(7990)));
+    }
+
+    @Override
+    public Log runLog(Name workload, String run, Optional<Integer> attempt, LogPart part) {
+        return new Log(run, 1,
+                new ByteArrayInputStream((run + "/" + attempt.orElse(2) + MARKUP).getBytes(StandardCharsets.UTF_8)));
+    }
+
+    @Override
+    public String stop(Name workload, Optional<String> run) {
+        return "stopping " + run.orElse("all");
     }
 
     /** Adds {@code default/markup}, all of whose texts are markup, and a workload and a pod with markup as their names. */

@@ -30,6 +30,7 @@ export function workloadActions(w) {
   return h('span', { class: 'acts' },
     w.details?.standbys > 0 && !suspended ? switchover(w) : '',
     cron ? act('run', 'Run', 'A run starts now, outside the schedule.') : '',
+    cron && w.details?.activeJobs > 0 ? stopRun(w) : '',
     w.cron?.backlog?.waiting ? act('cancel', 'Drop backlog', 'The past times that wait do not run. A run that has started may finish.') : '',
     cron || suspended || w.details?.paused ? '' : act('restart', 'Restart', 'Its pods are replaced. It is down until the new ones have started.'),
     suspended ? act('resume', cron ? 'Start schedule' : 'Start', cron ? 'Runs start on schedule again.' : 'It starts again.')
@@ -40,6 +41,12 @@ export function workloadActions(w) {
 /** The same behind one button, for a row of a list. */
 export function workloadMenu(w) {
   return h('details', { class: 'menu' }, h('summary', { class: 'act', 'aria-label': `Actions for ${describe(w)}` }, 'Actions'), workloadActions(w));
+}
+
+/** Stops this run of a cron job, or all that are active. */
+export function stopRun(w, run) {
+  return button({ label: 'Stop run', title: run ? `Stop run ${run} of ${describe(w)}` : `Stop the active runs of ${describe(w)}`,
+    effect: 'The program gets its stop signal, and is not retried. The schedule goes on.', path: workloadPath(w, 'stop', run ? { run } : {}) });
 }
 
 const UNPAUSE = 'Failovers and changes that have waited go ahead.';

@@ -4,32 +4,40 @@ import { workloadMenu } from './actions.js';
 import { healthCard } from './health.js';
 import { $, api, now, open, refresh, session, setText, toast } from './link.js';
 import { children } from './morph.js';
+import { followRuns, recentRuns } from './runs.js';
 import { pager, table } from './table.js';
-import { badge, duration, eventList, fullName, h, kindOf, podState, sinceText, verdict, workloadAddress, workloadState } from './view.js';
+import { badge, causeAndRemedy, duration, eventList, fullName, h, kindOf, podState, sinceText, verdict, workloadAddress, workloadState } from './view.js';
 
 const query = new URLSearchParams(location.search);
 /** The parameters that have a menu, whose id is the parameter's name. */
 const MENUS = ['health', 'kind', 'namespace', 'guard'];
 const NO_FILTER = Object.fromEntries(['filter', ...MENUS].map((name) => [name, '']));
 
+/** A column with `applies` is shown only if it applies to a row of the page. */
 const WORKLOAD_COLUMNS = [
-  { title: 'Name', sort: 'name', cell: (w) => [h('a', { class: 'open', href: workloadAddress(w) }, fullName(w)), lastError(w)] },
+  { title: 'Name', sort: 'name', cell: (w) => [h('a', { class: 'open', href: workloadAddress(w) }, fullName(w)), reason(w)] },
   { title: 'State', sort: 'state', style: 'badge', cell: (w) => [workloadState(w), w.details.paused ? [' ', badge('care', 'Paused')] : ''] },
   { title: 'Kind', sort: 'kind', cell: (w) => [kindOf(w), w.details.injected ? h('span', { class: 'note' }, ' injected') : ''] },
-  { title: 'Guard', style: 'full', cell: guard },
-  { title: 'Node loss', style: 'full', cell: (w) => verdict(w.details.verdict) },
+  { title: 'Runs', style: 'full', applies: (w) => w.type === 'cronjob', cell: (w) => (w.type === 'cronjob' ? recentRuns(w) : '') },
+  { title: 'Guard', style: 'full', applies: (w) => w.details.guarded, cell: guard },
+  { title: 'Node loss', style: 'full', applies: (w) => w.details.verdict, cell: (w) => verdict(w.details.verdict) },
   { title: 'Restarts', sort: '-restarts', style: 'num', cell: (w) => String(w.restarts) },
-  { title: 'Changed', sort: '-changed', style: 'num', cell: (w) => sinceText(w.lastTransition, 'ago') }];
-const ACTIONS = { title: 'Actions', style: 'end', cell: workloadMenu };
+  { title: 'Changed', sort: '-changed', style: 'num', cell: (w) => sinceText(w.lastTransition, 'ago') },
+  { title: 'Actions', style: 'end', applies: () => session.role === 'operate', cell: workloadMenu }];
 const POD_COLUMNS = [
   { title: 'Name', sort: 'name', cell: fullName },
   { title: 'Status', sort: 'status', style: 'badge', cell: (p) => podState(p.status) },
   { title: 'Node', sort: 'node', cell: (p) => p.node || '–' },
   { title: 'Age', sort: 'age', style: 'num', cell: (p) => sinceText(p.createdAt, 'span') }];
 
-function lastError(w) {
-  if (w.lastError) return h('span', { class: w.healthy ? 'error past' : 'error' }, w.healthy ? `Last error: ${w.lastError}` : w.lastError);
-  return w.details.reason && w.details.reason !== w.phase ? h('span', { class: 'note' }, w.details.reason) : '';
+const reason = (w) => (!w.lastError && w.details.reason && w.details.reason !== w.phase ? h('span', { class: 'note' }, w.details.reason) : '');
+
+/** The texts that are too long for a column. */
+function messages({ lastError, healthy, details: { verdict: risk } }) {
+  const lines = [
+    lastError && h('span', { class: healthy ? 'error past' : 'error' }, healthy ? `Last error: ${lastError}` : lastError),
+    risk?.cause && h('span', { class: 'note' }, 'If its node is lost: ', causeAndRemedy(risk))].filter(Boolean);
+  return lines.length ? lines : '';
 }
 
 /** Each replica of a persistent set has a holder of its own. */
@@ -74,11 +82,12 @@ function draw({ counts, namespaces, workloads, pods, events, orphanedPauses }, s
   $('clear').hidden = !filtered;
   $('tally').textContent = `${filtered ? `${workloads.matches.toLocaleString('en')} of ` : ''}${counts.workloads.toLocaleString('en')}`;
   children($('workloads'), [
-    table(session.role === 'operate' ? [...WORKLOAD_COLUMNS, ACTIONS] : WORKLOAD_COLUMNS, workloads.rows, {
-      caption: 'Workloads', key: workloadAddress, sort: query.get('sort') || 'state',
+    table(WORKLOAD_COLUMNS.filter(({ applies }) => !applies || workloads.rows.some(applies)), workloads.rows, {
+      caption: 'Workloads', key: workloadAddress, below: messages, sort: query.get('sort') || 'state',
       empty: counts.workloads ? 'No workload matches the filters.'
         : 'No workloads yet. Add one under “workloads” in the config file, or apply a WorkloadProcess with kubectl.' }),
     pager(workloads, 'workloads')]);
+  followRuns(workloads.rows);
   setText('pods-tally', counts.pods ? counts.pods.toLocaleString('en') : '');
   children($('pods'), [
     table(POD_COLUMNS, pods.rows, { caption: 'Pods', key: (p) => `${p.namespace}/${p.name}`, sort: query.get('podSort') || 'name',

@@ -1,5 +1,6 @@
 // A workload's ownership timeline: the verdict, a chart, and a table of the same periods. Both show one page of periods.
 
+import { runTone } from './runs.js';
 import { pager, table } from './table.js';
 import { badge, duration, h, svg, timestamp } from './view.js';
 
@@ -20,6 +21,8 @@ const TYPES = {
 };
 /** Reasons for which a lease ends although nobody asked for that. */
 const FAILURES = ['expired', 'renewal-failed', 'crashed'];
+/** A container's reasons for an exit that is a failure. */
+const FAILED_EXITS = ['Error', 'OOMKilled', 'StartError', 'ContainerCannotRun'];
 /** The share of the chart that a period takes if one of its ends was not observed. */
 const OPEN_END = 0.04;
 /** Pixels, for a guess whether a label fits its bar. */
@@ -27,13 +30,22 @@ const LANE_MARGIN = 260;
 const CHARACTER = 8;
 
 export const verdict = (t) => VERDICTS[t.verdict] ?? VERDICTS.unknown;
-const typeOf = (entry) => TYPES[entry.type] ?? TYPES.unknown;
+const typeOf = (period) => (period.result ? { tone: runTone(period), label: period.result } : TYPES[period.type] ?? TYPES.unknown);
 
-/** scheduled: whether it is a cron job's, whose gaps are no outages. */
-export function timeline(t, { page: wanted, now, width, scheduled }) {
+/** The outcome of a period that has ended, where it is known. A lease does not tell it, but a cron job's history does. */
+function resultOf(entry, attempts) {
+  if (entry.type !== 'held' || entry.ongoing) return undefined;
+  const ofPod = attempts.filter((attempt) => attempt.pod === entry.pod);
+  if (ofPod.length === 1 && ofPod[0].result !== 'Running') return ofPod[0].result;
+  return FAILED_EXITS.includes(entry.reason) ? 'Failed' : undefined;
+}
+
+/** scheduled: whether it is a cron job's, whose gaps are no outages; attempts: those of its history. */
+export function timeline(t, { page: wanted, now, width, scheduled, attempts }) {
   const page = Math.max(1, Math.min(wanted, Math.ceil(t.entries.length / PAGE_SIZE)));
   const periods = t.entries.slice((page - 1) * PAGE_SIZE, page * PAGE_SIZE).map((entry) => ({ ...entry,
     type: scheduled && entry.type === 'gap' ? 'idle' : entry.type,
+    result: resultOf(entry, attempts),
     start: entry.from ? Date.parse(entry.from) : null,
     end: entry.to ? Date.parse(entry.to) : entry.ongoing ? now : null }));
   const overlapPage = Math.floor(t.entries.findIndex((entry) => entry.type === 'overlap') / PAGE_SIZE) + 1;
@@ -97,7 +109,7 @@ function bar(p, x, share, laneWidth) {
   const open = p.start === null || p.end === null;
   const labels = p.type !== 'held' ? [length(p)] : p.epoch === null ? [] : [`epoch ${p.epoch}`, String(p.epoch)];
   const label = open ? undefined : labels.find((text) => (text.length + 1) * CHARACTER < share * laneWidth);
-  return svg('g', { class: `bar ${p.type}${open ? ' open' : ''}` },
+  return svg('g', { class: `bar ${p.type} ${typeOf(p).tone}${open ? ' open' : ''}` },
     svg('title', {}, [typeOf(p).label, pods(p), p.epoch === null ? '' : `epoch ${p.epoch}`, length(p)].filter(Boolean).join(' · ')),
     svg('rect', { x: percent(x), width: percent(Math.max(share, 0.0005)), y: 2, height: 20, rx: 2 }),
     label ? svg('text', { x: percent(x + share / 2), y: 16 }, label) : '');

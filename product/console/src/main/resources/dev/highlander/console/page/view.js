@@ -76,19 +76,22 @@ export function fullName({ namespace, name }) {
 /** A message whose commands stand in backticks, as the CLI prints it. */
 export const withCode = (text) => text.split(/`([^`]+)`/).map((part, i) => (i % 2 ? h('code', {}, part) : part));
 
+export const problem = (text) => (text ? h('span', { class: 'error' }, text) : '');
+
 export const badge = (tone, text) => h('span', { class: `state ${tone}` }, text);
 
 /** "good", "care", "bad", or "" for a workload that is not meant to run. */
 export function workloadTone(w) {
   if (['Failed', 'Refused', 'Stalled'].includes(w.phase)) return 'bad';
   if (w.phase === 'Completed' || w.phase === 'Suspended') return '';
-  return w.healthy ? 'good' : 'care';
+  if (w.healthy) return 'good';
+  return w.details?.lastRunFailed ? 'bad' : 'care';
 }
 
 /** The phase, as the CLI and kubectl show it. */
 export function workloadState(w) {
   const tone = workloadTone(w);
-  return badge(tone, tone === 'care' && ['Running', 'Scheduled'].includes(w.phase) ? `${w.phase}, unhealthy` : w.phase);
+  return badge(tone, !w.healthy && ['Running', 'Scheduled'].includes(w.phase) ? `${w.phase}, unhealthy` : w.phase);
 }
 
 export const causeAndRemedy = ({ cause, remedy }) => withCode([cause, remedy].filter(Boolean).join('; '));
@@ -97,7 +100,7 @@ export const causeAndRemedy = ({ cause, remedy }) => withCode([cause, remedy].fi
 export function verdict(v) {
   if (!v) return '';
   if (v.state === 'fails-over') return v.summary.replace(/(\d) /g, '$1\u00a0');
-  return [badge(v.state === 'at-risk' ? 'care' : '', v.summary), h('span', { class: 'note risk' }, causeAndRemedy(v))];
+  return badge(v.state === 'at-risk' ? 'care' : '', v.summary);
 }
 
 export function podState(status) {

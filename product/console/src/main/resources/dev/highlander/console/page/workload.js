@@ -1,17 +1,18 @@
 // The page of one workload, at /workloads/KIND/NAMESPACE/NAME.
 
 import { switchover, workloadActions } from './actions.js';
+import { followCron } from './cron.js';
 import { $, ages, api, now, open, setText } from './link.js';
 import { followLog, plainLog } from './logs.js';
 import { children } from './morph.js';
+import { historyOf } from './runs.js';
 import { table } from './table.js';
 import { timeline, verdict } from './timeline.js';
-import { badge, causeAndRemedy, duration, eventList, fact, fullName, h, kindOf, podState, sinceText, timestamp, withCode, workloadState, workloadTone } from './view.js';
+import { badge, causeAndRemedy, duration, eventList, fact, fullName, h, kindOf, podState, problem, sinceText, timestamp, withCode, workloadState, workloadTone } from './view.js';
 
 const [type, namespace, name] = location.pathname.split('/').slice(2).map(decodeURIComponent);
 const HEALTHY = { Running: 'Healthy.', Scheduled: 'Waiting for its next run.', Completed: 'It has finished and is not started again.' };
 const EXIT_LINES = 5;
-const RUN_TONES = { Succeeded: 'good', Running: 'care', Waiting: 'care', Failed: 'bad' };
 const OUTAGE_INTERVAL = 30000;
 
 let shown = null;
@@ -36,7 +37,7 @@ function draw(w) {
   if (w.missing || !w.guarded) $('outage-panel').hidden = true;
   if (w.missing) return;
   if (w.guarded) loadOutage();
-  children($('cron'), w.cron ? cron(w.cron) : []);
+  if (w.cron) followCron(w);
   drawTimeline();
   children($('pods'), [pods(w)]);
   children($('events'), [eventList(w.events.filter((e) => e.own), now(), 'No recent events.')]);
@@ -67,7 +68,8 @@ function drawTimeline() {
   const { source, knownSince } = shown.timeline;
   children($('timeline-tally'), [h('span', {}, source === 'lease' ? 'from the guard’s lease' : 'from container statuses',
     knownSince ? [', complete since ', timestamp(knownSince)] : '')]);
-  children($('timeline'), timeline(shown.timeline, { page: timelinePage, now: now(), width: $('timeline').clientWidth, scheduled: type === 'cronjob' }));
+  children($('timeline'), timeline(shown.timeline, { page: timelinePage, now: now(), width: $('timeline').clientWidth, scheduled: type === 'cronjob',
+    attempts: (historyOf(shown).runs ?? []).flatMap((run) => run.attempts ?? []) }));
 }
 
 function notFound(why) {
@@ -95,10 +97,7 @@ function status(w) {
       w.details.failoverMessage === w.cause.message ? '' : w.details.failoverMessage) : '',
     w.lastError && !w.cause.message.includes(w.lastError) ? h('p', { class: 'error past' }, `Last error: ${w.lastError}`) : '',
     w.details.outdatedPods ? h('p', { class: 'cause care' }, `The gate of version 0.2.0 is still in ${w.details.outdatedPods.join(', ')}: ${w.details.remedy}.`) : '',
-    w.details.protectionMessage && w.details.protectionMessage !== w.cause.message
-      ? h('p', { class: 'cause care' }, `${PROTECTION[w.details.protection] ?? w.details.protection}: ${w.details.protectionMessage}`) : '',
-    (w.details.warnings ?? []).filter((warning) => warning !== w.details.failoverMessage).map((warning) => h('p', { class: 'cause care' }, `Warning: ${warning}`)),
-    w.details.verdict?.state === 'at-risk' ? h('p', { class: 'cause care' }, 'At risk if its node is lost: ', causeAndRemedy(w.details.verdict)) : '',
+    warnings(w),
     (w.lastExit?.exitCode || w.lastExit?.message) && !w.healthy ? lastExit(w.lastExit) : '',
     h('dl', { class: 'facts' },
       fact('Last change', sinceText(w.lastTransition, 'ago')),
@@ -116,6 +115,20 @@ function status(w) {
         more: w.timeline.verdict === 'no-overlap' && w.timeline.knownSince ? ['in the last ', sinceText(w.timeline.knownSince, 'span')] : '' })));
 }
 
+/** A workload that is at risk gets one box, with the warnings that also ask for another node folded into it. */
+function warnings({ details: d, cause, warnings: ofSpec = [] }) {
+  const box = (text) => h('p', { class: 'cause care' }, withCode(text));
+  const all = [
+    ...(d.protectionMessage && d.protectionMessage !== cause.message ? [`${PROTECTION[d.protection] ?? d.protection}: ${d.protectionMessage}`] : []),
+    ...[...d.warnings ?? [], ...ofSpec].filter((warning) => warning !== d.failoverMessage).map((warning) => `Warning: ${warning}`)];
+  if (d.verdict?.state !== 'at-risk') return all.map(box);
+  const related = all.filter((text) => text.includes('another node'));
+  return [
+    h('div', { class: 'cause care' }, 'At risk if its node is lost: ', causeAndRemedy(d.verdict),
+      related.length ? h('details', {}, h('summary', {}, 'What else needs another node'), related.map((text) => h('p', {}, withCode(text)))) : ''),
+    all.filter((text) => !related.includes(text)).map(box)];
+}
+
 function lastFailover(d) {
   return fact('Last outage', d.lastFailoverOutage ?? 'unknown',
     { more: [sinceText(d.lastFailoverTime, 'ago'), `, ${d.lastFailoverCause}, gap ${duration(d.lastFailoverGapMillis)}`] });
@@ -126,32 +139,6 @@ function lastExit({ pod, exitCode, at, log, message }) {
     h('p', { class: 'note' }, `Last exit: ${pod}${message ? `: ${message}` : ` with code ${exitCode}`}`, at ? [', ', sinceText(at, 'ago')] : ''),
     log.length ? h('pre', { class: 'text', tabindex: 0, role: 'group', 'aria-label': 'Last log lines' }, plainLog(log.slice(-EXIT_LINES).join('\n'))) : '');
 }
-
-function cron({ schedule, timeZone, suspended, next, runs, backlog }) {
-  const took = (run) => {
-    if (run.startedAt && run.finishedAt) return duration(Date.parse(run.finishedAt) - Date.parse(run.startedAt));
-    return run.result === 'Running' ? sinceText(run.startedAt, 'span') : '–';
-  };
-  return [
-    h('dl', { class: 'facts' },
-      fact('Schedule', h('code', {}, schedule), { more: timeZone }),
-      next ? fact('Next run', sinceText(next, 'in'), { more: timestamp(next) }) : fact('Next run', suspended ? 'suspended' : 'none')),
-    backlog ? h('p', { class: `cause ${backlog.failures.length ? 'bad' : ''}`, id: 'backlog' }, `Backlog: ${backlog.summary}`,
-      backlog.next ? ['. Next: ', timestamp(backlog.next)] : '') : '',
-    backlog?.failures.length ? table([
-      { title: 'Failed time', cell: (failure) => timestamp(failure.scheduledAt) },
-      { title: 'Job', cell: (failure) => [h('span', { class: 'name' }, failure.job), problem(failure.message)] }],
-    backlog.failures, { caption: 'Past times that failed', key: (failure) => failure.scheduledAt }) : '',
-    table([
-      { title: 'Job', cell: (run) => [h('span', { class: 'name' }, run.job), problem(run.message)] },
-      { title: 'Result', style: 'badge', cell: (run) => badge(RUN_TONES[run.result] ?? '', run.outcome) },
-      { title: 'Scheduled', cell: (run) => (run.scheduledAt ? timestamp(run.scheduledAt) : 'manually') },
-      { title: 'Started', cell: (run) => (run.startedAt ? timestamp(run.startedAt) : '–') },
-      { title: 'Duration', style: 'num', cell: took }],
-    runs, { caption: 'Runs, newest first', empty: 'No runs are kept.', key: (run) => run.job })];
-}
-
-const problem = (text) => (text ? h('span', { class: 'error' }, text) : '');
 
 function pods(w) {
   const role = { title: 'Role', style: 'badge', cell: (pod) => (pod.role ? badge(pod.role === 'holder' ? 'good' : '', pod.role) : '') };

@@ -34,6 +34,8 @@ import java.util.Set;
 
 /** The CronJob is planned like any object; its runs are the work of a {@link CronSupervisor}. */
 public final class CronStrategy implements KindStrategy {
+    private static final int MAX_JOB_RESULTS = 12;
+
     /** The state of the runs as the cache shows it; empty unless the workload has a CronJob that the leader schedules. */
     public static Optional<CronState> state(Snapshot snapshot) {
         Snapshot.Observed observed = snapshot.observed();
@@ -61,7 +63,10 @@ public final class CronStrategy implements KindStrategy {
     public Map<String, Object> details(Snapshot snapshot, Plan plan) {
         Map<String, Object> details = snapshot.main().map(cron -> details((CronJob) cron))
                 .orElseGet(LinkedHashMap::new);
-        state(snapshot).ifPresent(state -> addTimes(state, details));
+        state(snapshot).ifPresent(state -> {
+            addTimes(state, details);
+            addResults(state, details);
+        });
         return details;
     }
 
@@ -74,8 +79,7 @@ public final class CronStrategy implements KindStrategy {
                 Optional.empty());
         if (CronState.isSuspended(cron)) {
             finding = new Finding(Phase.Suspended, "Suspended", "", running, running, true, "", Optional.empty());
-        } else if (!CronState.isScheduledByLeader(cron) && !running
-                && Timestamps.orEpoch(status.getLastSuccessfulTime()).isBefore(Timestamps.orEpoch(last))) {
+        } else if (showsFailedRun(cron, status)) {
             String error = ObjectStatus.podError(pods, pod -> new PodFacts(pod).lastError());
             finding = finding.with(Reason.LastRunFailed
                     .fault("the run of " + last + " did not succeed" + (error.isEmpty() ? "" : ": " + error)));
@@ -91,7 +95,24 @@ public final class CronStrategy implements KindStrategy {
         details.put("activeJobs", status.getActive().size());
         details.put("schedule", cron.getSpec().getSchedule());
         details.put("suspend", CronState.isSuspended(cron));
+        details.put("lastRunFailed", showsFailedRun(cron, status));
         return details;
+    }
+
+    /** Whether Kubernetes schedules the CronJob, and its last run has ended without success. */
+    private static boolean showsFailedRun(CronJob cron, CronJobStatus status) {
+        return !CronState.isScheduledByLeader(cron) && status.getActive().isEmpty()
+                && Timestamps.orEpoch(status.getLastSuccessfulTime())
+                        .isBefore(Timestamps.orEpoch(status.getLastScheduleTime()));
+    }
+
+    /** {@code jobResults} tells a reader of the history when to read it again. */
+    private static void addResults(CronState state, Map<String, Object> details) {
+        details.put("lastRunFailed", !state.history().lastRun().error().isEmpty());
+        Map<String, String> results = new LinkedHashMap<>();
+        state.runs().reversed().stream().limit(MAX_JOB_RESULTS)
+                .forEach(run -> results.put(run.name(), run.recorded().result().name()));
+        details.put("jobResults", results);
     }
 
     private static void addTimes(CronState state, Map<String, Object> details) {

@@ -1,0 +1,66 @@
+// The histories of cron jobs. The controller reads each from the API server, so a page asks only after the job has changed, and for one at a time.
+
+import { RequestError, api, refresh } from './link.js';
+import { badge, duration, h, sinceText, workloadAddress } from './view.js';
+
+const STRIP_LENGTH = 12;
+/** The least time between two reads for a row of the overview, and after a failed read. */
+const SLOW_INTERVAL = 10000;
+const TONES = { Succeeded: 'good', Running: 'care', Waiting: 'care', Failed: 'bad', TimedOut: 'bad', Interrupted: 'bad' };
+
+/** By a workload's address: { version, readAt, runs, problem }. */
+const histories = new Map();
+let reading = false;
+
+export const runTone = ({ result }) => TONES[result] ?? '';
+export const runBadge = (run) => badge(runTone(run), run.result);
+export const isActive = ({ result }) => result === 'Running' || result === 'Waiting';
+/** Milliseconds; NaN unless both ends are known. */
+export const runLength = (run) => Date.parse(run.finishedAt) - Date.parse(run.startedAt);
+export const runSummary = (run) => [run.result, run.startedAt && new Date(run.startedAt).toLocaleString(),
+  runLength(run) >= 0 && duration(runLength(run)), run.message].filter(Boolean).join(' · ');
+
+/** { runs, newest first, if they have been read; problem, if the last read failed } */
+export const historyOf = (w) => histories.get(workloadAddress(w)) ?? {};
+
+/** Changes with a job's runs, and on its own page also with their attempts. */
+const versionOf = ({ details: d, cron, pods }) => JSON.stringify([d.jobResults, d.lastScheduleTime, d.lastSuccessTime, d.lastRunFailed,
+  cron?.runs, pods?.map((pod) => [pod.status, pod.restarts])]);
+
+/** Called after each poll with the workloads that are shown. */
+export async function followRuns(workloads, interval = SLOW_INTERVAL) {
+  const outdated = workloads.filter((w) => {
+    const { version, readAt = -Infinity, problem } = historyOf(w);
+    return w.type === 'cronjob' && !w.details.injected && version !== versionOf(w) && performance.now() - readAt >= (problem ? SLOW_INTERVAL : interval);
+  });
+  if (reading || outdated.length === 0) return;
+  reading = true;
+  for (const w of outdated) histories.set(workloadAddress(w), { ...await read(w), readAt: performance.now() });
+  reading = false;
+  refresh();
+}
+
+async function read(w) {
+  try {
+    return { version: versionOf(w), runs: await api(`/api/runs/${encodeURIComponent(w.name)}?${new URLSearchParams({ namespace: w.namespace, kind: w.type })}`) };
+  } catch (error) {
+    if (!(error instanceof RequestError)) reportError(error);
+    return { problem: error.message };
+  }
+}
+
+/** For a cron job's row: a strip of recent runs with the newest on the right, the last result and the next run. */
+export function recentRuns(w) {
+  const { runs, problem } = historyOf(w);
+  const recent = runs?.slice(0, STRIP_LENGTH).reverse() ?? [];
+  const last = runs?.find((run) => !isActive(run));
+  const { suspend, nextScheduleTime, lastScheduleTime, injected, schedule } = w.details;
+  return [
+    recent.length ? h('span', { class: 'strip', role: 'img', 'aria-label': `Recent runs, oldest first: ${recent.map((run) => run.result).join(', ')}` },
+      recent.map((run) => h('span', { class: `run ${runTone(run)}`, title: runSummary(run) }))) : '',
+    h('span', { class: 'note', title: problem },
+      last ? [h('b', { class: `run ${runTone(last)}` }, last.result), ' ', sinceText(last.finishedAt ?? last.startedAt, 'ago'), ' · '] : '',
+      problem ? 'history unavailable · ' : runs?.length === 0 ? 'no run yet · ' : '',
+      injected && lastScheduleTime ? ['started ', sinceText(lastScheduleTime, 'ago'), ' · '] : '',
+      suspend ? 'suspended' : nextScheduleTime ? ['next ', sinceText(nextScheduleTime, 'in')] : schedule ? h('code', {}, schedule) : 'not scheduled')];
+}
