@@ -6,7 +6,7 @@ import { $, api, now, open, refresh, session, setText, toast } from './link.js';
 import { children } from './morph.js';
 import { followRuns, recentRuns } from './runs.js';
 import { pager, table } from './table.js';
-import { badge, causeAndRemedy, duration, eventList, fullName, h, kindOf, podState, sinceText, verdict, workloadAddress, workloadState } from './view.js';
+import { badge, causeAndRemedy, duration, eventList, fullName, h, kindOf, podState, sinceText, verdict, withCode, workloadAddress, workloadState } from './view.js';
 
 const query = new URLSearchParams(location.search);
 /** The parameters that have a menu, whose id is the parameter's name. */
@@ -19,8 +19,7 @@ const WORKLOAD_COLUMNS = [
   { title: 'State', sort: 'state', style: 'badge', cell: (w) => [workloadState(w), w.details.paused ? [' ', badge('care', 'Paused')] : ''] },
   { title: 'Kind', sort: 'kind', cell: (w) => [kindOf(w), w.details.injected ? h('span', { class: 'note' }, ' injected') : ''] },
   { title: 'Runs', style: 'full', applies: (w) => w.type === 'cronjob', cell: (w) => (w.type === 'cronjob' ? recentRuns(w) : '') },
-  { title: 'Guard', style: 'full', applies: (w) => w.details.guarded, cell: guard },
-  { title: 'Node loss', style: 'full', applies: (w) => w.details.verdict, cell: (w) => verdict(w.details.verdict) },
+  { title: 'Guard and node loss', style: 'full', applies: (w) => w.details.guarded, cell: (w) => [guard(w), h('span', { class: 'note' }, verdict(w.details.verdict))] },
   { title: 'Restarts', sort: '-restarts', style: 'num', cell: (w) => String(w.restarts) },
   { title: 'Changed', sort: '-changed', style: 'num', cell: (w) => sinceText(w.lastTransition, 'ago') },
   { title: 'Actions', style: 'end', applies: () => session.role === 'operate', cell: workloadMenu }];
@@ -35,7 +34,7 @@ const reason = (w) => (!w.lastError && w.details.reason && w.details.reason !== 
 /** The texts that are too long for a column. */
 function messages({ lastError, healthy, details: { verdict: risk } }) {
   const lines = [
-    lastError && h('span', { class: healthy ? 'error past' : 'error' }, healthy ? `Last error: ${lastError}` : lastError),
+    lastError && h('span', { class: healthy ? 'error past' : 'error' }, healthy ? 'Last error: ' : '', withCode(lastError)),
     risk?.cause && h('span', { class: 'note' }, 'If its node is lost: ', causeAndRemedy(risk))].filter(Boolean);
   return lines.length ? lines : '';
 }

@@ -62,5 +62,5 @@ export function recentRuns(w) {
       last ? [h('b', { class: `run ${runTone(last)}` }, last.result), ' ', sinceText(last.finishedAt ?? last.startedAt, 'ago'), ' · '] : '',
       problem ? 'history unavailable · ' : runs?.length === 0 ? 'no run yet · ' : '',
       injected && lastScheduleTime ? ['started ', sinceText(lastScheduleTime, 'ago'), ' · '] : '',
-      suspend ? 'suspended' : nextScheduleTime ? ['next ', sinceText(nextScheduleTime, 'in')] : schedule ? h('code', {}, schedule) : 'not scheduled')];
+      suspend ? 'suspended' : nextScheduleTime ? ['next\u00a0', sinceText(nextScheduleTime, 'in')] : schedule ? h('code', {}, schedule) : 'not scheduled')];
 }
