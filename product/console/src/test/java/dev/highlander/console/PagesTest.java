@@ -140,6 +140,16 @@ class PagesTest {
     }
 
     @Test
+    void warningsThatAskForAnotherNodeShareOneBox() {
+        source.addAtRisk();
+        open("/");
+        shows("#workloads", "at risk", "If its node is lost: one node");
+        open("/workloads/process/default/lonely");
+        assertThat(browser.texts(".cause.care")).hasSize(2).endsWith("Warning: mesh is not guarded");
+        assertThat(browser.count(".cause details p")).isEqualTo(2);
+    }
+
+    @Test
     void aGuardedWorkloadShowsItsLastAndItsExpectedOutage() {
         open(GUARDED);
         shows("#status .facts", "Last outage", "24 s 10 min ago, expired, gap 15 s");

@@ -60,6 +60,16 @@ final class ScenarioSource extends SampleSource {
                         49)));
     }
 
+    /** Adds {@code default/lonely}, a guarded process on the only node. */
+    void addAtRisk() {
+        moreWorkloads = List.of(new WorkloadStatusView(Kind.PROCESS, "default", "lonely", true, true, "Running", 0,
+                Optional.of(now), "", "config.yaml",
+                Map.of("guarded", true, "protection", "Off", "protectionMessage", "no witness on another node",
+                        "warnings", List.of("no standby on another node", "mesh is not guarded"),
+                        "verdict",
+                        Map.of("state", "at-risk", "summary", "at risk", "cause", "one node", "nodes", List.of()))));
+    }
+
     /** Adds the cron job {@code default/backup}: a success, a failure of two attempts, and a run with this result. */
     void addBackup(String result) {
         backupResult = result;
