@@ -55,8 +55,8 @@ lock_omits() {
   esac
 }
 
-# A client command starts like a lock, but the workloads that it lists may need the usual heap.
-client_options="$lock_options -Xmx${HIGHLANDER_HEAP:-${mib}m}"
+# A client command starts like a lock, but ends before most compilations would pay, and the workloads that it lists may need the usual heap.
+client_options="$lock_options -XX:CompileThresholdScaling=16 -Xmx${HIGHLANDER_HEAP:-${mib}m}"
 
 # Whether the arguments only print help or ask a console directly. A port-forward needs the Kubernetes client, which is in the large cache.
 is_client() {
