@@ -94,7 +94,7 @@ final class CrontabImporter {
             jobs.warn(at,
                     "CRON_TZ becomes `timeZone`; if your cron ignores it, as Debian's does, the jobs below will run at other times");
         } else if (name.equals("MAILTO") && !value.isEmpty()) {
-            jobs.warn(at, "MAILTO has no effect, as no mail is sent; `highlander logs` has the output");
+            jobs.warn(at, "MAILTO has no effect, as no mail is sent; set up `notifications` instead");
         } else if (name.equals("RANDOM_DELAY")) {
             jobs.warn(at, "RANDOM_DELAY has no effect; give the jobs below a `jitter`");
         }
