@@ -193,7 +193,9 @@ final class WorkloadRoutes {
         String said = switch (order) {
             case "RUN" -> {
                 WorkloadControl.StartedRun run = control.startRun(name);
-                done.put("run", run.name());
+                if (!run.name().isEmpty()) {
+                    done.put("run", run.name());
+                }
                 yield run.message();
             }
             case "STOP" ->
