@@ -59,7 +59,7 @@ class AttemptsTest {
                   backoffLimit: 0
                   successfulJobsHistoryLimit: 0
                   failedJobsHistoryLimit: 0
-                  script: {strict: true, commands: ['cat %s/dump && echo packed', 'echo pruned']}
+                  script: {strict: true, commands: ['cat FOLDER/dump && echo packed', 'echo pruned']}
             """;
 
     private Path folder;
@@ -72,7 +72,7 @@ class AttemptsTest {
     @BeforeAll
     void start(@TempDir Path directory) throws IOException, InterruptedException {
         folder = directory;
-        world = RunningWorld.start(folder, CONFIG.formatted(folder));
+        world = RunningWorld.start(folder, CONFIG.replace("FOLDER", folder.toString()));
         await().atMost(ChildUp.PATIENCE).until(() -> world.workload("backup").path("details").has("nextScheduleTime"));
         series = new ScrapedSeries(() -> page("/metrics"));
         table = new OnUp();

@@ -62,6 +62,10 @@ final class RestoreCommand implements Callable<Integer> {
     @Nullable
     Path kubeconfig;
 
+    @Option(names = "--context", paramLabel = "NAME", description = "The kubeconfig's context. Default: the current one.")
+    @Nullable
+    String context;
+
     @Spec
     CommandSpec spec;
 
@@ -92,7 +96,8 @@ final class RestoreCommand implements Callable<Integer> {
 
     private Epoch readFence(String namespace) throws InterruptedException {
         String problem;
-        try (KubernetesClient client = Clusters.connect(Optional.ofNullable(kubeconfig))) {
+        try (KubernetesClient client = Clusters.connect(Optional.ofNullable(kubeconfig),
+                Optional.ofNullable(context))) {
             Epoch highest = new KubernetesFence(client, namespace, group).highest(SingletonController.lease(group))
                     .toCompletableFuture().get(FENCE_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             if (highest.isAfter(Epoch.NONE)) {
