@@ -233,7 +233,7 @@ class PagesTest {
     void aCronRowShowsItsRunsAndReadsThemAgainOnlyAfterAChange() {
         source.addBackup("Running");
         open("/");
-        shows("tr[data-key$=backup]", "Failed 1 h ago", "next in 2 h");
+        shows("tr[data-key$=backup]", "Failed 1 h ago", "next\u00a0in 2 h");
         shows("tr[data-key$=backup] + tr td[colspan]", "disk full");
         shows("#summary", "3 of them failed", "8 unguarded");
         browser.find(".strip[aria-label$='Succeeded, Failed, Running']");

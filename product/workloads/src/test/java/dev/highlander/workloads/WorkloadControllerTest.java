@@ -437,8 +437,8 @@ class WorkloadControllerTest {
         await().until(() -> Collections.frequency(heard, "started") == 2);
         controller.configure(List.of());
         await().until(() -> Collections.frequency(heard, "stopped") == 2);
-        assertThat(heard).containsExactly("create process default/p", "started", "stop process default/p",
-                "process-failed process default/p", "stopped", "create process default/p", "started",
+        assertThat(heard).containsExactly("create process default/p", "started", "process-failed process default/p",
+                "stop process default/p", "stopped", "create process default/p", "started",
                 "stop process default/p", "stopped");
     }
 

@@ -44,9 +44,11 @@ public final class AttemptReporter {
     /** {@code jobs} are those of a declared cron job, which also know the attempts of pods that are gone. */
     public void report(EventSubject subject, List<Pod> pods, List<Job> jobs) {
         Set<String> before = reported.getOrDefault(subject.key(), Set.of());
+        // A node's clock may be behind, so the time only decides for what had ended when it was first seen.
+        boolean watched = reported.containsKey(subject.key());
         Set<String> ended = new HashSet<>();
         BiPredicate<String, String> isNew = (id, time) -> ended.add(id) && !before.contains(id)
-                && !Timestamps.parse(time).orElse(termStart).isBefore(termStart);
+                && (watched || !Timestamps.parse(time).orElse(termStart).isBefore(termStart));
         Stream<Attempt> ofPods = Stream.concat(
                 pods.stream().flatMap(pod -> Attempts.of(pod, Optional.empty()).stream()),
                 exits.ofRemovedPod(subject.key()).stream());
@@ -65,7 +67,7 @@ public final class AttemptReporter {
                 listener.runEnded(subject.key(), run.result(), new Run(job).duration());
             }
         }
-        if (ended.isEmpty()) {
+        if (ended.isEmpty() && pods.isEmpty()) {
             reported.remove(subject.key());
         } else {
             reported.put(subject.key(), Set.copyOf(ended));
