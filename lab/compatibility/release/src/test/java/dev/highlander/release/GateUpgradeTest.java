@@ -32,6 +32,7 @@ class GateUpgradeTest {
     private static final long LONG_GRANT = 360_000;
     private static final String PROGRAM = "echo started $HIGHLANDER_EPOCH as $$.; exec sleep 1800";
 
+    private final Release release;
     private final Path directory;
     private final Path releasedGate;
     private final GateFiles files;
@@ -40,6 +41,7 @@ class GateUpgradeTest {
     GateUpgradeTest(Release release, @TempDir Path directory) throws IOException, InterruptedException {
         Path grantVolume = Files.createDirectory(directory.resolve("agent"));
         Path statusVolume = Files.createDirectory(directory.resolve("gate"));
+        this.release = release;
         this.directory = directory;
         this.releasedGate = release.build().classes().getFirst().resolve(ReleaseCache.GATE);
         this.files = new GateFiles(grantVolume.resolve("grant"), statusVolume.resolve("status"));
@@ -62,7 +64,7 @@ class GateUpgradeTest {
     }
 
     @Test
-    void anOrderToKillIsAStopForTheGateAndTheWatchdogKills() throws Exception {
+    void anOrderToKillEndsAProgramThatIgnoresSigterm() throws Exception {
         GateTools current = new GateTools(Files.createDirectory(directory.resolve("bin")));
         current.install();
         String ignoresStop = "trap '' TERM; " + PROGRAM;
@@ -72,6 +74,11 @@ class GateUpgradeTest {
             assertThat(gate.awaitOutput("started (\\d+) ")).isEqualTo(Long.toString(EPOCH));
 
             files.kill(id, EPOCH);
+            if (release.compareTo(Release.V0_5_0) >= 0) {
+                assertThat(gate.awaitExit()).isEqualTo(Gate.LEASE_LOST);
+                return;
+            }
+            // An older gate reads the order as a stop, so the watchdog has to kill.
             awaitState(State.STOPPING);
 
             try (Child _ = start("watchdog", current.program(), "watchdog", "--grant", files.grantFile(),
