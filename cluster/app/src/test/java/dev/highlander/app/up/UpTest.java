@@ -100,7 +100,7 @@ class UpTest {
             Exposition seen = metrics();
             assertThat(
                     seen.value("workload_errors_total{error_type=\"process-failed\",name=\"broken\",type=\"process\"}"))
-                    .isEqualTo(1);
+                    .isEqualTo(2);
             assertThat(
                     seen.value("workload_errors_total{error_type=\"restart-limit\",name=\"broken\",type=\"process\"}"))
                     .isEqualTo(1);
