@@ -74,7 +74,7 @@ class GateUpgradeTest {
             assertThat(gate.awaitOutput("started (\\d+) ")).isEqualTo(Long.toString(EPOCH));
 
             files.kill(id, EPOCH);
-            if (release.compareTo(Release.V0_5_0) >= 0) {
+            if (release.isAtLeast(Release.V0_5_0)) {
                 assertThat(gate.awaitExit()).isEqualTo(Gate.LEASE_LOST);
                 return;
             }
