@@ -76,8 +76,8 @@ class ImageConfigsTest {
             lead(cluster);
             cluster.apply(kind, "web", SPEC.formatted(1, "first") + MIGRATION + ", " + fields);
             awaitImages(cluster, pinned("a"));
-            version = Optional.of("a2");
-            awaitImages(cluster, pinned("a2"));
+            version = Optional.of("b");
+            awaitImages(cluster, pinned("b"));
             cluster.until("it has warned",
                     () -> cluster.all(Event.class).stream().anyMatch(event -> event.getReason().equals("ImagePruned")));
         }

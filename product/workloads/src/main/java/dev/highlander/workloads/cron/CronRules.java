@@ -183,8 +183,10 @@ public final class CronRules {
                 .findFirst().map(pod -> new CronAction.Delete(pod, "its restored Job starts a pod of its own"));
     }
 
+    /** A Job with an old digest is never admitted, because another run may have used the new digest already. */
     private static boolean isHeldOnOldTemplate(CronState state, Run run) {
-        return state.isOutdated(run) && state.started(run).filter(entry -> !entry.cancelled()).isPresent();
+        return state.started(run).map(entry -> !entry.cancelled() && (state.isOutdated(run) || state.hasOldImages(run)))
+                .orElseGet(() -> !run.isOfBacklog() && state.hasOldImages(run));
     }
 
     private static boolean isStuckOnOldTemplate(CronState state, Run run) {
@@ -192,7 +194,8 @@ public final class CronRules {
         String template = run.annotation(Marks.TEMPLATE);
         // A Job of an earlier version has no digest. It is left alone while its pod may just be starting.
         Duration timeout = template.isEmpty() ? CATCH_UP : STUCK;
-        return state.isOutdated(run) && state.now().isAfter(run.startedAt().plus(timeout))
+        return (state.isOutdated(run) || state.hasOldImages(run))
+                && state.now().isAfter(run.startedAt().plus(timeout))
                 && !run.hasSucceededPod() && pods.stream().noneMatch(pod -> pod.running() || pod.exitedWithZero());
     }
 

@@ -7,14 +7,18 @@ import dev.highlander.resources.CatchUpPolicy;
 import dev.highlander.resources.ConcurrencyPolicy;
 import dev.highlander.resources.custom.Backlog;
 import dev.highlander.resources.custom.RunHistory;
+import dev.highlander.workloads.guard.GuardedPod;
 import dev.highlander.workloads.internal.backlog.Backlogs;
 import dev.highlander.workloads.internal.backlog.SucceededTimes;
 import dev.highlander.workloads.internal.backlog.TimeRange;
+import dev.highlander.workloads.internal.plan.FailedPulls;
+import dev.highlander.workloads.internal.pod.ImagePins;
 import dev.highlander.workloads.render.MarkedObject;
 import dev.highlander.workloads.render.Marks;
 import dev.highlander.workloads.report.PodFacts;
 import dev.highlander.workloads.report.Timestamps;
 import io.fabric8.kubernetes.api.model.Pod;
+import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJobStatus;
 import java.time.Duration;
@@ -180,6 +184,19 @@ public record CronState(CronJob cron, List<Run> runs, List<Pod> pods, RunHistory
     /** Whether the template has changed since a Job was created. */
     boolean isOutdated(Run run) {
         return !run.annotation(Marks.TEMPLATE).equals(new MarkedObject(cron).annotation(Marks.TEMPLATE));
+    }
+
+    /**
+     * Whether the guard has chosen other images since a Job was created: a tag has another digest, or a pod cannot pull
+     * an agent that the template no longer has.
+     */
+    boolean hasOldImages(Run run) {
+        PodSpec present = run.job().getSpec().getTemplate().getSpec();
+        if (present == null || !GuardedPod.isGuarded(present)) {
+            return false;
+        }
+        return ImagePins.hasMoved(present, cron.getSpec().getJobTemplate().getSpec().getTemplate().getSpec())
+                || new FailedPulls(podsOf(run).stream().map(PodFacts::pod).toList()).areEndedBy(cron);
     }
 
     /** Whether another Job repeats this one. */

@@ -70,6 +70,14 @@ public final class ImagePins {
         return !version(one).equals(version(other));
     }
 
+    /** Whether a pinned tag of one template has another digest, or none, in the next. */
+    public static boolean hasMoved(PodSpec present, PodSpec next) {
+        return PodContainers.all(present).filter(old -> digestOf(old).isPresent())
+                .anyMatch(old -> named(next, old.getName())
+                        .filter(now -> nameOf(now).equals(nameOf(old)) && !digestOf(now).equals(digestOf(old)))
+                        .isPresent());
+    }
+
     public static Optional<String> digestOf(Container container) {
         return Optional.ofNullable(container.getImage()).filter(image -> image.contains("@")).map(ImagePins::version);
     }
@@ -116,7 +124,8 @@ public final class ImagePins {
         return image.substring(Math.max(image.lastIndexOf('/'), image.lastIndexOf('@')) + 1);
     }
 
-    private static String canonical(String tag) {
+    /** An image name without the default registry and the default tag. */
+    public static String canonical(String tag) {
         return tag.replaceFirst("^((index\\.)?docker\\.io/)?(library/)?", "").replaceFirst(":latest$", "");
     }
 }
