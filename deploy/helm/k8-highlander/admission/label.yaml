@@ -57,6 +57,34 @@ webhooks:
           || [[object.metadata, oldObject.metadata], [oldObject.metadata, object.metadata]].exists(pair,
           has(pair[0].annotations) && pair[0].annotations.exists(key, key.startsWith('inject.highlander.plexobject.io/')
           && !(has(pair[1].annotations) && key in pair[1].annotations && pair[1].annotations[key] == pair[0].annotations[key])))
+  # Rejects an update that takes a pinned image back to an older version. It fails open, so removing the guard needs no controller.
+  - name: images.guard.highlander.plexobject.io
+    admissionReviewVersions: ["v1"]
+    sideEffects: None
+    failurePolicy: Ignore
+    timeoutSeconds: 5
+    clientConfig:
+      service:
+        path: /images
+    rules:
+      - apiGroups: ["apps"]
+        apiVersions: ["v1"]
+        operations: ["UPDATE"]
+        resources: ["deployments", "statefulsets"]
+      - apiGroups: ["batch"]
+        apiVersions: ["v1"]
+        operations: ["UPDATE"]
+        resources: ["cronjobs"]
+    matchConditions:
+      # t[0] is the old template, and t[1] the new one. Either a labelled template changes, or a digest in an injected one.
+      - name: pin-may-change
+        expression: >-
+          [[oldObject.spec, object.spec].map(s, has(s.jobTemplate) ? s.jobTemplate.spec.template : s.template)].exists(t,
+          t[0] != t[1] && has(t[0].metadata) && has(t[0].metadata.labels)
+          && ('highlander.plexobject.io/guard' in t[0].metadata.labels && t[0].metadata.labels['highlander.plexobject.io/guard'] == 'true'
+          || 'highlander.plexobject.io/injected' in t[0].metadata.labels
+          && [t.map(p, p.spec.containers + (has(p.spec.initContainers) ? p.spec.initContainers : []))].exists(c,
+          c[0].exists(a, c[1].exists(b, a.image != b.image && a.image.startsWith(b.image.split('@')[0] + '@'))))))
 ---
 # A labelled pod is guarded or is not created, also where no webhook has seen it.
 apiVersion: admissionregistration.k8s.io/v1

@@ -30,18 +30,18 @@ spec:
 {{- $object := replace "label.highlander.plexobject.io" $name $text | fromYaml }}
 {{- $_ := set $object.metadata "labels" (merge (fromYaml $labels) (default dict $object.metadata.labels)) }}
 {{- range $webhook := $object.webhooks }}
-{{- $_ := set $webhook "clientConfig" (dict "service" (dict "namespace" $.Release.Namespace "name" $service)) }}
+{{- $_ := set $webhook "clientConfig" (merge (dict "service" (dict "namespace" $.Release.Namespace "name" $service)) (default dict $webhook.clientConfig)) }}
 {{- /* AKS would edit the namespaceSelector, and the next server-side apply would conflict with that. */}}
 {{- $_ := set $object.metadata "annotations" (dict "admissions.enforcer/disabled" "true") }}
 {{- if $certManager }}
 {{- $_ := set $object.metadata.annotations "cert-manager.io/inject-ca-from" (printf "%s/%s" $.Release.Namespace $service) }}
 {{- end }}
 {{- if not $.Values.allNamespaces }}
-{{- if eq $object.kind "ValidatingWebhookConfiguration" }}
+{{- if hasPrefix "owners." $webhook.name }}
 {{- /* Rejects the label where nobody serves it. It fails open, so that no other group's namespace depends on this one. */}}
 {{- $elsewhere := dict "matchExpressions" (list (dict "key" "kubernetes.io/metadata.name" "operator" "NotIn" "values" (list $group.namespace))) }}
 {{- $unserved := dict "name" "namespaces.guard.highlander.plexobject.io" "failurePolicy" "Ignore" "timeoutSeconds" 5 "namespaceSelector" $elsewhere }}
-{{- $_ := set $object "webhooks" (list $webhook (merge $unserved (deepCopy $webhook))) }}
+{{- $_ := set $object "webhooks" (append $object.webhooks (merge $unserved (deepCopy $webhook))) }}
 {{- end }}
 {{- $_ := set $webhook "namespaceSelector" (dict "matchLabels" (dict "kubernetes.io/metadata.name" $group.namespace)) }}
 {{- end }}
@@ -76,10 +76,10 @@ metadata:
   labels:
     {{- $labels | nindent 4 }}
 rules:
-  # The template from which a labelled pod is made.
+  # The template from which a labelled pod is made, and the images of earlier revisions.
   - apiGroups: ["apps"]
     resources: ["replicasets", "controllerrevisions"]
-    verbs: ["get"]
+    verbs: ["get", "list"]
   {{- if not .Values.allNamespaces }}
   # Whether another group serves a namespace.
   - apiGroups: ["admissionregistration.k8s.io"]

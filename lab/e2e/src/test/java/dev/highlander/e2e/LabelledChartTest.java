@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -130,6 +131,37 @@ class LabelledChartTest {
         release.controllers().awaitHealthy("app");
         assertThat(witness.starts()).isEqualTo(3 + lost);
         System.out.print(release.controllers().highlander("describe app"));
+    }
+
+    @Test
+    void neitherTheLabelsRemovalNorARollbackStartsAnOlderImageOfAMovedTag() throws IOException {
+        writeChart("StatefulSet", "serviceName: app");
+        upgrade("version: stable");
+        EpochService app = new EpochService(cluster, release.namespace(), "app");
+        Cluster.await("a node reports the tag")
+                .until(() -> cluster.kubectl("get nodes -o yaml").contains(Testbed.VERSIONED_IMAGE + "stable"));
+        Controllers controllers = release.controllers();
+        Supplier<String> inject = () -> Command.run(
+                manifest("twin", "StatefulSet", "serviceName: twin", "", "stable", new Witness(cluster)),
+                List.of("kubectl", "exec", "--stdin", "-n", controllers.namespace(), controllers.leader(), "--",
+                        "highlander", "inject", "--image", Release.IMAGE, "--registry-mirror",
+                        "localhost:5055=" + Cluster.NODE_ADDRESS + ":5055", "--plain-http",
+                        Cluster.NODE_ADDRESS + ":5055"))
+                .succeeded();
+        release.apply(inject.get());
+
+        registry.setStable(2);
+        step("label added after the tag has moved", app, 2, () -> upgrade(LABELLED + "version: stable"));
+        release.apply(inject.get());
+        new EpochService(cluster, release.namespace(), "twin").awaitEpochAbove(1);
+
+        assertThatThrownBy(() -> upgrade("version: stable")).hasMessageContaining("has another image under that tag");
+        assertThat(cluster.tryKubectl("rollout undo statefulset/twin -n " + release.namespace()).errors())
+                .contains("is the image of an earlier revision");
+        step("label removed", app, 2, () -> cluster.kubectl("patch statefulset/app -n " + release.namespace(), """
+                --patch={"spec": {"template": {"metadata": {"labels": {"highlander.plexobject.io/guard": null}},
+                "spec": {"containers": [{"name": "main", "imagePullPolicy": "Always"}]}}}}"""));
+        controllers.assertNoCrashOrDenial();
     }
 
     /** Returns how much longer than its twin the labelled workload was down. */

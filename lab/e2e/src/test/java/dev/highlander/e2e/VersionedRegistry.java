@@ -30,6 +30,7 @@ final class VersionedRegistry implements AutoCloseable {
     /** The JDK's HTTP server would hang on the TLS handshake that clients try first. */
     private final ServerSocket server;
     private volatile boolean down;
+    private volatile int stable = 1;
 
     VersionedRegistry(Cluster cluster) {
         architecture = cluster.client().nodes().withName(Cluster.NODE).require().getStatus().getNodeInfo()
@@ -46,6 +47,11 @@ final class VersionedRegistry implements AutoCloseable {
     /** While it is down, it responds to everything with 503. */
     void setDown(boolean down) {
         this.down = down;
+    }
+
+    /** Moves the tag {@code stable} to a version. */
+    void setStable(int version) {
+        stable = version;
     }
 
     @Override
@@ -78,7 +84,7 @@ final class VersionedRegistry implements AutoCloseable {
                 return;
             }
             String path = input.lines().takeWhile(line -> !line.isEmpty()).toList().getFirst().split("[ ?]", -1)[1];
-            String name = path.substring(path.lastIndexOf('/') + 1);
+            String name = path.substring(path.lastIndexOf('/') + 1).replace("stable", Integer.toString(stable));
             byte[] body = name.matches("[0-9]*") ? manifest(name) : byDigest.get(name);
             if (down || body == null) {
                 sendHead(client, down ? 503 : 404, new byte[0]);

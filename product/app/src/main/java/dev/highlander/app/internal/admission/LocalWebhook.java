@@ -79,7 +79,8 @@ public final class LocalWebhook implements AutoCloseable {
 
     private void register(ObjectNode object) throws IOException {
         for (JsonNode webhook : object.path("webhooks")) {
-            webhook.withObject("/clientConfig").put("url", "https://" + HOST + ":" + server.port() + "/")
+            String path = webhook.at("/clientConfig/service/path").asText("/");
+            webhook.withObject("/clientConfig").removeAll().put("url", "https://" + HOST + ":" + server.port() + path)
                     .put("caBundle", CaBundles.encode(certificate.authority().stream().toList()));
         }
         String plural = object.path("kind").asText().toLowerCase(Locale.ROOT).replaceFirst("y$", "ie") + "s";

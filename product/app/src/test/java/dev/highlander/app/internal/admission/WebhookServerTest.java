@@ -39,7 +39,8 @@ class WebhookServerTest {
         tls.init(null, new TrustManager[]{PemCertificates.trusting(List.of(authority.certificate()))}, null);
         Credential own = authority.server(List.of("127.0.0.1"));
         try (WebhookServer server = WebhookServer.startPerCaller(new InetSocketAddress(LOOPBACK, 0),
-                new OwnKey(own.key(), List.of(own.certificate())), false, (_, caller) -> caller.getBytes(UTF_8));
+                new OwnKey(own.key(), List.of(own.certificate())), false,
+                (_, caller, _) -> caller.getBytes(UTF_8));
                 Socket oldest = announce(tls, server, 8 << 20);
                 Socket _ = announce(tls, server, 8 << 20);
                 Socket _ = announce(tls, server, 8 << 20);

@@ -26,7 +26,7 @@ public final class ManifestObject {
     public static final JsonMapper JSON = new JsonMapper();
     public static final String DEPLOYMENT = "Deployment";
     public static final String STATEFUL_SET = "StatefulSet";
-    static final String CRON_JOB = "CronJob";
+    public static final String CRON_JOB = "CronJob";
     private static final Set<String> WORKLOADS = Set.of("apps/v1 Deployment", "apps/v1 StatefulSet",
             "batch/v1 CronJob");
 

@@ -19,8 +19,14 @@ import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Responds to the AdmissionReviews of both webhooks, that for pods and that for their owners. Callers are not authenticated, so all that they can cause has a limit. Thread-safe. */
+/**
+ * Responds to the AdmissionReviews of the webhooks for pods, for their owners, and for the owners' images. Callers are
+ * not authenticated, so all that they can cause has a limit. Thread-safe.
+ */
 public final class LabelAdmission {
+    /** The path of the webhook for images. The other two are told apart by the kind of the object. */
+    public static final String IMAGES_PATH = "/images";
+
     private static final Logger log = LoggerFactory.getLogger(LabelAdmission.class);
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
     private static final String SAMPLE = """
@@ -29,6 +35,7 @@ public final class LabelAdmission {
 
     private final PodAdmission pods;
     private final OwnerAdmission owners;
+    private final DowngradeCheck downgrades;
     private final ReviewQueue podQueue = new ReviewQueue(Duration.ofSeconds(2));
     private final ReviewQueue ownerQueue = new ReviewQueue(Duration.ofSeconds(20));
     private final RegistryBudget budget;
@@ -44,6 +51,7 @@ public final class LabelAdmission {
         KubernetesApi api = new ClientApi(client, REQUEST_TIMEOUT);
         this.pods = new PodAdmission(api, settings);
         this.owners = new OwnerAdmission(api, settings, new Resolver(settings, registries), pullSecrets);
+        this.downgrades = new DowngradeCheck(api);
         this.budget = new RegistryBudget(clock);
     }
 
@@ -59,24 +67,47 @@ public final class LabelAdmission {
 
     /** The response to a review whose caller is not known. */
     public byte[] respond(byte[] body) throws IOException {
-        return respond(body, "");
+        return respond(body, "", "/");
     }
 
     /**
      * The response to a review.
      *
      * @param caller its network address
+     * @param path the path of the HTTP request
      * @throws IOException if the body is none
      */
-    public byte[] respond(byte[] body, String caller) throws IOException {
+    public byte[] respond(byte[] body, String caller, String path) throws IOException {
         Review review = Review.scan(body);
-        ReviewQueue queue = review.isPod() ? podQueue : ownerQueue;
-        ObjectNode response = review.excess().map(why -> rejection(413, why))
-                .or(() -> queue.run(caller, review.namespace(), () -> decide(review, caller)))
-                .orElseGet(() -> rejection(429, "too many labelled objects are being reviewed; try again"));
+        ObjectNode response = path.equals(IMAGES_PATH) ? reviewImages(review, caller) : reviewLabel(review, caller);
         return ManifestObject.JSON
                 .writeValueAsBytes(ManifestObject.JSON.createObjectNode().put("apiVersion", "admission.k8s.io/v1")
                         .put("kind", "AdmissionReview").set("response", response.put("uid", review.uid())));
+    }
+
+    private ObjectNode reviewLabel(Review review, String caller) {
+        ReviewQueue queue = review.isPod() ? podQueue : ownerQueue;
+        return review.excess().map(why -> rejection(413, why))
+                .or(() -> queue.run(caller, review.namespace(), () -> decide(review, caller)))
+                .orElseGet(() -> rejection(429, "too many labelled objects are being reviewed; try again"));
+    }
+
+    /** Fails open, because removing the guard must always be possible. */
+    private ObjectNode reviewImages(Review review, String caller) {
+        return review.excess().map(_ -> unchecked("the object is too large"))
+                .or(() -> ownerQueue.run(caller, review.namespace(), () -> checkImages(review)))
+                .orElseGet(() -> unchecked("too many objects are being reviewed"));
+    }
+
+    private ObjectNode checkImages(Review review) {
+        try {
+            downgrades.check(review.object());
+            return ManifestObject.JSON.createObjectNode().put("allowed", true);
+        } catch (ManifestException e) {
+            return rejection(403, e.getMessage());
+        } catch (IOException e) {
+            return unchecked(String.valueOf(e.getMessage()));
+        }
     }
 
     private ObjectNode decide(Review review, String caller) {
@@ -106,6 +137,13 @@ public final class LabelAdmission {
             // The API server drops a warning that has a line break.
             response.withArrayProperty("warnings").add(object + ": " + warning.replaceAll("\\s+", " "));
         }
+        return response;
+    }
+
+    private static ObjectNode unchecked(String why) {
+        ObjectNode response = ManifestObject.JSON.createObjectNode().put("allowed", true);
+        response.putArray("warnings")
+                .add("cannot check whether this change starts an older image: " + why.replaceAll("\\s+", " "));
         return response;
     }
 

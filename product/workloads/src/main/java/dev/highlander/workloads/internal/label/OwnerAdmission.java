@@ -111,12 +111,8 @@ record OwnerAdmission(KubernetesApi api, WorkloadSettings settings, Resolver res
 
     /** Such a pod may have pulled a newer version than the stored one. */
     private static boolean runsUnpinned(ManifestObject stored, String image) {
-        try {
-            return PodContainers.all(stored.podSpec()).anyMatch(container -> image.equals(ImagePins.nameOf(container)))
-                    && !(stored.hasGuardLabel() && new LabelInjector(stored).pins(image));
-        } catch (ManifestException _) {
-            return true; // It was labelled before the install, and could never be guarded.
-        }
+        return PodContainers.all(stored.podSpec()).anyMatch(container -> image.equals(ImagePins.nameOf(container)))
+                && !OwnerRules.isPinned(stored, image);
     }
 
     private static void leaveHint(LabelRecords records, Resolutions known, Resolutions.Hint hint) {

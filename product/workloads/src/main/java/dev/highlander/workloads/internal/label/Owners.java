@@ -50,8 +50,33 @@ record Owners(KubernetesApi api) {
 
     /** What is stored under the name of an owner. The old object in a review could be forged. */
     Optional<ManifestObject> stored(ManifestObject owner) throws IOException {
-        return get(owner.namespace(), owner.is(ManifestObject.DEPLOYMENT) ? "deployments" : "statefulsets",
-                owner.name());
+        return get(owner.namespace(), switch (owner.kind()) {
+            case ManifestObject.DEPLOYMENT -> "deployments";
+            case ManifestObject.CRON_JOB -> "cronjobs";
+            default -> "statefulsets";
+        }, owner.name());
+    }
+
+    /** For the Deployment of an injected object's standbys, that object. For any other object, itself. */
+    ManifestObject primary(ManifestObject stored) throws IOException {
+        if (!stored.podLabels().containsKey(StandbyObject.LABEL)) {
+            return stored;
+        }
+        String name = stored.name().replaceFirst(StandbyObject.SUFFIX + "$", "");
+        Optional<ManifestObject> deployment = get(stored.namespace(), "deployments", name);
+        return deployment.isPresent() ? deployment.get() : get(stored.namespace(), "statefulsets", name).orElse(stored);
+    }
+
+    /** The images in the ReplicaSets, ControllerRevisions or Jobs that Kubernetes keeps of an object. */
+    List<String> imagesOfRevisions(ManifestObject stored) throws IOException {
+        String resource = switch (stored.kind()) {
+            case ManifestObject.DEPLOYMENT -> "replicasets";
+            case ManifestObject.CRON_JOB -> "jobs";
+            default -> "controllerrevisions";
+        };
+        return selected(path(stored.namespace(), resource), stored).valueStream()
+                .filter(item -> item.at("/metadata/ownerReferences/0/uid").asText().equals(stored.text("/metadata/uid")))
+                .flatMap(item -> item.findValuesAsText("image").stream()).toList();
     }
 
     /** The other Deployments whose pods a Deployment's selector matches too, one for each of their ReplicaSets. */
@@ -145,6 +170,6 @@ record Owners(KubernetesApi api) {
     }
 
     private static String path(String namespace, String resource) {
-        return "/apis/apps/v1/namespaces/" + namespace + "/" + resource;
+        return "/apis/" + (resource.endsWith("jobs") ? "batch" : "apps") + "/v1/namespaces/" + namespace + "/" + resource;
     }
 }
