@@ -1,38 +1,32 @@
 package dev.highlander.bench.server;
 
+import dev.highlander.bench.election.Child;
+import dev.highlander.bench.election.server.TemporaryFolder;
 import dev.highlander.bench.load.Endpoint;
 import dev.highlander.bench.load.KubeconfigFile;
 import dev.highlander.bench.load.LoadException;
 import dev.highlander.ownership.time.TimeSource;
 import java.io.IOException;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A server in a JVM of its own, with our class path, that writes {@code kubeconfig} to its folder. */
 final class ChildServer implements RunningServer {
     private static final Logger LOG = LoggerFactory.getLogger(ChildServer.class);
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
-    private static final Duration TO_END = Duration.ofSeconds(15);
-    private static final int LAST_WORDS = 5;
+    private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(15);
 
     private final Command command;
-    private final Process process;
+    private final Child process;
     private final Endpoint endpoint;
     private final Duration startUp;
-    private final Ending ending;
 
     /**
      * How to start it.
@@ -42,9 +36,13 @@ final class ChildServer implements RunningServer {
      * @param main the class to run
      * @param arguments of that class
      * @param folder where it keeps everything
-     * @param kept whether the folder stays in the end
+     * @param temporary the same folder, if it is deleted when the server stops
      */
-    record Command(String name, List<String> flags, String main, List<String> arguments, Path folder, boolean kept) {
+    record Command(String name, List<String> flags, String main, List<String> arguments, Path folder, Optional<TemporaryFolder> temporary) {
+        Command(String name, List<String> flags, String main, List<String> arguments, TemporaryFolder folder) {
+            this(name, flags, main, arguments, folder.path(), Optional.of(folder));
+        }
+
         List<String> line() {
             List<String> line = new ArrayList<>();
             line.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
@@ -57,54 +55,38 @@ final class ChildServer implements RunningServer {
         }
 
         Path log() {
-            return folder.resolve(kept ? name + ".log" : "server.log");
+            return folder.resolve(name + ".log");
         }
     }
 
-    private ChildServer(Command command, Process process, Endpoint endpoint, Duration startUp, Ending ending) {
+    private ChildServer(Command command, Child process, Endpoint endpoint, Duration startUp) {
         this.command = command;
         this.process = process;
         this.endpoint = endpoint;
         this.startUp = startUp;
-        this.ending = ending;
     }
 
     static ChildServer start(Command command, TimeSource time) throws LoadException, IOException, InterruptedException {
         long began = time.nanos();
-        Process process = new ProcessBuilder(command.line()).redirectErrorStream(true)
-                .redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()))
-                .redirectOutput(command.log().toFile()).start();
-        Ending ending = Ending.of(command, process);
+        Child process = Child.start(command.name(), command.line(), command.log());
         try {
             Path kubeconfig = command.folder().resolve("kubeconfig");
             while (!Files.exists(kubeconfig)) {
-                if (!process.isAlive() || time.since(began).compareTo(PATIENCE) > 0) {
+                if (!process.isAlive() || time.since(began).compareTo(START_TIMEOUT) > 0) {
                     throw new LoadException("it wrote no kubeconfig", null);
                 }
                 Readiness.pause(time);
             }
             Endpoint endpoint = KubeconfigFile.read(kubeconfig, null);
             Readiness.await(endpoint, time, process::isAlive);
-            return new ChildServer(command, process, endpoint, time.since(began), ending);
+            return new ChildServer(command, process, endpoint, time.since(began));
         } catch (LoadException | IOException e) {
-            String last = lastWords(command.log());
-            ending.run();
+            String last = process.lastWords();
+            stop(command, process);
             throw new LoadException("the server \"" + command.name() + "\" did not start: " + e.getMessage() + last, e);
         } catch (InterruptedException e) {
-            ending.run();
+            stop(command, process);
             throw e;
-        }
-    }
-
-    private static String lastWords(Path log) {
-        try {
-            List<String> lines = Files.readAllLines(log);
-            return lines.isEmpty()
-                    ? ""
-                    : "; its last words:\n  "
-                            + String.join("\n  ", lines.subList(Math.max(0, lines.size() - LAST_WORDS), lines.size()));
-        } catch (IOException e) {
-            return "";
         }
     }
 
@@ -125,7 +107,7 @@ final class ChildServer implements RunningServer {
 
     @Override
     public Optional<Duration> processorTime() {
-        return process.info().totalCpuDuration();
+        return Optional.of(process.processorTime()).filter(Duration::isPositive);
     }
 
     @Override
@@ -148,78 +130,12 @@ final class ChildServer implements RunningServer {
 
     @Override
     public void close() {
-        ending.run();
-        LOG.debug("event=server-ended name={}", command.name());
+        stop(command, process);
     }
 
-    /** The end of a process and its folder, once: by us, or by the end of this JVM. */
-    private static final class Ending implements Runnable {
-        private final Command command;
-        private final Process process;
-        private final AtomicBoolean done = new AtomicBoolean();
-        private @Nullable Thread hook;
-
-        private Ending(Command command, Process process) {
-            this.command = command;
-            this.process = process;
-        }
-
-        static Ending of(Command command, Process process) {
-            Ending ending = new Ending(command, process);
-            Thread hook = Thread.ofPlatform().name("end-" + command.name()).unstarted(ending::end);
-            ending.hook = hook;
-            Runtime.getRuntime().addShutdownHook(hook);
-            return ending;
-        }
-
-        @Override
-        public void run() {
-            end();
-            try {
-                Runtime.getRuntime().removeShutdownHook(hook);
-            } catch (IllegalStateException e) {
-                // This JVM is ending, and the hook has nothing left to do.
-            }
-        }
-
-        private void end() {
-            if (!done.compareAndSet(false, true)) {
-                return;
-            }
-            process.destroy();
-            try {
-                if (!process.waitFor(TO_END.toMillis(), TimeUnit.MILLISECONDS)) {
-                    process.destroyForcibly().waitFor();
-                }
-            } catch (InterruptedException e) {
-                process.destroyForcibly();
-                Thread.currentThread().interrupt();
-            }
-            if (command.kept()) {
-                return;
-            }
-            try {
-                remove(command.folder());
-            } catch (IOException e) {
-                LOG.warn("event=folder-left path={}", command.folder(), e);
-            }
-        }
-
-        private static void remove(Path folder) throws IOException {
-            Files.walkFileTree(folder, new SimpleFileVisitor<>() {
-                @Override
-                public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
-                    Files.delete(file);
-                    return FileVisitResult.CONTINUE;
-                }
-
-                @Override
-                public FileVisitResult postVisitDirectory(Path directory, @Nullable IOException failure)
-                        throws IOException {
-                    Files.delete(directory);
-                    return FileVisitResult.CONTINUE;
-                }
-            });
-        }
+    private static void stop(Command command, Child process) {
+        process.terminate(STOP_TIMEOUT);
+        process.close();
+        command.temporary().ifPresent(TemporaryFolder::close);
     }
 }

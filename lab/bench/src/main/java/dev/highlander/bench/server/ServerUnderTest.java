@@ -1,5 +1,6 @@
 package dev.highlander.bench.server;
 
+import dev.highlander.bench.election.server.TemporaryFolder;
 import dev.highlander.bench.load.Endpoint;
 import dev.highlander.bench.load.LoadException;
 import dev.highlander.ownership.time.TimeSource;
@@ -7,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 /** A server that can be measured. */
 public sealed interface ServerUnderTest {
@@ -40,9 +42,10 @@ public sealed interface ServerUnderTest {
 
         @Override
         public RunningServer start(TimeSource time) throws LoadException, IOException, InterruptedException {
-            Path folder = Files.createTempDirectory("highlander-bench-ours-");
+            TemporaryFolder temporary = TemporaryFolder.make("highlander-bench-ours-");
+            Path folder = temporary.path();
             return ChildServer.start(new ChildServer.Command(name(), flags, MAIN,
-                    List.of("apiserver", "--data-dir", folder.toString(), "--api-port", "0"), folder, false), time);
+                    List.of("apiserver", "--data-dir", folder.toString(), "--api-port", "0"), temporary), time);
         }
     }
 
@@ -64,10 +67,11 @@ public sealed interface ServerUnderTest {
 
         @Override
         public RunningServer start(TimeSource time) throws LoadException, IOException, InterruptedException {
-            Path folder = Files.createTempDirectory("highlander-bench-up-");
+            TemporaryFolder temporary = TemporaryFolder.make("highlander-bench-up-");
+            Path folder = temporary.path();
             Path config = Files.writeString(folder.resolve("config.yaml"), "workloads:\n  processes: []\n");
             return ChildServer.start(new ChildServer.Command(name(), flags, Ours.MAIN, List.of("up", "--data-dir",
-                    folder.toString(), "--port", "0", "--api-port", "0", "--config", config.toString()), folder, false),
+                    folder.toString(), "--port", "0", "--api-port", "0", "--config", config.toString()), temporary),
                     time);
         }
     }
@@ -94,7 +98,7 @@ public sealed interface ServerUnderTest {
             return ChildServer.start(new ChildServer.Command(name, flags, Ours.MAIN,
                     List.of("up", "--data-dir", folder.toString(), "--port", "0", "--api-port", "0", "--config",
                             config.toString(), "--simulated-nodes", Integer.toString(nodes)),
-                    folder, true), time);
+                    folder, Optional.empty()), time);
         }
     }
 
@@ -118,9 +122,10 @@ public sealed interface ServerUnderTest {
 
         @Override
         public RunningServer start(TimeSource time) throws LoadException, IOException, InterruptedException {
-            Path folder = Files.createTempDirectory("highlander-bench-bare-");
+            TemporaryFolder temporary = TemporaryFolder.make("highlander-bench-bare-");
+            Path folder = temporary.path();
             return ChildServer.start(
-                    new ChildServer.Command(name(), flags, MAIN, List.of(folder.toString(), "0"), folder, false),
+                    new ChildServer.Command(name(), flags, MAIN, List.of(folder.toString(), "0"), temporary),
                     time);
         }
     }

@@ -4,6 +4,7 @@ import dev.highlander.ownership.LeaseStoreException;
 import dev.highlander.ownership.internal.BorrowedConnection;
 import dev.highlander.postgres.Connections;
 import dev.highlander.postgres.Schemas;
+import dev.highlander.postgres.internal.SqlErrors;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -11,13 +12,10 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import javax.sql.DataSource;
-import org.jspecify.annotations.Nullable;
 import org.postgresql.ds.PGSimpleDataSource;
 
-/** How the store's database is reached, and what its failures mean in words. */
+/** Opens connections to the store's database, and turns its errors into messages. */
 final class Database {
-    private static final int SHORTEST_SECRET = 4;
-
     private final PostgresLeaseStoreConfig config;
     private volatile String schema;
 
@@ -53,7 +51,7 @@ final class Database {
         }
     }
 
-    /** A connection of its own; while it is made, the server must answer within the time for answers. */
+    /** A new connection, which must be established within the response timeout. */
     Connection connect(Map<String, String> additional) throws SQLException {
         return source(additional, config.answerTimeout()).getConnection();
     }
@@ -83,48 +81,27 @@ final class Database {
         return "select set_config('lock_timeout', '" + config.answerTimeout().toMillis() * 3 / 4 + "', true);";
     }
 
-    /** The name of a function or table of ours. */
+    /** The schema-qualified name of a table or function. */
     String qualified(String name) {
         return "\"" + schema + "\"." + name;
     }
 
-    /** The channel that tells of leases that have become free. */
+    /** The NOTIFY channel for leases that have become free. */
     String channel() {
         return "highlander_leases_" + schema;
     }
 
-    /** What failed, in one line: attempted, found, what to do. */
+    /** An exception whose message names the operation, the cause and the remedy. */
     LeaseStoreException failure(String attempted, Throwable failure) {
-        SQLException found = sqlCause(failure);
+        SQLException found = SqlErrors.cause(failure);
         String what = found == null ? String.valueOf(failure.getMessage()) : meaning(found);
         return new LeaseStoreException("PostgreSQL at " + config.location() + ": " + attempted + ": " + masked(what),
                 failure);
     }
 
-    /** Whether the connection can't be used again, and another one may do better. */
-    static boolean isConnectionFailure(SQLException failure) {
-        SQLException found = sqlCause(failure);
-        String state = found == null ? null : found.getSQLState();
-        return state == null || state.startsWith("08") || state.startsWith("57P");
-    }
-
-    /** The first failure that tells a state: a pool wraps what the driver says. */
-    static @Nullable SQLException sqlCause(Throwable failure) {
-        SQLException found = null;
-        for (Throwable each = failure; each != null; each = each.getCause()) {
-            if (each instanceof SQLException sql && (found == null || found.getSQLState() == null)) {
-                found = sql;
-            }
-        }
-        return found;
-    }
-
     private String meaning(SQLException found) {
         String message = Connections.describe(found);
-        String state = found.getSQLState() == null ? "" : found.getSQLState();
-        return switch (state) {
-            case "28P01", "28000" -> "login refused (" + message + "); check user, password and pg_hba.conf";
-            case "3D000" -> message + "; create the database";
+        return switch (SqlErrors.state(found)) {
             case "25006" -> "the server is read-only (" + message
                     + "): default_transaction_read_only is on, or it is a standby. Leases are granted again when it takes writes";
             case "57014", "55P03" -> "not done in time (" + message + ")";
@@ -133,21 +110,20 @@ final class Database {
                     + " and execute on its functions highlander_*";
             case "42883", "42P01", "3F000" -> message + "; the tables and functions in schema " + schema
                     + " are incomplete: start the store once as a role that may create them";
-            default -> state.startsWith("08") ? "no connection (" + message + ")" : message;
+            default -> SqlErrors.explain(found);
         };
     }
 
     private String masked(String text) {
-        String password = config.properties().getOrDefault("password", "");
-        return password.length() < SHORTEST_SECRET ? text : text.replace(password, "***");
+        return SqlErrors.mask(text, config.properties().getOrDefault("password", ""));
     }
 
-    /** Bounds what follows on this connection by the client's clock; when it has passed the connection is lost. */
+    /** Sets the network timeout, after which the connection is closed. */
     static void bound(Connection connection, Duration longest) throws SQLException {
         connection.setNetworkTimeout(Runnable::run, Math.toIntExact(Math.max(1, longest.toMillis())));
     }
 
-    /** Takes the bound away. */
+    /** Removes the network timeout. */
     static void unbound(Connection connection) throws SQLException {
         connection.setNetworkTimeout(Runnable::run, 0);
     }

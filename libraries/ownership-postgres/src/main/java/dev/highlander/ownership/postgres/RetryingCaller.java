@@ -5,6 +5,7 @@ import dev.highlander.ownership.LeaseAnswer;
 import dev.highlander.ownership.LeaseRequest;
 import dev.highlander.ownership.internal.EphemeralLeases;
 import dev.highlander.ownership.internal.LeaseQueue;
+import dev.highlander.postgres.internal.SqlErrors;
 import java.net.SocketTimeoutException;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -98,7 +99,7 @@ final class RetryingCaller implements LeaseQueue.Caller {
                 String state = String.valueOf(e.getSQLState());
                 boolean conflict = state.equals("40P01") || state.equals("40001");
                 // Steps may be carried out twice without harm, so a connection that died idle is no failure.
-                boolean diedIdle = reused && Database.isConnectionFailure(e)
+                boolean diedIdle = reused && SqlErrors.isConnectionFailure(e)
                         && !(e.getCause() instanceof SocketTimeoutException);
                 if (!(conflict || diedIdle) || tried == TRIES) {
                     throw e;

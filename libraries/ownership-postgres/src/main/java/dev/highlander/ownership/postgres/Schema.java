@@ -5,6 +5,7 @@ import dev.highlander.ownership.internal.BorrowedConnection;
 import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.postgres.Migrations;
 import dev.highlander.postgres.SynchronousStandby;
+import dev.highlander.postgres.internal.SqlErrors;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -133,7 +134,7 @@ final class Schema {
     }
 
     private LeaseStoreException explained(SQLException found) {
-        SQLException sql = Database.sqlCause(found);
+        SQLException sql = SqlErrors.cause(found);
         String schema = database.schema();
         if (sql != null && "42501".equals(sql.getSQLState())) {
             return new LeaseStoreException("PostgreSQL at " + database.config().location()

@@ -8,6 +8,7 @@ import dev.highlander.ownership.LeaseRequest;
 import dev.highlander.ownership.internal.LibraryThreads;
 import dev.highlander.ownership.internal.StoreConnections;
 import dev.highlander.ownership.time.TimeSource;
+import dev.highlander.postgres.internal.SqlErrors;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -140,7 +141,7 @@ final class SessionBackend implements Backend, SessionKeeper.Observer {
                 return work.apply(connection());
             } catch (SQLException e) {
                 // A read-only server may be an old primary; the next connection looks for the new one.
-                if (Database.isConnectionFailure(e) || "25006".equals(e.getSQLState())) {
+                if (SqlErrors.isConnectionFailure(e) || "25006".equals(e.getSQLState())) {
                     letGo(true);
                 }
                 throw e;

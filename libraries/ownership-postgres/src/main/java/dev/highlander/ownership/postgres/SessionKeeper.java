@@ -3,6 +3,7 @@ package dev.highlander.ownership.postgres;
 import dev.highlander.ownership.LeaseStoreException;
 import dev.highlander.ownership.internal.LibraryThreads;
 import dev.highlander.ownership.time.TimeSource;
+import dev.highlander.postgres.internal.SqlErrors;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
@@ -173,7 +174,7 @@ final class SessionKeeper {
         try {
             session.takeOver(before);
         } catch (SQLException e) {
-            if (!Database.isConnectionFailure(e)) {
+            if (!SqlErrors.isConnectionFailure(e)) {
                 // The server refused: nothing is recorded under it, so its end means nothing.
                 lock.lock();
                 try {

@@ -3,6 +3,7 @@ package dev.highlander.controlplane.store.postgres;
 import dev.highlander.controlplane.store.StoreException;
 import dev.highlander.postgres.Connections;
 import dev.highlander.postgres.Schemas;
+import dev.highlander.postgres.internal.SqlErrors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,13 +14,12 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 import org.postgresql.PGConnection;
 import org.postgresql.ds.PGSimpleDataSource;
 
-/** How the log's database is reached, and what its failures mean in words. */
+/** Opens connections to the log's database, and turns its errors into messages. */
 final class Database {
-    private static final int SHORTEST_SECRET = 4;
     private static final String DRIVERS_PREPARE_THRESHOLD = "5";
 
     private final PostgresStoreConfig config;
@@ -49,7 +49,7 @@ final class Database {
         }
     }
 
-    /** Connections that pass any pooler: their statements have no names. */
+    /** A data source that works through any pooler, because it uses no named prepared statements. */
     PGSimpleDataSource source(Duration timeout) throws SQLException {
         Map<String, String> properties = properties();
         try {
@@ -76,9 +76,7 @@ final class Database {
         return properties;
     }
 
-    /**
-     * A new connection. Whatever is asked on it must be answered within the time for answers, or the connection is lost.
-     */
+    /** A new connection, which is closed if a statement exceeds the response timeout. */
     Connection connect() throws SQLException {
         Connection connection = source(config.answerTimeout()).getConnection();
         try {
@@ -114,52 +112,30 @@ final class Database {
         return "set_config('lock_timeout', '" + config.answerTimeout().toMillis() * 3 / 4 + "', true)";
     }
 
-    /** The name of a table or function of ours. */
+    /** The schema-qualified name of a table or function. */
     String qualified(String name) {
         return "\"" + schema + "\"." + name;
     }
 
-    /** What failed, in one line: attempted, found, what to do. */
+    /** An exception whose message names the operation, the cause and the remedy. */
     StoreException failure(String attempted, Throwable failure) {
         return new StoreException("PostgreSQL at " + config + ": " + attempted + ": " + reason(failure), failure);
     }
 
     /** Why something failed and what to do, in one line without secrets. */
     String reason(Throwable failure) {
-        SQLException found = sqlCause(failure);
+        SQLException found = SqlErrors.cause(failure);
         return masked(found == null ? String.valueOf(failure.getMessage()) : meaning(found));
     }
 
-    /** Whether it can't help to try again: nobody but an administrator changes it. */
+    /** Whether a retry cannot help, because only an administrator can remove the cause. */
     static boolean isForGood(Throwable failure) {
-        SQLException found = sqlCause(failure);
-        String state = found == null || found.getSQLState() == null ? "" : found.getSQLState();
-        return state.startsWith("28") || state.startsWith("3D") || state.startsWith("42") || state.startsWith("3F");
-    }
-
-    /** Whether the server could not be asked, or ended the connection; otherwise it has answered, and refused. */
-    static boolean isUnreachable(SQLException failure) {
-        SQLException found = sqlCause(failure);
-        String state = found == null ? null : found.getSQLState();
-        return state == null || state.startsWith("08") || state.startsWith("57P");
-    }
-
-    private static @Nullable SQLException sqlCause(Throwable failure) {
-        SQLException found = null;
-        for (Throwable each = failure; each != null; each = each.getCause()) {
-            if (each instanceof SQLException sql && (found == null || found.getSQLState() == null)) {
-                found = sql;
-            }
-        }
-        return found;
+        return Stream.of("28", "3D", "42", "3F").anyMatch(SqlErrors.state(failure)::startsWith);
     }
 
     private String meaning(SQLException found) {
         String message = Connections.describe(found);
-        String state = found.getSQLState() == null ? "" : found.getSQLState();
-        return switch (state) {
-            case "28P01", "28000" -> "login refused (" + message + "); check user, password and pg_hba.conf";
-            case "3D000" -> message + "; create the database";
+        return switch (SqlErrors.state(found)) {
             case "25006" ->
                 "the server is read-only (" + message + "): it is a standby, or default_transaction_read_only is on";
             case "55P03" -> "another session holds a lock (" + message + "); look for it in pg_stat_activity";
@@ -169,12 +145,11 @@ final class Database {
                     + " highlander_snapshot_parts, update on highlander_snapshots, and execute on its functions highlander_*";
             case "42883", "42P01", "3F000" -> message + "; the tables and functions in schema " + schema
                     + " are incomplete: start once as a role that may create them";
-            default -> state.startsWith("08") ? "no connection (" + message + ")" : message;
+            default -> SqlErrors.explain(found);
         };
     }
 
     private String masked(String text) {
-        String secret = password;
-        return secret.length() < SHORTEST_SECRET ? text : text.replace(secret, "***");
+        return SqlErrors.mask(text, password);
     }
 }

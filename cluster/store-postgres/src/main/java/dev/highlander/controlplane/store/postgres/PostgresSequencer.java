@@ -13,6 +13,7 @@ import dev.highlander.controlplane.store.sequence.Pending;
 import dev.highlander.controlplane.store.sequence.Sequencer;
 import dev.highlander.controlplane.store.timeline.Root;
 import dev.highlander.postgres.SynchronousStandby;
+import dev.highlander.postgres.internal.SqlErrors;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -264,7 +265,7 @@ final class PostgresSequencer implements Sequencer {
             } catch (SQLException e) {
                 failedBefore = true;
                 StoreException failure = database.failure("append " + batch.changes().size() + " changes", e);
-                (Database.isUnreachable(e) ? away : refusing).failed(failure);
+                (SqlErrors.isConnectionFailure(e) ? away : refusing).failed(failure);
                 boolean patient = options.clock().getAsLong() - began < patience.toNanos() && !away.lasts(patience)
                         && !refusing.lasts(patience) && !Database.isForGood(e);
                 if (!patient || awaitClose(pause)) {
