@@ -18,7 +18,10 @@ spec:
     matchLabels: {app: postgres}
   template:
     metadata:
-      labels: {app: postgres, "${label}": "true"}
+      labels:
+        app: postgres
+        "${label}": "true"
+        # ${podLabel}
     spec:
       securityContext: {runAsUser: 999, runAsGroup: 999, fsGroup: 999, fsGroupChangePolicy: OnRootMismatch}
       initContainers:

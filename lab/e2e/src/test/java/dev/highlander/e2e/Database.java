@@ -102,8 +102,8 @@ final class Database implements AutoCloseable {
         return new Database(cluster, Optional.of(version), accessMode, FAULTY_NODE, true);
     }
 
-    /** For a cluster whose controllers serve all namespaces. */
-    static Database guardedOn(Cluster cluster, String faultyNode) {
+    /** Guarded by the label, in a cluster whose controllers serve all namespaces. */
+    static Database labelledOn(Cluster cluster, String faultyNode) {
         return new Database(cluster, Optional.of(Version.CURRENT), "ReadWriteOnce", faultyNode, false);
     }
 
@@ -119,12 +119,10 @@ final class Database implements AutoCloseable {
         awaitCommits();
     }
 
-    /** Applies its manifest and further YAML documents, which are guarded with it, and waits only until the pod has a node. */
+    /** Applies its manifest and further YAML documents, which are injected if it is guarded, and waits only until the pod has a node. */
     void deploy(String others) {
         TwinProgram.POSTGRES.load(cluster);
-        String manifest = guard.map(version -> namespace.injectWith("k8-highlander:" + version.tag, manifest() + others,
-                "--lease-duration", lease.toSeconds() + "s"))
-                .orElseGet(() -> manifest() + others);
+        String manifest = guard.map(version -> guarded(version, others)).orElseGet(() -> manifest("") + others);
         disks.awaitDriver();
         cluster.apply(namespace.name(), manifest);
         await("PostgreSQL's pod has a node").ignoreExceptions().until(() -> node() != null);
@@ -238,9 +236,17 @@ final class Database implements AutoCloseable {
         return Objects.requireNonNull(client, "the database is not deployed");
     }
 
-    private String manifest() {
+    private String guarded(Version version, String others) {
+        boolean labelled = release.isEmpty();
+        String injected = namespace.injectWith("k8-highlander:" + version.tag, (labelled ? "" : manifest("")) + others,
+                "--lease-duration", lease.toSeconds() + "s");
+        return labelled ? injected + "\n---\n" + manifest("highlander.plexobject.io/guard: 'true'") : injected;
+    }
+
+    private String manifest(String podLabel) {
         try {
             return Files.readString(MANIFEST).replace("${label}", DiskCluster.LABEL)
+                    .replace("# ${podLabel}", podLabel)
                     .replace("${image}", TwinProgram.POSTGRES.image())
                     .replace("${bin}", TwinProgram.postgres().resolve("bin").toString())
                     .replace("${storageClass}", disk.name()).replace("${accessMode}", accessMode);

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 /**
  * On three nodes with the documented install, the node of the leading controller is cut off, whichever that is. It keeps running
  * while clients send requests to the Services of its pods: a declared and an injected holder with a standby
- * each, and a {@link Database} whose volume has to move. A {@link DiskWriter} on a volume that nothing fences has to stay. A guarded
+ * each, and a labelled {@link Database} whose volume has to move. A {@link DiskWriter} on a volume that nothing fences has to stay. A guarded
  * program on another node has to run on.
  */
 @ExtendWith(EndToEnd.class)
@@ -50,7 +50,7 @@ class NodeCutTest {
         Witness declared = new Witness(cluster);
         Witness injected = new Witness(cluster);
         try (TestNamespace namespace = new TestNamespace(cluster, "node-cut");
-                Database database = Database.guardedOn(cluster, cutNode)) {
+                Database database = Database.labelledOn(cluster, cutNode)) {
             DiskWriter unfenced = DiskWriter.onNewDisk(database.namespace(), database.disks(), "unfenced",
                     Mode.NO_ATTACH);
             cluster.apply(namespace.name(),

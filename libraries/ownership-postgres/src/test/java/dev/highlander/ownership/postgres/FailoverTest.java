@@ -31,7 +31,6 @@ class FailoverTest {
     private static final Duration TTL = Duration.ofSeconds(50);
 
     @Test
-    @Tag("long")
     void aNewTimelineGrantsNothingForOneTtlButRenews(@TempDir Path folder) throws Exception {
         try (Server server = Server.in(folder)) {
             String database = server.database();

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A primary dies and its replica takes its place, by sentinels and in a cluster. */
-@Tag("long")
+@Tag("integration")
 class RedisFailoverTest {
     private static final Duration LONG = Duration.ofSeconds(60);
     private static final Duration TTL = Duration.ofMinutes(5);
@@ -54,6 +54,7 @@ class RedisFailoverTest {
     }
 
     @Test
+    @Tag("long")
     void sentinelsNameTheNewPrimaryAndLeaseEpochAndWakeUpsAreThere() {
         RedisServer primary = started(RedisServer.start(folder, "--repl-diskless-sync-delay", "0"));
         RedisServer replica = started(
@@ -74,6 +75,7 @@ class RedisFailoverTest {
     }
 
     @Test
+    @Tag("long")
     void inAClusterTheReplicaTakesTheSlotsAndLeaseEpochAndWakeUpsAreThere() {
         List<RedisServer> nodes = IntStream.range(0, 4).mapToObj(ignored -> started(RedisServer.startNode(folder)))
                 .toList();
@@ -102,6 +104,7 @@ class RedisFailoverTest {
     }
 
     @Test
+    @Tag("long")
     void afterARoleSwapBehindOneAddressTheStoreLeavesTheOldPrimary() throws IOException {
         RedisServer first = started(RedisServer.start(folder, "--repl-diskless-sync-delay", "0"));
         RedisServer second = started(RedisServer.start(folder, "--repl-diskless-sync-delay", "0", "--replicaof",
@@ -121,6 +124,7 @@ class RedisFailoverTest {
     }
 
     @Test
+    @Tag("long")
     void aSwitchBySentinelsIsFollowedThoughTheOldPrimaryStillAcceptsWrites() {
         // The sentinel is not allowed to demote it, as if it could not reach it.
         RedisServer old = started(RedisServer.start(folder, "--repl-diskless-sync-delay", "0", "--rename-command",
@@ -178,6 +182,7 @@ class RedisFailoverTest {
     }
 
     @Test
+    @Tag("long")
     void aConnectionWhosePacketsAreDroppedIsReplaced() throws IOException {
         RedisServer server = started(RedisServer.start(folder));
         try (Forwarder address = new Forwarder(server.port());
@@ -194,6 +199,7 @@ class RedisFailoverTest {
     }
 
     @Test
+    @Tag("long")
     void aServerThatIsLoadingIsReportedAndItsLeasesAreThereAfterwards() {
         // While it loads, the server looks at its connections after every 2 MiB.
         RedisServer server = started(

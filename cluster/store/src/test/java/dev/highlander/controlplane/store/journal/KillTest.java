@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code kill -9} at any moment loses nothing that was acknowledged, and doubles nothing. */
-@Tag("long")
+@Tag("integration")
 class KillTest {
     private static final int ROUNDS = 8;
 
