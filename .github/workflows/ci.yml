@@ -5,6 +5,10 @@ on:
     branches: [main]
   pull_request:
   workflow_call:
+    inputs:
+      command:
+        description: What to run instead of .ci/run.
+        type: string
 permissions:
   contents: read
 jobs:
@@ -24,4 +28,4 @@ jobs:
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: ./.github/actions/toolchain
       - run: scripts/lib/delegate-cgroups
-      - run: .ci/run
+      - run: ${{ inputs.command || '.ci/run' }}

@@ -9,8 +9,10 @@ permissions:
 jobs:
   test:
     uses: ./.github/workflows/ci.yml
+  nightly:
+    uses: ./.github/workflows/nightly.yml
   publish:
-    needs: test
+    needs: [test, nightly]
     if: vars.RELEASE_REGISTRY != ''
     runs-on: ubuntu-latest
     timeout-minutes: 90

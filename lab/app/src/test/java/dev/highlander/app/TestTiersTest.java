@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -19,8 +20,10 @@ import org.junit.jupiter.api.Test;
 class TestTiersTest {
     private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
     private static final String SOURCES = "/src/test/java/";
-    /** Maven only compiles these tests; {@code scripts/e2e} runs every class of this package. */
+    /** Maven only compiles these tests, and {@code scripts/e2e} runs them. */
     private static final String E2E = "lab/e2e";
+    private static final Pattern CORE_CLASS = Pattern.compile("(?m)^@Tag\\((EndToEnd.CORE|CoreSeeds.TAG)\\)");
+    private static final Path NIGHTLY_PARTS = ROOT.resolve(".ci/nightly-parts");
 
     private final List<String> files = testSources();
     private final List<String> modules = files.stream().map(file -> file.substring(0, file.indexOf(SOURCES)))
@@ -92,6 +95,36 @@ class TestTiersTest {
                 .toList();
 
         assertThat(modules).allMatch(module -> folders.stream().filter(Path.of(module)::startsWith).count() == 1);
+    }
+
+    @Test
+    void everyTestClassRunsInCiOrInANightlyPartOrIsListedAsManual() throws IOException {
+        assertThat(unscheduled(Files.readString(NIGHTLY_PARTS))).as("missing in .ci/nightly-parts").isEmpty();
+    }
+
+    @Test
+    void aClassThatNoPartRunsIsFound() throws IOException {
+        String parts = Files.readString(NIGHTLY_PARTS).replace(" LabelledChartTest", "").replace("lab/simulator", "");
+
+        assertThat(unscheduled(parts)).containsExactlyInAnyOrder("LabelledChartTest", "WitnessTest");
+    }
+
+    /** The classes with a test outside {@code .ci/run} that these parts do not cover. */
+    private List<String> unscheduled(String parts) throws IOException {
+        List<String> words = parts.lines().filter(line -> !line.startsWith("#"))
+                .flatMap(line -> Stream.of(line.split("[ ,]+", -1)).skip(1)).toList();
+        List<String> missing = new ArrayList<>();
+        for (String file : files) {
+            String source = Files.readString(ROOT.resolve(file));
+            String name = file.replaceAll(".*/|\\.java", "");
+            boolean scheduled = file.startsWith(E2E)
+                    ? !name.endsWith("Test") || CORE_CLASS.matcher(source).find() || words.contains(name)
+                    : !source.contains("Tag(\"long\")") || words.stream().anyMatch(word -> file.startsWith(word + "/"));
+            if (!scheduled) {
+                missing.add(name);
+            }
+        }
+        return missing;
     }
 
     /** {@code scripts/examples} runs the examples. Other tests create and delete files in {@code target} meanwhile. */
