@@ -177,14 +177,14 @@ class FaultProxyTest {
 
     @Test
     void aServerThatIsNotThereIsAReset() throws Exception {
-        server.close();
-        try (Socket socket = connect()) {
-            assertThatThrownBy(() -> {
-                if (socket.getInputStream().read() < 0) {
-                    throw new SocketException("closed");
-                }
-            }).isInstanceOf(IOException.class);
-        }
+        // Closing the echo server would not do: its port listens until its virtual thread has left accept().
+        proxy.close();
+        proxy = new FaultProxy(new InetSocketAddress(InetAddress.getLoopbackAddress(), Ports.next()));
+        assertThatThrownBy(() -> {
+            try (Socket socket = connect()) {
+                receive(socket, 1);
+            }
+        }).isInstanceOf(SocketException.class).hasMessageContaining("reset");
     }
 
     @Test

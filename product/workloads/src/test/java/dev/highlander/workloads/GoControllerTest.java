@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 import dev.highlander.ownership.time.SystemTime;
 import dev.highlander.resources.Workload;
 import dev.highlander.resources.WorkloadKind;
-import dev.highlander.resources.custom.CustomResources;
 import dev.highlander.testkit.TestCluster;
 import dev.highlander.workloads.render.Marks;
 import dev.highlander.workloads.render.RenderIdentity;
@@ -51,7 +50,7 @@ class GoControllerTest {
     void whatIsAsWantedRunsOnAndWhatChangesLaterIsChangedInPlace() throws IOException {
         try (TestCluster cluster = TestCluster.start(); SystemTime time = new SystemTime("test-time")) {
             KubernetesClient client = cluster.client();
-            CustomResources.definitions().forEach(definition -> client.resource(definition).create());
+            WorkloadCrds.install(cluster);
             try (InputStream legacy = Files.newInputStream(Path.of("src/test/resources/go-controller.yaml"))) {
                 client.load(legacy).inNamespace("default").create();
             }

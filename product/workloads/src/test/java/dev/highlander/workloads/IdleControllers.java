@@ -1,5 +1,7 @@
 package dev.highlander.workloads;
 
+import static org.awaitility.Awaitility.await;
+
 import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.reconcile.NamespacedName;
 import dev.highlander.workloads.guard.LeaseWatch;
@@ -35,6 +37,15 @@ final class IdleControllers {
         }
         // A reconciliation that ended during this check may have written something.
         return stored.equals(Versions.read(client));
+    }
+
+    /** Has these leaders reconcile every workload once more, so that a test can check what they did not do. */
+    static void reconcileAll(KubernetesClient client, WorkloadController... controllers) {
+        for (WorkloadController controller : controllers) {
+            await("its caches are synced").until(controller::synced);
+            controller.recheck(_ -> true);
+        }
+        await("the controllers are idle").until(() -> areIdle(List.of(controllers), client));
     }
 
     private record Versions(Map<String, String> leases, Map<String, String> pods) {

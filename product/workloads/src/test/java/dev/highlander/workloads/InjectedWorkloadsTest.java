@@ -204,10 +204,11 @@ class InjectedWorkloadsTest {
             if (replicas == 1) {
                 awaitTermination(cluster, guarded);
             } else {
-                await().during(Duration.ofMillis(500)).atMost(Duration.ofMinutes(1)).until(() -> {
+                for (int second = 0; second < 30; second++) {
                     cluster.pass(Duration.ofSeconds(1));
-                    return !cluster.client.resource(guarded).require().isMarkedForDeletion();
-                });
+                }
+                cluster.idle();
+                assertThat(cluster.client.resource(guarded).require().isMarkedForDeletion()).isFalse();
             }
             assertThat(cluster.client.resource(web).require().getSpec().getReplicas()).isEqualTo(replicas);
             assertThat(cluster.client.resource(own).require().getSpec().getSelector().containsKey(PodLayout.ROLE_LABEL))

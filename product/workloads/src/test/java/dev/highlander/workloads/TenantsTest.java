@@ -9,7 +9,6 @@ import dev.highlander.ownership.LeaseName;
 import dev.highlander.ownership.time.SystemTime;
 import dev.highlander.resources.Workload;
 import dev.highlander.resources.WorkloadKind;
-import dev.highlander.resources.custom.CustomResources;
 import dev.highlander.resources.custom.Phase;
 import dev.highlander.resources.custom.WorkloadProcess;
 import dev.highlander.resources.custom.WorkloadStatus;
@@ -25,7 +24,6 @@ import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.apps.Deployment;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,7 +48,7 @@ class TenantsTest {
 
     @BeforeEach
     void prepare() {
-        CustomResources.definitions().forEach(definition -> person.resource(definition).create());
+        WorkloadCrds.install(cluster);
         Stream.of("ann", "bob", "both").forEach(name -> person
                 .resource(new NamespaceBuilder().withNewMetadata().withName(name).endMetadata().build()).create());
     }
@@ -122,17 +120,16 @@ class TenantsTest {
 
     @Test
     void aResourceInANamespaceThatTwoTenantsShareIsTheFirstOnesForGood() {
-        lead("ann", 5, "both", List.of());
-        lead("bob", 9, "both", List.of());
+        WorkloadController ann = lead("ann", 5, "both", List.of());
+        WorkloadController bob = lead("bob", 9, "both", List.of());
         create("both", "p", "");
         await().untilAsserted(() -> assertThat(objects()).containsKey("Pod both/p-pod"));
         String owner = person.pods().inNamespace("both").withName("p-pod").get().getMetadata().getLabels()
                 .get(Marks.TENANT);
-        await().untilAsserted(() -> assertThat(resource("both", "p").getStatus()).isNotNull());
-        String version = resource("both", "p").getMetadata().getResourceVersion();
+        WorkloadController other = "ann".equals(owner) ? bob : ann;
+        await("the other tenant has let go of it").until(() -> other.reports().isEmpty());
+        IdleControllers.reconcileAll(person, ann, bob);
         assertThat(resource("both", "p").getMetadata().getLabels()).containsEntry(Marks.TENANT, owner);
-        await().during(Duration.ofMillis(300)).atMost(Duration.ofSeconds(10))
-                .until(() -> resource("both", "p").getMetadata().getResourceVersion().equals(version));
         assertThat(person.pods().inNamespace("both").list().getItems()).hasSize(1);
     }
 

@@ -127,7 +127,8 @@ class WitnessesTest {
             return unready;
         });
         cluster.lead();
-        await().during(Duration.ofSeconds(1)).atMost(Duration.ofMinutes(1)).until(() -> exists(pod));
+        cluster.idle();
+        assertThat(exists(pod)).isTrue();
 
         cluster.pass(LEASE.dividedBy(2));
         awaitRemoval(pod);

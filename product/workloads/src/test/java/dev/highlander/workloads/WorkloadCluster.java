@@ -4,6 +4,8 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.highlander.controlplane.apiserver.http.Exchange.TrustedUser;
+import dev.highlander.controlplane.client.LocalClients;
 import dev.highlander.controlplane.controllers.cronjob.CronJobController;
 import dev.highlander.controlplane.controllers.deployment.DeploymentController;
 import dev.highlander.controlplane.controllers.discovery.MetadataClient;
@@ -45,6 +47,7 @@ import io.fabric8.kubernetes.api.model.ResourceQuota;
 import io.fabric8.kubernetes.api.model.ResourceQuotaBuilder;
 import io.fabric8.kubernetes.api.model.apiextensions.v1.CustomResourceDefinition;
 import io.fabric8.kubernetes.client.KubernetesClient;
+import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -69,6 +72,8 @@ import org.jspecify.annotations.Nullable;
 final class WorkloadCluster implements AutoCloseable {
     static final Instant START = Instant.parse("2027-03-01T12:00:30Z");
     private static final Duration LONGEST_TIMER = Duration.ofMillis(100);
+    /** Shared, because each one introspects the model classes again. */
+    private static final KubernetesSerialization SERIALIZATION = new KubernetesSerialization();
 
     private final AtomicReference<Instant> now = new AtomicReference<>(START);
     final InstantSource clock = () -> requireNonNull(now.get());
@@ -88,7 +93,8 @@ final class WorkloadCluster implements AutoCloseable {
     private final TestCluster.Options defaults = TestCluster.Options.defaults();
     private final TestCluster cluster = TestCluster.start(
             new TestCluster.Options(clock, null, defaults.store(), defaults.namespaces(), null, defaults.services()));
-    final KubernetesClient client = cluster.client();
+    final KubernetesClient client = new LocalClients(cluster.handler(), SERIALIZATION)
+            .client(new TrustedUser("test-admin", List.of("system:masters", "system:authenticated")));
     final FakeKubelet kubelet = new FakeKubelet(client, clock);
     private final Informers informers = new Informers();
     /** Kubernetes' controllers time out their expectations by this clock, so it must not jump. */
@@ -148,7 +154,7 @@ final class WorkloadCluster implements AutoCloseable {
     }
 
     WorkloadCluster() throws InterruptedException {
-        CustomResources.definitions(CustomResources.GROUP).forEach(definition -> client.resource(definition).create());
+        WorkloadCrds.install(cluster);
         client.resource(new NodeBuilder().withNewMetadata().withName("node").endMetadata().withNewStatus()
                 .addNewCondition().withType("Ready").withStatus("True").endCondition().endStatus().build()).create();
         loops = List.of(ReplicaController.ofReplicaSets(view), new DeploymentController(view),
@@ -270,6 +276,7 @@ final class WorkloadCluster implements AutoCloseable {
     void idle() {
         long began = realTime.nanos();
         until("idle", () -> realTime.since(began).compareTo(LONGEST_TIMER.multipliedBy(3)) > 0);
+        awaitIdleControllers(); // On a slow machine, that time may not have been enough.
     }
 
     /** The status of the workload of that name. */
@@ -331,6 +338,7 @@ final class WorkloadCluster implements AutoCloseable {
         loops.forEach(ControlLoop::close);
         view.close();
         informers.close();
+        client.close();
         cluster.close();
         realTime.close();
         assertThat(kubelet.overlaps()).as("programs that ran twice at once: %s", kubelet).isEmpty();

@@ -7,8 +7,6 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.highlander.controlplane.apiserver.http.Exchange.TrustedUser;
-import dev.highlander.controlplane.client.LocalClients;
 import dev.highlander.ownership.Epoch;
 import dev.highlander.ownership.Fence;
 import dev.highlander.ownership.HolderId;
@@ -28,6 +26,8 @@ import dev.highlander.workloads.render.RenderIdentity;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.fabric8.kubernetes.client.dsl.base.PatchContext;
+import io.fabric8.kubernetes.client.dsl.base.PatchType;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -51,16 +51,16 @@ class WorkloadControllerTest {
     private static final Workload ONE = Workloads.process("{name: p, image: busybox, command: [sleep, '1']}");
     private static final Workload TWO = Workloads.process("{name: p, image: busybox, command: [sleep, '2']}");
 
-    private final TinyCluster cluster = new TinyCluster();
-    private final LocalClients clients = new LocalClients(cluster);
+    private final CrashTestCluster cluster = new CrashTestCluster();
     private final SystemTime time = new SystemTime("test-time");
     private final List<Running> running = new ArrayList<>();
-    private final KubernetesClient person = clients.client(new TrustedUser("person", List.of()));
+    private final KubernetesClient person = cluster.client("person");
 
     @AfterEach
     void stop() {
         running.forEach(Running::stop);
         person.close();
+        cluster.close();
         time.close();
     }
 
@@ -135,7 +135,7 @@ class WorkloadControllerTest {
     void aStandbySeesWhatTheOwnerSees() {
         lead(1, List.of(ONE));
         settles("1", 1);
-        KubernetesClient client = clients.client(new TrustedUser("standby", List.of()));
+        KubernetesClient client = cluster.client("standby");
         WorkloadController standby = WorkloadController.start(client,
                 WorkloadSettings.of(new RenderIdentity("c-2", "test", "default"), "default", true), List.of(ONE),
                 InstantSource.system(),
@@ -199,7 +199,7 @@ class WorkloadControllerTest {
         await().until(() -> cluster.keys("workloadprocesses").isEmpty() && cluster.keys("pods").isEmpty());
 
         List<String> kinds = new ArrayList<>();
-        for (TinyCluster.Written write : cluster.written()) {
+        for (CrashTestCluster.Written write : cluster.written()) {
             if (!write.user().startsWith("c-") || write.resource().equals("events")) {
                 continue;
             }
@@ -223,7 +223,7 @@ class WorkloadControllerTest {
         assertThat(kinds).contains("POST pods/", "PATCH pods/", "DELETE pods/", "PATCH workloadprocesses/",
                 "PATCH workloadprocesses/status");
         assertThat(cluster.written().stream().filter(write -> write.body().toString().contains("\"finalizers\""))
-                .map(TinyCluster.Written::resource)).contains("workloadprocesses");
+                .map(CrashTestCluster.Written::resource)).contains("workloadprocesses");
     }
 
     @Test
@@ -240,7 +240,7 @@ class WorkloadControllerTest {
         await().until(() -> resource().at("/metadata/annotations").path(Marks.EPOCH).asText().equals("8"));
 
         // What the old owner decided on before stays under way, and arrives now.
-        KubernetesClient client = clients.client(new TrustedUser("late", List.of()));
+        KubernetesClient client = cluster.client("late");
         ApiWriter late = new ApiWriter(client, new Believer(7),
                 WorkloadSettings.of(new RenderIdentity("c-7", "test", "default"), "default", true));
         List<Runnable> effects = List.of(() -> late.delete(pod), () -> late.markStopping(pod),
@@ -270,7 +270,7 @@ class WorkloadControllerTest {
         await().until(() -> resource().at("/status/healthy").asBoolean());
         String uid = uid(pod());
         old.stop();
-        cluster.edit("workloadprocesses/default/p", object -> ((ObjectNode) object.get("spec")).put("imaeg", "x"));
+        addUnknownField();
         lead(8, List.of());
         settles(8);
         await().until(() -> "InvalidSpec".equals(condition("Accepted").path("reason").asText()));
@@ -394,7 +394,7 @@ class WorkloadControllerTest {
         lead(1, List.of());
         create("{\"image\":\"busybox\",\"script\":{\"commands\":[\"date\"]}}");
         await().until(() -> resource().at("/status/healthy").asBoolean());
-        cluster.edit("workloadprocesses/default/p", object -> ((ObjectNode) object.get("spec")).put("imaeg", "x"));
+        addUnknownField();
         await().until(() -> "InvalidSpec".equals(condition("Accepted").path("reason").asText()));
         assertThat(resource().at("/status/lastError").asText())
                 .isEqualTo("spec.imaeg: unknown field; did you mean `image`?");
@@ -405,7 +405,7 @@ class WorkloadControllerTest {
     @Test
     void aListenerHearsOfEveryWriteEveryFailureAndHowLongThingsTook() {
         List<String> heard = Collections.synchronizedList(new ArrayList<>());
-        KubernetesClient client = clients.client(new TrustedUser("c-1", List.of()));
+        KubernetesClient client = cluster.client("c-1");
         WorkloadController controller = WorkloadController.start(client,
                 WorkloadSettings.of(new RenderIdentity("c-1", "test", "default"), "default", true), List.of(ONE),
                 InstantSource.system(),
@@ -452,7 +452,7 @@ class WorkloadControllerTest {
         old.stop();
         person.pods().inNamespace("default").withName("p17-pod").delete();
         await().until(() -> cluster.keys("pods").size() == 39);
-        KubernetesClient client = clients.client(new TrustedUser("c-2", List.of()));
+        KubernetesClient client = cluster.client("c-2");
         CompletableFuture<String> heard = new CompletableFuture<>();
         WorkloadController controller = WorkloadController.start(client,
                 WorkloadSettings.of(new RenderIdentity("c-2", "test", "default"), "default", true), wish,
@@ -482,12 +482,13 @@ class WorkloadControllerTest {
 
     @Test
     void twoOwnersWhoBothBelieveNeverRunTwoAndTheOldOneLosesEveryRace() {
-        lead(1, List.of(ONE));
+        Running old = lead(1, List.of(ONE));
         settles("1", 1);
         lead(2, List.of(TWO)); // the first one still acts, with another wish
         settles("2", 2);
-        await().during(Duration.ofMillis(500)).atMost(Duration.ofSeconds(10))
-                .until(() -> annotation(Marks.EPOCH).equals("2") && cluster.processes().size() == 1);
+        IdleControllers.reconcileAll(person, old.controller);
+        assertThat(annotation(Marks.EPOCH)).isEqualTo("2");
+        assertThat(cluster.processes()).hasSize(1);
         assertThat(cluster.violations()).isEmpty();
     }
 
@@ -508,10 +509,9 @@ class WorkloadControllerTest {
     /** Start, change, remove; the controller dies at one of its writes and another one finishes. */
     private boolean liveAndDie(WorkloadKind kind, int point, boolean afterWriting) {
         String what = "died at write " + point + (afterWriting ? ", after it" : ", before it");
-        TinyCluster own = new TinyCluster();
-        LocalClients ownClients = new LocalClients(own);
+        CrashTestCluster own = new CrashTestCluster();
         own.dieAt(point, afterWriting);
-        Running controller = lead(ownClients, 1, wish(kind, "1"));
+        Running controller = lead(own, 1, wish(kind, "1"));
         boolean died = false;
         try {
             for (String version : List.of("1", "2", "")) {
@@ -522,13 +522,14 @@ class WorkloadControllerTest {
                 if (own.hasDied("c-1") && !died) {
                     died = true;
                     controller.stop();
-                    controller = lead(ownClients, 2, wish(kind, version));
+                    controller = lead(own, 2, wish(kind, version));
                     await(what).atMost(Duration.ofSeconds(20)).until(() -> settled(own, kind, version));
                 }
             }
             assertThat(own.violations()).as(what).isEmpty();
         } finally {
             controller.stop();
+            own.close();
         }
         return died;
     }
@@ -540,7 +541,7 @@ class WorkloadControllerTest {
                         + "'], ports: [{name: a, containerPort: 1}]}"));
     }
 
-    private static boolean settled(TinyCluster cluster, WorkloadKind kind, String version) {
+    private static boolean settled(CrashTestCluster cluster, WorkloadKind kind, String version) {
         boolean process = kind == WorkloadKind.PROCESS;
         String resource = process ? "pods" : kind == WorkloadKind.SERVICE ? "deployments" : "statefulsets";
         if (version.isEmpty()) {
@@ -562,13 +563,13 @@ class WorkloadControllerTest {
     }
 
     private Running lead(long epoch, List<Workload> wish) {
-        Running made = lead(clients, epoch, wish);
+        Running made = lead(cluster, epoch, wish);
         running.add(made);
         return made;
     }
 
-    private Running lead(LocalClients from, long epoch, List<Workload> wish) {
-        KubernetesClient client = from.client(new TrustedUser("c-" + epoch, List.of()));
+    private Running lead(CrashTestCluster from, long epoch, List<Workload> wish) {
+        KubernetesClient client = from.client("c-" + epoch);
         WorkloadSettings settings = WorkloadSettings.of(new RenderIdentity("c-" + epoch, "test", "default"), "default",
                 true);
         WorkloadController controller = WorkloadController.start(client, settings, wish, InstantSource.system(), time,
@@ -584,6 +585,15 @@ class WorkloadControllerTest {
                     && pod.at("/metadata/annotations").path(Marks.EPOCH).asText().equals(Long.toString(epoch))
                     && pod.at("/metadata/deletionTimestamp").isMissingNode();
         });
+    }
+
+    /** As with a newer CRD, which has a field that this controller does not know. */
+    private void addUnknownField() {
+        person.apiextensions().v1().customResourceDefinitions().withName("workloadprocesses.highlander.plexobject.io")
+                .patch(PatchContext.of(PatchType.JSON), """
+                        [{"op": "add", "value": {"type": "string"},
+                          "path": "/spec/versions/0/schema/openAPIV3Schema/properties/spec/properties/imaeg"}]""");
+        cluster.edit("workloadprocesses/default/p", object -> ((ObjectNode) object.get("spec")).put("imaeg", "x"));
     }
 
     private void create(String spec) {

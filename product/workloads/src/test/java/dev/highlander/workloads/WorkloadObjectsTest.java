@@ -26,7 +26,6 @@ import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
-import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -71,7 +70,7 @@ class WorkloadObjectsTest {
 
     @BeforeEach
     void defineCustomResources() {
-        CustomResources.definitions().forEach(definition -> person.resource(definition).create());
+        WorkloadCrds.install(cluster);
     }
 
     @AfterEach
@@ -107,7 +106,8 @@ class WorkloadObjectsTest {
 
         writes.clear();
         controller.configure(List.of(service("2", 3)));
-        await().during(Duration.ofMillis(300)).atMost(Duration.ofSeconds(10)).until(writes::isEmpty);
+        IdleControllers.reconcileAll(cluster.client(), controller);
+        assertThat(writes).isEmpty();
 
         controller.configure(List.of());
         await().until(() -> nothing(Deployment.class) && nothing(Service.class));

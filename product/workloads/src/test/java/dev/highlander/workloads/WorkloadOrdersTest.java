@@ -7,8 +7,6 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.highlander.controlplane.apiserver.http.Exchange.TrustedUser;
-import dev.highlander.controlplane.client.LocalClients;
 import dev.highlander.ownership.time.SystemTime;
 import dev.highlander.reconcile.informer.Informers;
 import dev.highlander.resources.Workload;
@@ -20,7 +18,6 @@ import dev.highlander.workloads.internal.desired.Pause;
 import dev.highlander.workloads.render.RenderIdentity;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
-import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,11 +35,10 @@ class WorkloadOrdersTest {
     private static final Workload ENTRY = Workloads.process("{name: p, image: busybox, command: [sleep, '1']}");
     private static final String MAP = "configmaps/default/highlander-interventions-default";
 
-    private final TinyCluster cluster = new TinyCluster();
-    private final LocalClients clients = new LocalClients(cluster);
+    private final CrashTestCluster cluster = new CrashTestCluster();
     private final SystemTime time = new SystemTime("test-time");
     private final List<AutoCloseable> closed = new ArrayList<>();
-    private final KubernetesClient person = clients.client(new TrustedUser("person", List.of()));
+    private final KubernetesClient person = cluster.client("person");
 
     @AfterEach
     void stop() throws Exception {
@@ -50,6 +46,7 @@ class WorkloadOrdersTest {
             each.close();
         }
         person.close();
+        cluster.close();
         time.close();
     }
 
@@ -64,7 +61,8 @@ class WorkloadOrdersTest {
 
         WorkloadController next = lead(2, ENTRY);
         await().until(() -> next.synced() && phase(next) == Phase.Suspended);
-        await().during(Duration.ofMillis(200)).until(() -> cluster.keys("pods").isEmpty());
+        IdleControllers.reconcileAll(person, next);
+        assertThat(cluster.keys("pods")).isEmpty();
 
         WorkloadController standby = start(3, ENTRY);
         await().until(standby::synced);
@@ -207,7 +205,7 @@ class WorkloadOrdersTest {
     }
 
     private WorkloadController start(long number, Workload... entries) {
-        KubernetesClient client = clients.client(new TrustedUser("c-" + number, List.of()));
+        KubernetesClient client = cluster.client("c-" + number);
         WorkloadController controller = WorkloadController.start(client,
                 WorkloadSettings.of(new RenderIdentity("c-" + number, "test", "default"), "default", true),
                 List.of(entries), InstantSource.system(), time, new WorkloadListener() {});

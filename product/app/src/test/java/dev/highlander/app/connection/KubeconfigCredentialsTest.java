@@ -27,11 +27,13 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.LoggerFactory;
 
 /** What a kubeconfig's user puts on the wire, and what it must not put into a log. */
+@Isolated("changes the state of the JVM")
 class KubeconfigCredentialsTest {
     private static final String PLUGIN = "exec: {apiVersion: client.authentication.k8s.io/v1, command: ./plugin,"
             + " args: ['two words', '$HOME'], env: [{name: FLAVOUR, value: plain}], provideClusterInfo: true}";

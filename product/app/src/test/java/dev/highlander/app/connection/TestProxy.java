@@ -1,12 +1,13 @@
 package dev.highlander.app.connection;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
 import java.util.Set;
@@ -14,9 +15,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** An HTTP and SOCKS5 proxy with a password that takes every tunnel to one port; or, without a password, a plain forwarder to it. */
-final class TestProxy implements AutoCloseable {
-    /** The addresses that were asked for. */
-    final List<String> targets = new CopyOnWriteArrayList<>();
+public final class TestProxy implements AutoCloseable {
+    /** The targets of the accepted requests: an address for a tunnel, otherwise a URL. */
+    public final List<String> targets = new CopyOnWriteArrayList<>();
 
     private final ServerSocket listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     private final List<Socket> sockets = new CopyOnWriteArrayList<>();
@@ -24,10 +25,14 @@ final class TestProxy implements AutoCloseable {
     private final int serverPort;
     private final String credentials;
 
-    TestProxy(int serverPort, String credentials) throws IOException {
+    public TestProxy(int serverPort, String credentials) throws IOException {
         this.serverPort = serverPort;
         this.credentials = credentials;
         Thread.ofVirtual().name("test-proxy").start(this::accept);
+    }
+
+    public String address() {
+        return "127.0.0.1:" + port();
     }
 
     int port() {
@@ -55,7 +60,7 @@ final class TestProxy implements AutoCloseable {
         try (client; Socket server = new Socket(InetAddress.getLoopbackAddress(), serverPort)) {
             DataInputStream in = new DataInputStream(client.getInputStream());
             OutputStream out = client.getOutputStream();
-            if (credentials.isEmpty() || (in.read() == 5 ? socks(in, out) : connect(in, out))) {
+            if (credentials.isEmpty() || handshake(in, out, server.getOutputStream())) {
                 Thread.ofVirtual().start(() -> copy(server, client));
                 copy(client, server);
             }
@@ -64,16 +69,27 @@ final class TestProxy implements AutoCloseable {
         }
     }
 
-    private boolean connect(DataInputStream in, OutputStream out) throws IOException {
-        String head = "";
+    private boolean handshake(DataInputStream in, OutputStream out, OutputStream server) throws IOException {
+        int first = in.readUnsignedByte();
+        if (first == 5) {
+            return socks(in, out);
+        }
+        String head = Character.toString(first);
         while (!head.endsWith("\r\n\r\n")) {
             head += (char) in.readUnsignedByte();
         }
+        if (!head.contains("Basic " + Base64.getEncoder().encodeToString(credentials.getBytes(UTF_8)))) {
+            out.write(("HTTP/1.1 407 Proxy Authentication Required\r\nProxy-Authenticate: Basic realm=\"proxy\"\r\n"
+                    + "Connection: close\r\nContent-Length: 0\r\n\r\n").getBytes(UTF_8));
+            return false;
+        }
         targets.add(head.split(" ", -1)[1]);
-        boolean known = head
-                .contains("Basic " + Base64.getEncoder().encodeToString(credentials.getBytes(StandardCharsets.UTF_8)));
-        out.write(("HTTP/1.1 " + (known ? "200 OK" : "407 No") + "\r\n\r\n").getBytes(StandardCharsets.UTF_8));
-        return known;
+        if (head.startsWith("CONNECT")) {
+            out.write("HTTP/1.1 200 OK\r\n\r\n".getBytes(UTF_8));
+        } else {
+            server.write(head.getBytes(UTF_8));
+        }
+        return true;
     }
 
     private boolean socks(DataInputStream in, OutputStream out) throws IOException {
@@ -89,7 +105,7 @@ final class TestProxy implements AutoCloseable {
     }
 
     private static String counted(DataInputStream in) throws IOException {
-        return new String(in.readNBytes(in.readUnsignedByte()), StandardCharsets.UTF_8);
+        return new String(in.readNBytes(in.readUnsignedByte()), UTF_8);
     }
 
     private void copy(Socket from, Socket to) {

@@ -2,22 +2,19 @@ package dev.highlander.workloads.history;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.highlander.controlplane.apiserver.http.Exchange.TrustedUser;
-import dev.highlander.controlplane.client.LocalClients;
 import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.guard.lease.LeaseRecord.Field;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.custom.RunHistory;
 import dev.highlander.testkit.ManualTime;
-import dev.highlander.workloads.TinyCluster;
+import dev.highlander.testkit.TestCluster;
 import dev.highlander.workloads.guard.LeaseWatch;
 import dev.highlander.workloads.render.Marks;
 import io.fabric8.kubernetes.api.model.ContainerState;
 import io.fabric8.kubernetes.api.model.ContainerStateBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
-import io.fabric8.kubernetes.client.KubernetesClient;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -122,9 +119,8 @@ class HolderHistoryTest {
 
     @Test
     void memoryIsBoundedAndWhatIsDroppedIsNoLongerClaimedAsKnown() {
-        try (KubernetesClient unused = new LocalClients(new TinyCluster())
-                .client(new TrustedUser("controller", List.of()));
-                LeaseWatch leases = new LeaseWatch(unused, new ManualTime())) {
+        try (TestCluster cluster = TestCluster.start();
+                LeaseWatch leases = new LeaseWatch(cluster.client(), new ManualTime())) {
             HolderHistory history = new HolderHistory(leases, "t", InstantSource.fixed(START));
             WorkloadKey key = new WorkloadKey(WorkloadKind.PROCESS, "default", "p");
             assertThat(history.of(key).since()).isEmpty();

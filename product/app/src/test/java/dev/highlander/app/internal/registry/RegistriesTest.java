@@ -8,6 +8,7 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
+import dev.highlander.app.connection.TestProxy;
 import dev.highlander.testsupport.Tools;
 import dev.highlander.workloads.guard.internal.ImageConfig;
 import java.io.IOException;
@@ -169,23 +170,23 @@ class RegistriesTest {
     @Test
     void httpsGoesThroughItsProxy() throws Exception {
         try (LocalRegistry closed = LocalRegistry.withTlsAndPassword(folder);
-                LocalProxy proxy = new LocalProxy(closed)) {
-            assertThat(readThrough(Map.of("HTTPS_PROXY", "http://me:p%40ss@" + proxy.host()), Set.of()).digest())
+                TestProxy proxy = proxyTo(closed)) {
+            assertThat(readThrough(Map.of("HTTPS_PROXY", "http://me:p%40ss@" + proxy.address()), Set.of()).digest())
                     .isEqualTo(digest);
-            assertThat(proxy.requests).containsOnly("CONNECT registry.test:443 HTTP/1.1");
+            assertThat(proxy.targets).containsOnly("registry.test:443");
 
-            assertThatThrownBy(() -> readThrough(Map.of("https_proxy", "me:guess@" + proxy.host()), Set.of()))
-                    .hasMessageContainingAll("through the proxy " + proxy.host(), "the proxy asks for credentials")
+            assertThatThrownBy(() -> readThrough(Map.of("https_proxy", "me:guess@" + proxy.address()), Set.of()))
+                    .hasMessageContainingAll("through the proxy " + proxy.address(), "the proxy asks for credentials")
                     .hasMessageNotContaining("guess");
         }
     }
 
     @Test
     void plainHttpGoesThroughItsProxy() throws Exception {
-        try (LocalProxy first = new LocalProxy(open); LocalProxy second = new LocalProxy(open)) {
-            assertThat(readThrough(Map.of("HTTPS_PROXY", "me:p%40ss@" + first.host(), "HTTP_PROXY",
-                    "me:p%40ss@" + second.host()), Set.of("registry.test")).digest()).isEqualTo(digest);
-            assertThat(second.requests).contains("GET http://registry.test/v2/team/web/manifests/1 HTTP/1.1");
+        try (TestProxy first = proxyTo(open); TestProxy second = proxyTo(open)) {
+            assertThat(readThrough(Map.of("HTTPS_PROXY", "me:p%40ss@" + first.address(), "HTTP_PROXY",
+                    "me:p%40ss@" + second.address()), Set.of("registry.test")).digest()).isEqualTo(digest);
+            assertThat(second.targets).contains("http://registry.test/v2/team/web/manifests/1");
         }
     }
 
@@ -309,5 +310,9 @@ class RegistriesTest {
         return new Registries(
                 new RegistrySettings(Optional.empty(), credentials, authorities, Optional.empty(), Map.of(), Set.of()),
                 REMEDIES);
+    }
+
+    private static TestProxy proxyTo(LocalRegistry registry) throws IOException {
+        return new TestProxy(Integer.parseInt(registry.host().replaceFirst(".*:", "")), "me:p@ss");
     }
 }
