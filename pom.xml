@@ -70,7 +70,7 @@
     <jdk.directory>${maven.multiModuleProjectDirectory}/target/jdk</jdk.directory>
     <jdk.link.phase>validate</jdk.link.phase>
     <maven.compiler.fork>true</maven.compiler.fork>
-    <maven.compiler.executable>${jdk.directory}/bin/javac</maven.compiler.executable>
+    <maven.compiler.executable>${maven.multiModuleProjectDirectory}/build/compile-server/javac</maven.compiler.executable>
     <jvm>${jdk.directory}/bin/java</jvm>
     <javadocExecutable>${jdk.directory}/bin/javadoc</javadocExecutable>
 
@@ -130,13 +130,19 @@
 
     <!-- Extra arguments of the test JVM; modules add to it. -->
     <test.jvm.arguments/>
+    <!-- A test JVM lives too briefly for C2 or G1 to pay. Each Kubernetes client encrypts its key in memory, in 10,000 rounds by default. -->
+    <test.jvm.speed>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmn256m -Dkeystore.pkcs12.keyPbeIterationCount=1</test.jvm.speed>
+    <!-- Set by the profile coverage. -->
+    <test.coverage.agent/>
     <!-- Java 21 lacks this option; set it to nothing to run tests there with -Djvm. -->
     <test.jvm.unsafe>--sun-misc-unsafe-memory-access=allow</test.jvm.unsafe>
     <!-- The tier that Surefire runs, as a JUnit tag expression, and the folder of its reports (docs/internals/testing.md). -->
     <groups>!integration &amp; !long</groups>
     <test.tier>unit</test.tier>
-    <!-- How many JVMs share a module's unit tests. A slow module raises it if the rest of the build has to wait for that module. -->
-    <test.forks>1</test.forks>
+    <!-- How many of a module's unit test classes run at once in its JVM. A slow module raises it if other modules wait for it. -->
+    <test.threads>1</test.threads>
+    <!-- The slower tiers have real deadlines, and turn this off. -->
+    <test.parallel>true</test.parallel>
     <!-- Whether simulations run more seeds. -->
     <test.long>false</test.long>
     <!-- Whether Surefire prints only totals and failures. The tests' logs then go to files beside the reports. -->
@@ -714,7 +720,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <argLine>-Xshare:auto -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED ${test.jvm.unsafe} -XX:TieredStopAtLevel=1 -Dhighlander.long=${test.long} ${test.jvm.arguments}</argLine>
+          <argLine>@{test.coverage.agent} -Xshare:auto -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED ${test.jvm.unsafe} ${test.jvm.speed} -Dhighlander.long=${test.long} ${test.jvm.arguments}</argLine>
           <reportsDirectory>${project.build.directory}/surefire-reports/${test.tier}</reportsDirectory>
           <!-- JUnit's default timeout does not reach jqwik's properties, or a test that ignores an interrupt. -->
           <forkedProcessTimeoutInSeconds>3600</forkedProcessTimeoutInSeconds>
@@ -722,10 +728,13 @@
           <statelessTestsetInfoReporter>
             <disable>${test.quiet}</disable>
           </statelessTestsetInfoReporter>
-          <!-- For FailurePrinter in build/test-support. -->
           <systemPropertyVariables>
+            <!-- The first two are for FailurePrinter in build/test-support. -->
             <highlander.test.quiet>${test.quiet}</highlander.test.quiet>
             <highlander.test.reports>${project.build.directory}/surefire-reports/${test.tier}</highlander.test.reports>
+            <junit.jupiter.execution.parallel.enabled>${test.parallel}</junit.jupiter.execution.parallel.enabled>
+            <junit.jupiter.execution.parallel.config.fixed.parallelism>${test.threads}</junit.jupiter.execution.parallel.config.fixed.parallelism>
+            <junit.jupiter.execution.parallel.config.fixed.max-pool-size>${test.threads}</junit.jupiter.execution.parallel.config.fixed.max-pool-size>
           </systemPropertyVariables>
           <trimStackTrace>false</trimStackTrace>
           <failIfNoTests>false</failIfNoTests>
@@ -766,13 +775,15 @@
         <jdk.directory>${java.home}</jdk.directory>
         <jdk.link.phase>none</jdk.link.phase>
         <maven.compiler.fork>false</maven.compiler.fork>
-        <!-- To divide test classes among JVMs, Maven itself must be able to load them. -->
-        <forkCount>${test.forks}</forkCount>
       </properties>
     </profile>
     <profile>
       <!-- Error Prone, NullAway and the format check. -->
       <id>lint</id>
+      <properties>
+        <!-- The linters need JVM options, which the compile server cannot apply. -->
+        <maven.compiler.executable>${jdk.directory}/bin/javac</maven.compiler.executable>
+      </properties>
       <build>
         <plugins>
           <!-- Makes the compiler forget its last run, which may have been without the checks. -->
@@ -883,6 +894,33 @@
       </properties>
     </profile>
     <profile>
+      <!-- Writes each module's coverage by its own unit tests to target/site/jacoco. There is no threshold. -->
+      <id>coverage</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.jacoco</groupId>
+            <artifactId>jacoco-maven-plugin</artifactId>
+            <version>0.8.16</version>
+            <configuration>
+              <propertyName>test.coverage.agent</propertyName>
+              <includes>
+                <include>dev/highlander/**</include>
+              </includes>
+            </configuration>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>prepare-agent</goal>
+                  <goal>report</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
       <!-- A test that -Dtest names runs whatever its tier. -->
       <id>named-tests</id>
       <activation>
@@ -893,6 +931,7 @@
       <properties>
         <groups/>
         <test.tier>named</test.tier>
+        <test.parallel>false</test.parallel>
         <test.quiet>false</test.quiet>
       </properties>
     </profile>

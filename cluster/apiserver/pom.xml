@@ -15,6 +15,10 @@
   <name>Highlander :: cluster/apiserver</name>
   <description>Kubernetes' API over a store.</description>
 
+  <properties>
+    <test.threads>2</test.threads>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.highlander</groupId>

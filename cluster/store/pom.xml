@@ -16,6 +16,7 @@
   <description>Revisioned object store: journal, views, watches, compaction.</description>
 
   <properties>
+    <test.threads>2</test.threads>
     <!-- Not as test resources, which other modules get with the contract suite. -->
     <test.jvm.arguments>-Dlogback.configurationFile=${project.basedir}/src/test/logback.xml -Djqwik.database=target/jqwik-database</test.jvm.arguments>
   </properties>

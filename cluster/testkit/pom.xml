@@ -15,6 +15,10 @@
   <name>Highlander :: cluster/testkit</name>
   <description>What tests need: a cluster in the JVM, faults, virtual time.</description>
 
+  <properties>
+    <test.threads>2</test.threads>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.highlander</groupId>

@@ -15,6 +15,10 @@
   <name>Highlander :: lab/app</name>
   <description>The bench commands. With its dependencies, this is everything that ./highlander runs.</description>
 
+  <properties>
+    <test.threads>2</test.threads>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.highlander</groupId>

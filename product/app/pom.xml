@@ -15,6 +15,10 @@
   <name>Highlander :: product/app</name>
   <description>The product's commands, and the entry point that finds the other command groups.</description>
 
+  <properties>
+    <test.threads>2</test.threads>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.highlander</groupId>

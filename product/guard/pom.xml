@@ -16,6 +16,10 @@
   <description>The agent and the gate, which stop a program before its lease can expire elsewhere.</description>
 
   <!-- The agent runs beside every guarded pod, so it does without a Kubernetes client library. -->
+  <properties>
+    <test.threads>2</test.threads>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.highlander</groupId>

@@ -16,7 +16,7 @@
   <description>The singleton controller.</description>
 
   <properties>
-    <test.forks>2</test.forks>
+    <test.threads>4</test.threads>
   </properties>
 
   <dependencies>

@@ -11,7 +11,7 @@ public enum Tier {
     /** {@code @Tag("long")}, also inside an integration test: {@code mvn verify -Plong}. */
     LONG;
 
-    /** Test classes run one after the other in a JVM. */
+    /** Only unit tests run side by side in a JVM. */
     private static volatile Tier running = UNIT;
 
     /** The tier of a test with these tags, its class's included. */
