@@ -6,7 +6,6 @@ import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.custom.Attempt;
 import dev.highlander.resources.custom.RunHistory;
 import dev.highlander.workloads.guard.GuardedPod;
-import dev.highlander.workloads.guard.Switchover;
 import dev.highlander.workloads.history.HolderHistory;
 import dev.highlander.workloads.history.Tenure;
 import dev.highlander.workloads.internal.apply.LogTail;
@@ -163,7 +162,7 @@ public final class WorkloadLogs {
                                 + String.join(", ", pods.stream().map(pod -> pod.getMetadata().getName()).toList())));
         String container = Attempts.lastEnded(chosen).map(Attempt::container).orElse(new PodFacts(chosen).mainName());
         return new Log(chosen.getMetadata().getName(), pods.size(), read(chosen, container, part.previous, part),
-                holds.test(chosen) ? "holder" : Switchover.isAtGate(chosen) ? "standby" : "");
+                holds.test(chosen) ? "holder" : GuardedPod.isAtGate(chosen) ? "standby" : "");
     }
 
     private InputStream read(Pod pod, String defaultContainer, boolean previous, Part part) {

@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNullElse;
 
 import dev.highlander.resources.ConcurrencyPolicy;
 import dev.highlander.resources.custom.Backlog;
-import dev.highlander.workloads.guard.Switchover;
+import dev.highlander.workloads.guard.GuardedPod;
 import dev.highlander.workloads.internal.reason.Reason;
 import dev.highlander.workloads.render.PodTemplates;
 import dev.highlander.workloads.report.Fault;
@@ -60,7 +60,7 @@ public final class CronHealth {
                 .sorted(Comparator
                         .comparing((PodFacts pod) -> Timestamps.orEpoch(pod.pod().getMetadata().getCreationTimestamp()))
                         .reversed())
-                .filter(pod -> !pod.ending() && !(pod.lastError().isEmpty() && Switchover.isAtGate(pod.pod())))
+                .filter(pod -> !pod.ending() && !(pod.lastError().isEmpty() && GuardedPod.isAtGate(pod.pod())))
                 .flatMap(pod -> pod.lastError().isEmpty()
                         ? warnings.apply(pod.pod()).stream()
                         : Stream.of(new Fault("RunFailing", "Job " + run.name() + ": " + pod.lastError())))

@@ -7,9 +7,11 @@ import dev.highlander.workloads.guard.internal.GuardShape;
 import dev.highlander.workloads.internal.pod.AgentResources;
 import dev.highlander.workloads.internal.pod.GatedProbes;
 import dev.highlander.workloads.internal.pod.GuardTemplate;
+import dev.highlander.workloads.internal.pod.PodContainers;
 import io.fabric8.kubernetes.api.model.Affinity;
 import io.fabric8.kubernetes.api.model.AffinityBuilder;
 import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.NodeSelector;
 import io.fabric8.kubernetes.api.model.NodeSelectorRequirement;
@@ -179,5 +181,27 @@ public final class GuardedPod {
 
     private static <T> List<T> concat(List<T> first, List<T> second) {
         return Stream.concat(first.stream(), second.stream()).toList();
+    }
+
+    /** Whether a guarded pod's agent runs, and its containers or one of its guarded init containers, so that it holds the lease or could take it. */
+    public static boolean isAtGate(Pod pod) {
+        if (!isGuarded(pod.getSpec()) || isExcludedOrdinal(pod) || pod.isMarkedForDeletion()
+                || pod.getStatus() == null) {
+            return false;
+        }
+        List<ContainerStatus> init = pod.getStatus().getInitContainerStatuses();
+        if (!init.stream().filter(status -> AGENT.equals(status.getName())).allMatch(GuardedPod::runs)) {
+            return false;
+        }
+        if ("Pending".equals(pod.getStatus().getPhase())) {
+            List<String> guarded = PodContainers.of(pod.getMetadata(), pod.getSpec()).guarded();
+            return init.stream().anyMatch(status -> runs(status) && guarded.contains(status.getName()));
+        }
+        return "Running".equals(pod.getStatus().getPhase())
+                && pod.getStatus().getContainerStatuses().stream().allMatch(GuardedPod::runs);
+    }
+
+    private static boolean runs(ContainerStatus status) {
+        return status.getState() != null && status.getState().getRunning() != null;
     }
 }

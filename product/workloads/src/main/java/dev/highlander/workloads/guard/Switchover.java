@@ -8,12 +8,10 @@ import dev.highlander.workloads.internal.apply.ApiErrors;
 import dev.highlander.workloads.internal.failover.StorageReader;
 import dev.highlander.workloads.internal.failover.placement.NodeView;
 import dev.highlander.workloads.internal.pod.GateVersion;
-import dev.highlander.workloads.internal.pod.PodContainers;
 import dev.highlander.workloads.internal.storage.LateWrites;
 import dev.highlander.workloads.internal.storage.PodStorage;
 import dev.highlander.workloads.internal.storage.VolumeClassifier;
 import dev.highlander.workloads.report.PodFacts;
-import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
@@ -61,7 +59,7 @@ public final class Switchover {
             LeaseRecord record = lease.read().filter(read -> !read.get(Field.HOLDER).isEmpty())
                     .orElseThrow(() -> new ImpossibleException("no pod holds its lease at the moment"));
             String holder = record.get(Field.HOLDER);
-            List<String> standbys = pods.stream().filter(Switchover::isAtGate).map(pod -> pod.getMetadata().getName())
+            List<String> standbys = pods.stream().filter(GuardedPod::isAtGate).map(pod -> pod.getMetadata().getName())
                     .filter(name -> !name.equals(holder)).sorted().toList();
             if (successor.equals(Optional.of(holder))) {
                 return holder + " holds the lease already";
@@ -127,25 +125,8 @@ public final class Switchover {
         }
     }
 
-    /** Whether a guarded pod's agent runs, and its containers or one of its guarded init containers, so that it holds the lease or could take it. */
+    /** Whether a guarded pod has started far enough to hold the lease or to take it. */
     public static boolean isAtGate(Pod pod) {
-        if (!GuardedPod.isGuarded(pod.getSpec()) || GuardedPod.isExcludedOrdinal(pod) || pod.isMarkedForDeletion()
-                || pod.getStatus() == null) {
-            return false;
-        }
-        List<ContainerStatus> init = pod.getStatus().getInitContainerStatuses();
-        if (!init.stream().filter(status -> GuardedPod.AGENT.equals(status.getName())).allMatch(Switchover::runs)) {
-            return false;
-        }
-        if ("Pending".equals(pod.getStatus().getPhase())) {
-            List<String> guarded = PodContainers.of(pod.getMetadata(), pod.getSpec()).guarded();
-            return init.stream().anyMatch(status -> runs(status) && guarded.contains(status.getName()));
-        }
-        return "Running".equals(pod.getStatus().getPhase())
-                && pod.getStatus().getContainerStatuses().stream().allMatch(Switchover::runs);
-    }
-
-    private static boolean runs(ContainerStatus status) {
-        return status.getState() != null && status.getState().getRunning() != null;
+        return GuardedPod.isAtGate(pod);
     }
 }

@@ -3,7 +3,7 @@ package dev.highlander.workloads.internal.failover;
 import dev.highlander.guard.internal.witness.Network;
 import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.resources.WorkloadKey;
-import dev.highlander.workloads.guard.Switchover;
+import dev.highlander.workloads.guard.GuardedPod;
 import dev.highlander.workloads.internal.apply.ApiErrors;
 import dev.highlander.workloads.internal.cache.WorkloadMemory;
 import dev.highlander.workloads.internal.failover.lease.GuardSnapshot;
@@ -98,7 +98,7 @@ public final class GuardObserver {
 
     /** NetworkPolicies are suspected once a pod has waited at its gate for a whole lease that nobody holds. */
     private List<String> egressPolicies(WorkloadKey key, List<ObservedLease> leases) {
-        Optional<Pod> waiting = leases.stream().flatMap(lease -> lease.pods().stream()).filter(Switchover::isAtGate)
+        Optional<Pod> waiting = leases.stream().flatMap(lease -> lease.pods().stream()).filter(GuardedPod::isAtGate)
                 .findFirst();
         if (waiting.isEmpty() || leases.stream().anyMatch(lease -> lease.view().liveHolder().isPresent())) {
             vacancies.remove(key);

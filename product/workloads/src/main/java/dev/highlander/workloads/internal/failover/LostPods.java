@@ -1,7 +1,6 @@
 package dev.highlander.workloads.internal.failover;
 
 import dev.highlander.workloads.guard.GuardedPod;
-import dev.highlander.workloads.guard.Switchover;
 import dev.highlander.workloads.internal.failover.GuardAction.RemovalCause;
 import dev.highlander.workloads.internal.failover.lease.GuardSnapshot;
 import dev.highlander.workloads.internal.failover.lease.LeaseView;
@@ -185,7 +184,7 @@ final class LostPods {
     }
 
     private static boolean hasStarted(Pod pod) {
-        return !new PodFacts(pod).phase().equals("Pending") || Switchover.isAtGate(pod);
+        return !new PodFacts(pod).phase().equals("Pending") || GuardedPod.isAtGate(pod);
     }
 
     private static GuardPlan handOver(GuardSnapshot snapshot, ObservedLease lease, Pod holder) {

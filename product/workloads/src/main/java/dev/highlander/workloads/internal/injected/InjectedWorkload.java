@@ -14,7 +14,6 @@ import dev.highlander.workloads.WorkloadInspection;
 import dev.highlander.workloads.WorkloadReport;
 import dev.highlander.workloads.guard.GuardSettings;
 import dev.highlander.workloads.guard.GuardedPod;
-import dev.highlander.workloads.guard.Switchover;
 import dev.highlander.workloads.history.HolderHistory;
 import dev.highlander.workloads.internal.desired.Pause;
 import dev.highlander.workloads.internal.failover.lease.GuardReport;
@@ -261,7 +260,7 @@ public record InjectedWorkload(WorkloadKey key, Optional<HasMetadata> object, Li
             return unhealthy(Phase.BackingOff, Reason.CrashLoopBackOff, "its program fails", false);
         }
         // A pod at its gate looks like one that runs, until the guard's part is added.
-        return pods.stream().anyMatch(Switchover::isAtGate)
+        return pods.stream().anyMatch(GuardedPod::isAtGate)
                 ? unhealthy(Phase.Running, Reason.NotReady, "", true)
                 : unhealthy(Phase.Pending, Reason.Starting, "no pod has started yet", false);
     }

@@ -6,7 +6,6 @@ import dev.highlander.guard.agent.PodLayout;
 import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.resources.GuardRules;
 import dev.highlander.workloads.guard.GuardedPod;
-import dev.highlander.workloads.guard.Switchover;
 import dev.highlander.workloads.internal.failover.lease.LeaseView;
 import dev.highlander.workloads.internal.failover.lease.ObservedLease;
 import dev.highlander.workloads.internal.pod.GuardTemplate;
@@ -61,7 +60,7 @@ final class StuckGuard {
             return Optional.empty();
         }
         return lease.pods().stream()
-                .filter(pod -> Switchover.isAtGate(pod) && pod.getStatus().getInitContainerStatuses().stream()
+                .filter(pod -> GuardedPod.isAtGate(pod) && pod.getStatus().getInitContainerStatuses().stream()
                         .anyMatch(status -> GuardedPod.AGENT.equals(status.getName())
                                 && Timestamps.parse(status.getState().getRunning().getStartedAt())
                                         .filter(limit::isAfter).isPresent()))

@@ -2,7 +2,7 @@ package dev.highlander.workloads.internal.outage;
 
 import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.resources.WorkloadKind;
-import dev.highlander.workloads.guard.Switchover;
+import dev.highlander.workloads.guard.GuardedPod;
 import dev.highlander.workloads.internal.apply.ApiErrors;
 import dev.highlander.workloads.internal.apply.ApiReader;
 import dev.highlander.workloads.internal.failover.ClusterReads;
@@ -105,7 +105,7 @@ public final class OutageReader {
         Optional<LeaseView> lease = placement.lease;
         String home = holder.getSpec().getNodeName();
         Set<String> lost = lostWith(home);
-        Optional<Pod> standby = placement.pods.stream().filter(pod -> Switchover.isAtGate(pod)
+        Optional<Pod> standby = placement.pods.stream().filter(pod -> GuardedPod.isAtGate(pod)
                 && !lost.contains(pod.getSpec().getNodeName())).findFirst();
         List<Node> accepting = standby.isEmpty()
                 ? NodeFit.othersAccepting(holder, listedNodes())

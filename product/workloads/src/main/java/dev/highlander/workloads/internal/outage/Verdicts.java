@@ -5,7 +5,7 @@ import dev.highlander.guard.lease.LeaseRecord;
 import dev.highlander.ownership.time.TimeSource;
 import dev.highlander.resources.WorkloadKey;
 import dev.highlander.resources.WorkloadKind;
-import dev.highlander.workloads.guard.Switchover;
+import dev.highlander.workloads.guard.GuardedPod;
 import dev.highlander.workloads.internal.apply.ApiErrors;
 import dev.highlander.workloads.internal.failover.StorageReader;
 import dev.highlander.workloads.internal.failover.lease.GuardTarget;
@@ -119,7 +119,7 @@ public final class Verdicts {
                                 new WitnessedLease(record).witnesses()));
                 pods.forEach(pod -> placement
                         .add(List.of(pod.getMetadata().getUid(), String.valueOf(pod.getSpec().getNodeName()),
-                                Switchover.isAtGate(pod), target.pause().isPresent(), lease)));
+                                GuardedPod.isAtGate(pod), target.pause().isPresent(), lease)));
             });
         }
         return placement;

@@ -1,7 +1,6 @@
 package dev.highlander.workloads.internal.plan;
 
 import dev.highlander.workloads.guard.GuardedPod;
-import dev.highlander.workloads.guard.Switchover;
 import dev.highlander.workloads.internal.desired.Rendering;
 import dev.highlander.workloads.internal.pod.ImagePins;
 import dev.highlander.workloads.internal.snapshot.Snapshot;
@@ -26,7 +25,7 @@ public record FailedPulls(List<Pod> pods) {
                 .filter(pod -> all.stream().noneMatch(other -> GuardedPod.lease(other).equals(GuardedPod.lease(pod))
                         && ImagePins.unpullable(other).isEmpty()
                         && (holders.contains(other.getMetadata().getName())
-                                || (Switchover.isAtGate(other) && new PodFacts(other).ready()))))
+                                || (GuardedPod.isAtGate(other) && new PodFacts(other).ready()))))
                 .toList());
     }
 

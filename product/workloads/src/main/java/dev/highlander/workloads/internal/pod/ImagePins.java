@@ -1,7 +1,6 @@
 package dev.highlander.workloads.internal.pod;
 
 import dev.highlander.workloads.guard.internal.ImageConfig;
-import dev.highlander.workloads.report.PodFacts;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpec;
@@ -53,7 +52,8 @@ public final class ImagePins {
 
     /** The containers of a pod whose image its node has failed to pull. */
     public static List<Container> unpullable(Pod pod) {
-        if (pod.getStatus() == null || pod.isMarkedForDeletion() || new PodFacts(pod).ended()) {
+        if (pod.getStatus() == null || pod.isMarkedForDeletion() 
+                || List.of("Succeeded", "Failed").contains(String.valueOf(pod.getStatus().getPhase()))) {
             return List.of();
         }
         return Stream

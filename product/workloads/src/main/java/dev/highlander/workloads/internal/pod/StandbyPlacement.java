@@ -1,7 +1,6 @@
 package dev.highlander.workloads.internal.pod;
 
 import dev.highlander.workloads.guard.GuardedPod;
-import dev.highlander.workloads.guard.Switchover;
 import io.fabric8.kubernetes.api.model.Pod;
 import java.util.List;
 import java.util.Optional;
@@ -21,7 +20,7 @@ public record StandbyPlacement(String node, boolean sameNode) {
         }
         String node = holding.getSpec().getNodeName();
         List<Pod> standbys = pods.stream().filter(pod -> !pod.getMetadata().getName().equals(holder)
-                && Switchover.isAtGate(pod) && GuardedPod.lease(pod).equals(GuardedPod.lease(holding))).toList();
+                && GuardedPod.isAtGate(pod) && GuardedPod.lease(pod).equals(GuardedPod.lease(holding))).toList();
         return standbys.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new StandbyPlacement(node,

@@ -10,7 +10,6 @@ import dev.highlander.resources.custom.Phase;
 import dev.highlander.resources.custom.RunHistory;
 import dev.highlander.resources.custom.WorkloadStatus;
 import dev.highlander.workloads.guard.GuardedPod;
-import dev.highlander.workloads.guard.Switchover;
 import dev.highlander.workloads.internal.attempt.FailureCount;
 import dev.highlander.workloads.internal.desired.Rendering;
 import dev.highlander.workloads.internal.plan.Action;
@@ -80,7 +79,7 @@ public final class ProcessStrategy implements KindStrategy {
         Optional<Pod> pod = pod(snapshot, plan);
         // Only an event says why a pod stays in ContainerCreating.
         Plan explained = pod
-                .filter(it -> plan.is(Phase.Pending) && plan.message().isEmpty() && !Switchover.isAtGate(it)
+                .filter(it -> plan.is(Phase.Pending) && plan.message().isEmpty() && !GuardedPod.isAtGate(it)
                         && new PodFacts(it).lastError().isEmpty())
                 .flatMap(snapshot.observed().warning())
                 .map(cause -> plan.reporting(Phase.Pending, new Cause.Quoted(cause.reason()), cause.message()))
@@ -194,7 +193,7 @@ public final class ProcessStrategy implements KindStrategy {
     }
 
     private static boolean canTakeOver(Slot slot) {
-        return slot.plan.is(Phase.Running) && slot.pod.filter(Switchover::isAtGate).isPresent();
+        return slot.plan.is(Phase.Running) && slot.pod.filter(GuardedPod::isAtGate).isPresent();
     }
 
     private static boolean isStarting(Slot slot, Instant now) {

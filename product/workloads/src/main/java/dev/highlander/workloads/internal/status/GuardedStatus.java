@@ -6,7 +6,6 @@ import dev.highlander.resources.custom.GuardStatus;
 import dev.highlander.resources.custom.Phase;
 import dev.highlander.resources.custom.WorkloadStatus;
 import dev.highlander.workloads.guard.GuardedPod;
-import dev.highlander.workloads.guard.Switchover;
 import dev.highlander.workloads.internal.desired.Pause;
 import dev.highlander.workloads.internal.failover.lease.GuardReport;
 import dev.highlander.workloads.internal.failover.lease.Protection;
@@ -163,7 +162,7 @@ public record GuardedStatus(WorkloadKind kind, List<Pod> pods, GuardReport guard
     private boolean waitsInInitContainer(Phase phase) {
         return (phase == Phase.Pending || phase == Phase.Stalled)
                 && pods.stream()
-                        .anyMatch(pod -> new PodFacts(pod).phase().equals("Pending") && Switchover.isAtGate(pod));
+                        .anyMatch(pod -> new PodFacts(pod).phase().equals("Pending") && GuardedPod.isAtGate(pod));
     }
 
     private WorkloadStatus waiting(WorkloadStatus workload, Fault fault, String error) {

@@ -7,7 +7,7 @@ import dev.highlander.resources.ServiceSpec;
 import dev.highlander.resources.custom.Phase;
 import dev.highlander.resources.custom.WorkloadStatus;
 import dev.highlander.resources.schema.Spans;
-import dev.highlander.workloads.guard.Switchover;
+import dev.highlander.workloads.guard.GuardedPod;
 import dev.highlander.workloads.internal.desired.Rendering;
 import dev.highlander.workloads.internal.plan.Plan;
 import dev.highlander.workloads.internal.reason.Reason;
@@ -122,7 +122,7 @@ public final class ReplicaStatus {
     private static Optional<Fault> startFailure(HasMetadata main, Snapshot.Observed observed) {
         return observed.pods().stream().map(PodFacts::new)
                 .filter(pod -> pod.phase().equals("Pending") && !pod.ending() && pod.lastError().isEmpty()
-                        && !Switchover.isAtGate(pod.pod()))
+                        && !GuardedPod.isAtGate(pod.pod()))
                 .flatMap(pod -> observed.warning().apply(pod.pod()).stream()).findFirst()
                 .or(() -> Progress.of(main).filter(progress -> observed.pods().size() < progress.wanted())
                         .flatMap(_ -> observed.warning().apply(main)));

@@ -4,7 +4,6 @@ import dev.highlander.guard.agent.PodLayout;
 import dev.highlander.resources.WorkloadKind;
 import dev.highlander.resources.custom.GuardStatus;
 import dev.highlander.workloads.guard.GuardedPod;
-import dev.highlander.workloads.guard.Switchover;
 import dev.highlander.workloads.internal.pod.Durations;
 import dev.highlander.workloads.internal.pod.GateVersion;
 import dev.highlander.workloads.internal.pod.UnguardedWriters;
@@ -139,7 +138,7 @@ public final class GuardReports {
         List<ObservedLease> leases = snapshot.leases();
         return leases.stream().flatMap(lease -> UnguardedWriters.fault(lease.pods(), lease.view().record()).stream())
                 .findFirst()
-                .or(() -> leases.stream().flatMap(lease -> lease.pods().stream()).filter(Switchover::isAtGate)
+                .or(() -> leases.stream().flatMap(lease -> lease.pods().stream()).filter(GuardedPod::isAtGate)
                         .findFirst()
                         .filter(_ -> !snapshot.egressPolicies().isEmpty())
                         .map(pod -> Reason.EgressRestricted.fault("NetworkPolicy "

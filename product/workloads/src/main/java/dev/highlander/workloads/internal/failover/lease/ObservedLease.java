@@ -1,7 +1,6 @@
 package dev.highlander.workloads.internal.failover.lease;
 
 import dev.highlander.workloads.guard.GuardedPod;
-import dev.highlander.workloads.guard.Switchover;
 import dev.highlander.workloads.internal.failover.placement.NodeView;
 import dev.highlander.workloads.internal.failover.placement.Nodes;
 import io.fabric8.kubernetes.api.model.Pod;
@@ -62,7 +61,7 @@ public record ObservedLease(String name, List<Pod> pods, LeaseView view, boolean
     /** The pods that wait at their gates. A holder that has stopped renewing is not one of them. */
     public List<Pod> standbys() {
         String holder = view.liveHolder().map(LeaseView.Holder::pod).orElse("");
-        return pods.stream().filter(pod -> Switchover.isAtGate(pod) && !view.isHeldBy(pod)
+        return pods.stream().filter(pod -> GuardedPod.isAtGate(pod) && !view.isHeldBy(pod)
                 && !pod.getMetadata().getName().equals(holder)).toList();
     }
 }

@@ -1,6 +1,6 @@
 package dev.highlander.workloads.internal.failover.lease;
 
-import dev.highlander.workloads.guard.Switchover;
+import dev.highlander.workloads.guard.GuardedPod;
 import dev.highlander.workloads.internal.failover.placement.NodeView;
 import dev.highlander.workloads.internal.pod.UnguardedWriters;
 import dev.highlander.workloads.internal.storage.ClassifiedVolume;
@@ -69,7 +69,7 @@ public record Volumes(Map<String, PodStorage> storage, Map<String, List<Attachme
 
     /** Whether a pod's status shows that its volumes are mounted. A kubelet creates the sandbox only after that. */
     public static boolean areMountedBy(Pod pod) {
-        return !new PodFacts(pod).phase().equals("Pending") || Switchover.isAtGate(pod)
+        return !new PodFacts(pod).phase().equals("Pending") || GuardedPod.isAtGate(pod)
                 || (pod.getStatus() != null && pod.getStatus().getConditions().stream()
                         .anyMatch(condition -> "PodReadyToStartContainers".equals(condition.getType())
                                 && "True".equals(condition.getStatus())));
