@@ -157,12 +157,13 @@ final class CrashTestCluster implements Handler, AutoCloseable {
             exchange.respond(503, Map.of(), new byte[0]);
             return;
         }
+        JsonNode body = JSON.readTree(exchange.body(1 << 20));
         written.add(new Written(user, exchange.method(), path.group(1), path.group(2),
-                URLDecoder.decode(exchange.rawQuery(), UTF_8), JSON.readTree(exchange.body(1 << 20))));
+                URLDecoder.decode(exchange.rawQuery(), UTF_8), body));
         cluster.handler().handle(exchange);
         if (path.group(1).equals("pods")) {
             syncNode();
-        } else if (exchange.method().equals("DELETE") && exchange.rawPath().startsWith("/apis/apps/")
+        } else if (body.path("propagationPolicy").asText().equals("Foreground")
                 && admin.raw(exchange.rawPath()) != null) {
             // No garbage collector runs that would finish a foreground deletion.
             ObjectNode object = parse(admin.raw(exchange.rawPath()));

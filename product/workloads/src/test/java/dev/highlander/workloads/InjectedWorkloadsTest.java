@@ -207,7 +207,6 @@ class InjectedWorkloadsTest {
                 for (int second = 0; second < 30; second++) {
                     cluster.pass(Duration.ofSeconds(1));
                 }
-                cluster.idle();
                 assertThat(cluster.client.resource(guarded).require().isMarkedForDeletion()).isFalse();
             }
             assertThat(cluster.client.resource(web).require().getSpec().getReplicas()).isEqualTo(replicas);

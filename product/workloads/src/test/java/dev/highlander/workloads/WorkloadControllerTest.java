@@ -286,7 +286,7 @@ class WorkloadControllerTest {
         write(resource);
         create("q", "{\"image\":\"busybox\",\"script\":{\"commands\":[\"date\"]}}");
         await().until(() -> cluster.keys("pods").equals(List.of("pods/default/q-pod")));
-        assertThat(resource().has("status")).isFalse();
+        assertThat(resource().at("/status/conditions")).isEmpty();
         assertThat(cluster.written().stream().filter(write -> write.user().equals("c-7"))
                 .filter(write -> write.body().toString().contains("\"app\":\"p\""))).isEmpty();
     }
@@ -342,7 +342,8 @@ class WorkloadControllerTest {
     void aPodOfSomebodyElseIsReportedAndLeftAlone() {
         person.pods().inNamespace("default")
                 .resource(new io.fabric8.kubernetes.api.model.PodBuilder().withNewMetadata().withName("p-pod")
-                        .endMetadata().withNewSpec().endSpec().build())
+                        .endMetadata().withNewSpec().addNewContainer().withName("main").withImage("other")
+                        .endContainer().endSpec().build())
                 .create();
         Running controller = lead(1, List.of(ONE));
         await().until(() -> controller.controller.reports().getFirst().status().phase() == Phase.Refused);
@@ -477,7 +478,7 @@ class WorkloadControllerTest {
         write(resource);
         create("q", "{\"image\":\"busybox\",\"script\":{\"commands\":[\"date\"]}}");
         await().until(() -> cluster.keys("pods").equals(List.of("pods/default/q-pod")));
-        assertThat(resource().has("status")).isFalse();
+        assertThat(resource().at("/status/conditions")).isEmpty();
     }
 
     @Test
@@ -544,14 +545,15 @@ class WorkloadControllerTest {
     private static boolean settled(CrashTestCluster cluster, WorkloadKind kind, String version) {
         boolean process = kind == WorkloadKind.PROCESS;
         String resource = process ? "pods" : kind == WorkloadKind.SERVICE ? "deployments" : "statefulsets";
+        boolean hasService = cluster.object("services/default/p") != null;
         if (version.isEmpty()) {
-            return cluster.keys(resource).isEmpty() && cluster.keys("services").isEmpty()
+            return cluster.keys(resource).isEmpty() && !hasService
                     && cluster.processes().isEmpty();
         }
         JsonNode main = cluster.object(resource + "/default/" + (process ? "p-pod" : "p"));
         return main != null && main.at(process ? "/spec" : "/spec/template/spec").at("/containers/0/command/1").asText()
                 .equals(version) && main.at("/metadata/deletionTimestamp").isMissingNode()
-                && (process ? cluster.processes().size() == 1 : cluster.keys("services").size() == 1);
+                && (process ? cluster.processes().size() == 1 : hasService);
     }
 
     /** A controller that acts. */

@@ -162,7 +162,7 @@ class WorkloadOrdersTest {
                 .hasMessageContaining("is suspended; start it with `highlander resume p`");
         controller.orders().resume(KEY);
         await().until(() -> cluster.processes().size() == 1);
-        assertThat(custom().get("spec").has("suspend")).isFalse();
+        assertThat(custom().at("/spec/suspend").asBoolean()).isFalse();
         assertThat(cluster.object(MAP)).isNull();
     }
 

@@ -44,8 +44,9 @@ class SkipCheckTest {
         LauncherConfig config = LauncherConfig.builder().enableLauncherSessionListenerAutoRegistration(false)
                 .addLauncherSessionListeners(new SkipCheck(ci, AllowedSkips.parse(allowed))).build();
         try (LauncherSession session = LauncherFactory.openSession(config)) {
-            session.getLauncher()
-                    .execute(LauncherDiscoveryRequestBuilder.request().selectors(selectClass(sample)).build());
+            // With parallel execution inside a parallel run, the samples report no skip.
+            session.getLauncher().execute(LauncherDiscoveryRequestBuilder.request().selectors(selectClass(sample))
+                    .configurationParameter("junit.jupiter.execution.parallel.enabled", "false").build());
         }
     }
 

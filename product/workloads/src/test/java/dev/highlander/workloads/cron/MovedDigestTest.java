@@ -36,6 +36,8 @@ class MovedDigestTest {
         Job job = Run.manual(cronJob("a"));
         job.getMetadata().setName("backup-1");
         job.getMetadata().setUid("1");
+        job.getMetadata().getAnnotations().put(Marks.ADMITTED, Marks.PENDING);
+        job.getSpec().setSuspend(true);
         job.getMetadata().setCreationTimestamp(now.toString());
         Function<RunHistory, CronAction> next = history -> CronRules.decide(new CronState(cronJob(digest),
                 List.of(new Run(job)), List.of(), history, Set.of(), now, ZoneOffset.UTC)).orElseThrow();
