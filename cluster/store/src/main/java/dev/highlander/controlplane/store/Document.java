@@ -1,19 +1,19 @@
 package dev.highlander.controlplane.store;
 
 /**
- * An encoded object in two pieces, around the place where its revision will stand once it is known, and what selectors and
- * indexes need of it, so that nothing has to be parsed again.
+ * An encoded object, split where its revision (the resourceVersion) will be inserted, and its indexed fields. Neither
+ * committing nor filtering has to parse it again.
  *
- * <p>The pieces are handed over: nobody may change them afterwards.
+ * <p>The arrays are not copied and must not be modified.
  *
  * @param head the bytes before the revision's decimal digits
  * @param tail the bytes after them
- * @param index what may be asked about the object without parsing it
+ * @param index the fields that selectors and indexes use
  */
-// Arrays on purpose: they are written to sockets and disks as they are, and identity is the equality that counts here.
+// Arrays on purpose: they go to sockets and disks without copying, and comparing by identity is enough.
 @SuppressWarnings("ArrayRecordComponent")
 public record Document(byte[] head, byte[] tail, Index index) {
-    /** The size of the two pieces in bytes. */
+    /** The size of head and tail in bytes. */
     public int size() {
         return head.length + tail.length;
     }

@@ -3,11 +3,11 @@ package dev.highlander.controlplane.store;
 import java.nio.charset.StandardCharsets;
 
 /**
- * A document as it stands at a revision.
+ * A stored document with its key and revisions, like etcd's {@code KeyValue}.
  *
- * @param key where it is kept
- * @param created the revision at which the key came into being
- * @param modified the revision of its newest change
+ * @param key the key
+ * @param created the revision at which the key was created
+ * @param modified the revision of its last change
  * @param document the encoded object
  */
 public record Entry(Key key, Revision created, Revision modified, Document document) {
@@ -16,7 +16,7 @@ public record Entry(Key key, Revision created, Revision modified, Document docum
         return bytesAt(modified);
     }
 
-    /** The whole encoded object as if its revision were another; a deletion's event shows the object so. */
+    /** The encoded object with another revision inserted, as a deletion event needs it. */
     public byte[] bytesAt(Revision revision) {
         byte[] digits = revision.toString().getBytes(StandardCharsets.US_ASCII);
         byte[] head = document.head();

@@ -1,12 +1,12 @@
 package dev.highlander.controlplane.store;
 
-/** What a change demands of the key as it stands when the change takes effect. */
+/** The precondition of a {@link Change}, checked at commit time. */
 public sealed interface Expectation {
     /** The key must not exist: a creation. */
     record Absent() implements Expectation {}
 
     /**
-     * The key must stand at exactly this revision of modification: an update or deletion of what was read.
+     * The key must have been last modified at exactly this revision: an update or a deletion.
      *
      * @param revision the revision that was read
      */

@@ -4,15 +4,14 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The few fields of a document that selectors and indexes ask for.
+ * The fields of a document that selectors and indexes use.
  *
- * @param uid the object's identity; never used twice
+ * @param uid the object's UID, which is never reused
  * @param labels its labels
- * @param owners the uids of its owners, in the object's order
+ * @param owners the UIDs in its owner references, in order
  * @param fields its selectable fields by path, for example {@code spec.nodeName}
  */
 public record Index(String uid, Map<String, String> labels, List<String> owners, Map<String, String> fields) {
-    /** Copies, so that the index is immutable. */
     public Index {
         labels = Map.copyOf(labels);
         owners = List.copyOf(owners);

@@ -1,15 +1,14 @@
 package dev.highlander.controlplane.store;
 
 /**
- * Where a document is kept. Keys are ordered by collection, then namespace, then name, each by UTF-16 code unit, so one
- * collection and one namespace of it are each a contiguous range.
+ * The key of a document. Keys are ordered by collection, namespace and name, each by UTF-16 code unit, so a collection
+ * and each of its namespaces are contiguous ranges.
  *
- * @param collection the kind of document, for example {@code pods} or {@code deployments.apps}; not empty
- * @param namespace the namespace, or empty for what has none
+ * @param collection the resource, for example {@code pods} or {@code deployments.apps}; not empty
+ * @param namespace the namespace, or empty for a cluster-scoped object
  * @param name the name; not empty
  */
 public record Key(String collection, String namespace, String name) implements Comparable<Key> {
-    /** Checks that collection and name are there. */
     public Key {
         if (collection.isEmpty() || name.isEmpty()) {
             throw new IllegalArgumentException(
@@ -19,7 +18,7 @@ public record Key(String collection, String namespace, String name) implements C
 
     @Override
     public int compareTo(Key other) {
-        // Spelled out: every step down a tree compares, and a chain of comparators is not always inlined.
+        // Written by hand because tree lookups make this hot, and a comparator chain is not always inlined.
         int order = collection.compareTo(other.collection);
         if (order == 0) {
             order = namespace.compareTo(other.namespace);

@@ -2,19 +2,19 @@ package dev.highlander.controlplane.store;
 
 import org.jspecify.annotations.Nullable;
 
-/** What became of a change. */
+/** The result of committing a {@link Change}. */
 public sealed interface Outcome {
     /**
-     * It took effect and is durable.
+     * The change was applied and is durable.
      *
-     * @param event what happened, with the revision that it was given
+     * @param event the change with its assigned revision
      */
     record Committed(Event event) implements Outcome {}
 
     /**
-     * The expectation did not hold; nothing was changed.
+     * The precondition failed, and nothing was changed.
      *
-     * @param current what stood there instead, or null if nothing did
+     * @param current the key's current entry, or null if it does not exist
      */
     record Conflict(@Nullable Entry current) implements Outcome {}
 }

@@ -1,15 +1,14 @@
 package dev.highlander.controlplane.store;
 
 /**
- * A position in the store's one sequence of changes; the first change has revision 1.
+ * The store-wide sequence number of a change, served as the resourceVersion. The first change has revision 1.
  *
- * @param value the number, 0 (before the first change) or more
+ * @param value 0 (before the first change) or more
  */
 public record Revision(long value) implements Comparable<Revision> {
     /** Before the first change. */
     public static final Revision ZERO = new Revision(0);
 
-    /** Checks that the number is not negative. */
     public Revision {
         if (value < 0) {
             throw new IllegalArgumentException("revision " + value + " is negative");

@@ -4,52 +4,51 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
 /**
- * The revisioned store.
+ * A multi-version key-value store with compare-and-swap and watches. It has the role that etcd has in Kubernetes.
  *
- * <p>A change that is acknowledged is durable (as far as the store has anything durable behind it) and visible: a view taken
- * afterwards, by whomever, shows it. Readers never see what is not durable yet.
+ * <p>An acknowledged change is durable, unless the store is in memory only, and is visible in every later view. Readers
+ * never see a change before it is durable.
  */
 public interface Store extends AutoCloseable {
     /**
-     * The newest durable view that this process has; never blocks. Where several processes serve one store it shows what was
-     * acknowledged here, and what others wrote a moment later than they do.
+     * Returns this process's newest durable view without blocking. If several processes share the store, it includes
+     * all writes acknowledged by this one, but may lag behind the others.
      */
     View view();
 
     /**
-     * A view that shows every change that anybody had been acknowledged when this was called, by whichever process: what a
-     * linearizable read needs. Where this process is the only one it is {@link #view()}; otherwise it may take a round trip to
-     * what orders the changes.
+     * Returns a view for a linearizable read: it includes every change that any process acknowledged before this call.
+     * With a single process this is {@link #view()}; otherwise it may take a round trip to the database.
      *
-     * @throws StoreException if that cannot be asked; {@link #view()} still shows what was known last
+     * @throws StoreException if the database is unavailable; {@link #view()} still returns the last known state
      */
     View latest();
 
     /**
-     * The view at a revision.
+     * Returns the view at a revision.
      *
-     * @throws CompactedException if it is no longer kept
-     * @throws IllegalArgumentException if it lies in the future
+     * @throws CompactedException if the revision has been compacted
+     * @throws IllegalArgumentException if it is in the future
      */
     View view(Revision revision);
 
     /**
-     * Applies a change.
+     * Commits a change.
      *
-     * <p>The future completes once the change is durable, or has been found to conflict with what is durable. It fails with
-     * {@link StoreException} if the store cannot tell whether the change will be kept. What depends on it without an executor of
-     * its own may run on the store's thread, and must not block there.
+     * <p>The future completes once the change is durable or conflicts with durable state. It fails with
+     * {@link StoreException} if the outcome is unknown. Callbacks without their own executor may run on the store's
+     * thread and must not block.
      *
-     * <p>Blocks while more changes wait than the store's bounds allow.
+     * <p>This method blocks while the write queue is full.
      */
     CompletableFuture<Outcome> commit(Change change);
 
     /**
-     * Follows the changes of a range.
+     * Watches a range.
      *
-     * @param range what to follow
-     * @param after the revision after which to begin; may lie in the future only as far as the newest one
-     * @throws CompactedException if changes after {@code after} have been forgotten
+     * @param range the keys to watch
+     * @param after the revision after which to start; at most the newest one
+     * @throws CompactedException if changes after {@code after} have been compacted
      * @throws StoreException if the store is closed
      */
     default Watch watch(Range range, Revision after) {
@@ -57,29 +56,29 @@ public interface Store extends AutoCloseable {
     }
 
     /**
-     * Follows some of the changes of a range. Others do not even wake the reader, so that thousands can follow a range of which
-     * each wants little.
+     * Watches a range with a filter. Other events do not wake the reader, so thousands of selective watches can share a
+     * range.
      *
-     * @param range what to follow
-     * @param after the revision after which to begin; may lie in the future only as far as the newest one
-     * @param interest which changes to deliver; asked by any thread, also the one that commits, so it must be quick and neither block
-     *     nor fail
-     * @throws CompactedException if changes after {@code after} have been forgotten
+     * @param range the keys to watch
+     * @param after the revision after which to start; at most the newest one
+     * @param interest the filter; it may run on the commit thread, so it must be fast and must neither block nor throw
+     * @throws CompactedException if changes after {@code after} have been compacted
      * @throws StoreException if the store is closed
      */
     Watch watch(Range range, Revision after, Predicate<Event> interest);
 
     /**
-     * Forgets what stood before a revision: views and watches from earlier ones fail with {@link CompactedException}.
+     * Discards the history before a revision. Views and watches at earlier ones then fail with
+     * {@link CompactedException}.
      *
-     * @param revision the oldest revision to keep; one that is not newer than the oldest kept changes nothing
+     * @param revision the oldest revision to retain; ignored unless it is after {@link #oldest()}
      */
     void compact(Revision revision);
 
-    /** The oldest revision of which there still is a view, and after which a watch may begin. */
+    /** The oldest revision that can still be viewed or watched from. */
     Revision oldest();
 
-    /** The size of all newest documents in bytes. */
+    /** The total size of the current documents in bytes. */
     long size();
 
     /** How many keys there are. */
@@ -90,7 +89,7 @@ public interface Store extends AutoCloseable {
     /** Counters and gauges; cheap, and never blocks for long. */
     StoreStatistics statistics();
 
-    /** Stops, failing what is under way with {@link StoreException} and ending every watch. Idempotent. */
+    /** Closes the store and its watches. Pending changes fail with {@link StoreException}. Idempotent. */
     @Override
     void close();
 }

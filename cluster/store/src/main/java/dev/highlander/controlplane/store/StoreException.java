@@ -1,18 +1,19 @@
 package dev.highlander.controlplane.store;
 
-/** The store cannot serve: it is closed, its disk failed, its journal cannot be read, or its database is away. The message says what to do. */
+/**
+ * The store is unavailable: it is closed, its disk failed, its journal is unreadable, or its database is unreachable.
+ * The message says what to do.
+ */
 public final class StoreException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
     private final boolean undecided;
 
-    /** Says what failed. */
     public StoreException(String message) {
         super(message);
         this.undecided = false;
     }
 
-    /** Says what failed and why. */
     public StoreException(String message, Throwable cause) {
         this(message, cause, false);
     }
@@ -22,12 +23,12 @@ public final class StoreException extends RuntimeException {
         this.undecided = undecided;
     }
 
-    /** Of a change of which nobody can tell whether it was kept, or will be. */
+    /** Creates the exception for a change whose outcome is unknown. */
     public static StoreException undecided(String message, Throwable cause) {
         return new StoreException(message, cause, true);
     }
 
-    /** Whether the change that failed so may have come to be nevertheless, or still do so. Whoever repeats it must look first. */
+    /** Whether the change may have been committed, or may still be. If so, read the key before retrying. */
     public boolean isUndecided() {
         return undecided;
     }

@@ -3,32 +3,32 @@ package dev.highlander.controlplane.store;
 import java.time.Duration;
 
 /**
- * Is told what a store does, for histograms; the counters and gauges are in {@link StoreStatistics}.
+ * Receives a store's events, for histograms. Counters and gauges are in {@link StoreStatistics}.
  *
- * <p>The methods are called on the store's own threads, which wait for them: they must return at once and not throw.
+ * <p>The methods run on the store's threads, so they must return quickly and must not throw.
  */
 public interface StoreObserver {
-    /** An observer that looks away. */
+    /** An observer that does nothing. */
     StoreObserver NONE = new StoreObserver() {};
 
     /**
-     * A batch of changes has become durable.
+     * Called when a batch has become durable.
      *
-     * @param changes how many changes took effect, 1 or more
-     * @param bytes how many bytes were written for them, 0 if nothing is written anywhere
-     * @param write how long the writing took, with waiting for the disk
+     * @param changes the number of committed changes, 1 or more
+     * @param bytes the bytes written; 0 for an in-memory store
+     * @param write the duration of the write, including fsync
      */
     default void batchKept(int changes, long bytes, Duration write) {}
 
     /**
-     * A snapshot has been completed.
+     * Called when a snapshot is complete.
      *
-     * @param revision the revision that it is of
+     * @param revision its revision
      * @param bytes its size
      * @param time how long it took
      */
     default void snapshotTaken(Revision revision, long bytes, Duration time) {}
 
-    /** The store has failed: it keeps answering reads, but no longer accepts changes. Called once at most. */
+    /** Called when a failure makes the store reject writes. Reads continue. */
     default void failed(StoreException reason) {}
 }

@@ -4,18 +4,19 @@ import java.time.Duration;
 import java.util.function.LongSupplier;
 
 /**
- * The limits of a store. Start from {@link #defaults()} and change what differs.
+ * The limits of a store. Start from {@link #defaults()}.
  *
- * @param keepEvents how many changes to remember for watches and old views, 1 or more
- * @param keepBytes how many bytes of replaced and deleted documents to remember for them, 0 or more
- * @param keepFor how long to remember a change; longer if changes are rare, shorter if one of the two limits above is reached
- * @param queueLength how many changes may wait for the next batch before {@link Store#commit} blocks, 1 or more
- * @param queueBytes how many bytes of documents may wait for it, 1 or more; a single change may exceed it
- * @param segmentBytes how large a file of the journal grows before the next one is begun, 4096 or more
- * @param snapshotBytes how much journal is written before the next snapshot is taken, 1 or more; when the newest snapshot is
- *     larger than that, as much as its size
+ * @param keepEvents how many changes of history to retain for watches and old views, 1 or more
+ * @param keepBytes how many bytes of replaced and deleted documents to retain, 0 or more
+ * @param keepFor how long to retain a change; longer if changes are rare, shorter if one of the two limits above is
+ *     reached
+ * @param queueLength how many changes may be queued before {@link Store#commit} blocks, 1 or more
+ * @param queueBytes how many bytes of documents may be queued, 1 or more; a single change may exceed it
+ * @param segmentBytes the size at which the journal starts a new segment, 4096 or more
+ * @param snapshotBytes the journal's growth between snapshots, 1 or more; the newest snapshot's size applies if that is
+ *     larger
  * @param clock a monotonic clock in nanoseconds, such as {@link System#nanoTime}
- * @param observer is told of each batch and snapshot
+ * @param observer notified of each batch and snapshot
  */
 public record StoreOptions(
         int keepEvents,
@@ -29,7 +30,6 @@ public record StoreOptions(
         StoreObserver observer) {
     private static final long MEBIBYTE = 1 << 20;
 
-    /** Checks the ranges. */
     public StoreOptions {
         if (keepEvents < 1 || keepBytes < 0 || keepFor.isNegative()) {
             throw new IllegalArgumentException(
@@ -47,8 +47,8 @@ public record StoreOptions(
     }
 
     /**
-     * What suits a cluster of some ten thousand objects: 100,000 changes of the last ten minutes in at most 64 MiB, 4,096
-     * waiting changes of at most 32 MiB, segments of 64 MiB, a snapshot every 64 MiB, the JVM's clock, no observer.
+     * Returns defaults for tens of thousands of objects: a history of 100,000 changes, ten minutes and 64 MiB, a queue
+     * of 4,096 changes and 32 MiB, segments of 64 MiB, a snapshot every 64 MiB, the JVM's clock and no observer.
      */
     public static StoreOptions defaults() {
         return new StoreOptions(
@@ -63,19 +63,19 @@ public record StoreOptions(
                 StoreObserver.NONE);
     }
 
-    /** These options with another memory of the past: see the parameters of the same names. */
+    /** Returns a copy with other history limits: {@code keepEvents}, {@code keepBytes} and {@code keepFor}. */
     public StoreOptions keeping(int events, long bytes, Duration time) {
         return new StoreOptions(
                 events, bytes, time, queueLength, queueBytes, segmentBytes, snapshotBytes, clock, observer);
     }
 
-    /** These options with another bound of what may wait: see the parameters of the same names. */
+    /** Returns a copy with other values of {@code queueLength} and {@code queueBytes}. */
     public StoreOptions queueing(int length, long bytes) {
         return new StoreOptions(
                 keepEvents, keepBytes, keepFor, length, bytes, segmentBytes, snapshotBytes, clock, observer);
     }
 
-    /** These options with other sizes of files: see the parameters of the same names. */
+    /** Returns a copy with other values of {@code segmentBytes} and {@code snapshotBytes}. */
     public StoreOptions writing(long segment, long snapshot) {
         return new StoreOptions(
                 keepEvents, keepBytes, keepFor, queueLength, queueBytes, segment, snapshot, clock, observer);

@@ -3,16 +3,16 @@ package dev.highlander.controlplane.store;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a store stands. The numbers are read one after the other, not at one instant.
+ * A store's counters and gauges. They are not read atomically.
  *
  * @param newest the newest durable revision
- * @param oldest the oldest revision still kept
- * @param entries how many keys there are
- * @param documentBytes the size of all newest documents
- * @param keptEvents how many changes are remembered
- * @param keptBytes how many bytes of memory forgetting them would free, roughly
- * @param watches how many watches are open
- * @param writes what became of the changes
+ * @param oldest the oldest revision not yet compacted
+ * @param entries the number of keys
+ * @param documentBytes the total size of the current documents
+ * @param keptEvents the number of changes in the history
+ * @param keptBytes the approximate memory that the history retains
+ * @param watches the number of open watches
+ * @param writes the write statistics
  */
 public record StoreStatistics(
         Revision newest,
@@ -24,15 +24,15 @@ public record StoreStatistics(
         long watches,
         Writes writes) {
     /**
-     * What became of the changes since the store was opened; all but the first and the last only grow.
+     * Write statistics since the store was opened. All but {@code queued} and {@code failure} are counters.
      *
-     * @param queued how many wait for the next batch
-     * @param commits how many took effect
-     * @param conflicts how many were refused because their expectation did not hold
-     * @param batches how many batches the commits came in
-     * @param bytes how many bytes of journal were written for them
-     * @param nanos how long writing them took in nanoseconds, with waiting for the disk
-     * @param failure why no more changes are accepted, or null if they are
+     * @param queued the changes waiting for the next batch
+     * @param commits the changes committed
+     * @param conflicts the changes whose precondition failed
+     * @param batches the batches committed
+     * @param bytes the bytes written to the journal
+     * @param nanos the time spent writing, including fsync
+     * @param failure why the store rejects writes, or null if it accepts them
      */
     public record Writes(
             long queued,

@@ -2,12 +2,11 @@ package dev.highlander.controlplane.store;
 
 import org.jspecify.annotations.Nullable;
 
-/** The whole store as it stood at one revision: immutable, never blocks, may be kept as long as wanted. */
+/** An immutable snapshot of the store at one revision. It never blocks and stays valid indefinitely. */
 public interface View {
-    /** The revision that this is a view of. */
     Revision revision();
 
-    /** What stands at a key, or null. */
+    /** Returns the key's entry, or null if it does not exist. */
     @Nullable
     Entry get(Key key);
 

@@ -4,27 +4,26 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * A cursor in the sequence of changes, seen through a range.
+ * A cursor over the changes in a key range, for one reader at a time.
  *
- * <p>It delivers every change of the range after its starting revision, once and in order, or fails with
- * {@link CompactedException}. It keeps no queue of its own: a slow reader costs the others nothing, and is told that it has
- * fallen behind when its place has been forgotten. For one reader at a time.
+ * <p>It delivers every change after its starting revision exactly once and in order. It has no buffer of its own, so a
+ * slow reader does not affect others: it gets a {@link CompactedException} once its position has been compacted.
  */
 public interface Watch extends AutoCloseable {
     /**
      * Waits for changes.
      *
-     * @param patience how long to wait at most; zero or less does not wait
-     * @param limit how many changes to return at most, 1 or more
-     * @return the next changes in order; empty if none came in time or the watch or its store was closed
-     * @throws CompactedException if the next change is no longer known
-     * @throws InterruptedException if the waiting thread was interrupted
+     * @param patience the timeout; zero or less does not wait
+     * @param limit the maximum number of changes to return, 1 or more
+     * @return the next changes in order; empty on timeout or if the watch or its store is closed
+     * @throws CompactedException if the next change has been compacted
+     * @throws InterruptedException if the thread is interrupted
      */
     List<Event> poll(Duration patience, int limit) throws InterruptedException;
 
     /**
-     * The revision up to which everything of the range has been returned, whether or not it concerned the range: what a
-     * bookmark may promise.
+     * The revision up to which all matching changes have been returned, suitable for a watch bookmark. Changes outside
+     * the range advance it too.
      */
     Revision position();
 

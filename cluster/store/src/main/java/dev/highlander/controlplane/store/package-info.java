@@ -1,10 +1,9 @@
 /**
- * The revisioned object store: etcd's semantics over documents that are kept encoded.
+ * A multi-version store of encoded documents with etcd's semantics.
  *
- * <p>In: {@link dev.highlander.controlplane.store.Change changes}, each a compare-and-swap on one key. Out: one sequence of
- * {@link dev.highlander.controlplane.store.Revision revisions}, each with its immutable
- * {@link dev.highlander.controlplane.store.View}, and {@link dev.highlander.controlplane.store.Watch watches} that are cursors
- * in that sequence. It knows nothing of Kubernetes, HTTP or JSON.
+ * <p>Each {@link dev.highlander.controlplane.store.Change} is a compare-and-swap on one key and gets the next revision.
+ * Readers use an immutable {@link dev.highlander.controlplane.store.View} of a revision, or follow changes with a
+ * {@link dev.highlander.controlplane.store.Watch}. The store does not depend on Kubernetes, HTTP or JSON.
  */
 @NullMarked
 package dev.highlander.controlplane.store;

@@ -43,20 +43,19 @@ public record Backup(Root root, Map<String, String> keys) {
     private static final Pattern KEY_NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]*");
     private static final String KEYS = "keys/";
 
-    /** Copies the keys. */
     public Backup {
         keys = Map.copyOf(keys);
     }
 
-    /** Whether a file of this name can be among the keys. */
+    /** Whether the name is valid for a key file in a backup. */
     public static boolean isKeyName(String name) {
         return KEY_NAME.matcher(name).matches();
     }
 
-    /** Writes the file for its owner alone, durably; until it is complete, one that was there stays. */
+    /** Writes the backup durably, with owner-only permissions. An existing file is replaced atomically. */
     public void write(Path file) throws IOException {
         Path folder = Objects.requireNonNull(file.toAbsolutePath().getParent());
-        // A temporary file is its owner's alone.
+        // Temporary files are created with owner-only permissions.
         Path unfinished = Files.createTempFile(folder, ".backup-", ".tmp");
         try {
             try (FileChannel channel = FileChannel.open(unfinished, StandardOpenOption.WRITE);
@@ -107,9 +106,9 @@ public record Backup(Root root, Map<String, String> keys) {
     }
 
     /**
-     * Reads a file and verifies it.
+     * Reads and verifies a backup.
      *
-     * @throws StoreException if it is no backup, is damaged, or is of a newer format
+     * @throws StoreException if the file is not a backup, is corrupt, or has a newer format
      * @throws IOException if it cannot be opened
      */
     public static Backup read(Path file) throws IOException {
@@ -161,7 +160,7 @@ public record Backup(Root root, Map<String, String> keys) {
         return new Backup(root, keys);
     }
 
-    /** Shows no key. */
+    /** Omits the key material. */
     @Override
     public String toString() {
         return "Backup[" + root + ", keys=" + keys.keySet() + "]";

@@ -13,17 +13,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What reading a store has found.
+ * The result of reading a store's files or tables.
  *
- * @param root the newest state that could be read
- * @param damage why nothing after that could be read; null if that is all there is
- * @param warnings faults that lose nothing
+ * @param root the newest readable state
+ * @param damage the corruption that stopped the read, or null if the read was complete
+ * @param warnings problems that cause no data loss
  */
 public record Contents(Root root, @Nullable String damage, List<String> warnings) {
-    /** Used only where the clock is behind the store. */
+    /** The number of revisions to skip if the store's revision is ahead of the clock. */
     private static final long LEAP = 1_000_000_000;
 
-    /** Copies the warnings. */
     public Contents {
         warnings = List.copyOf(warnings);
     }
@@ -50,12 +49,12 @@ public record Contents(Root root, @Nullable String damage, List<String> warnings
     }
 
     /**
-     * The same objects at a revision that no client can have seen.
+     * Returns the same objects at a revision that no client can have seen.
      *
-     * <p>How far a lost store had got is unknown, and the same backup may be restored twice. So the revision is the time in microseconds,
-     * which grows faster than any store's revision and stays exact in JavaScript.
+     * <p>The last revision of a lost store is unknown, and a backup may be restored twice. So the new revision is the
+     * time in microseconds, which grows faster than any store's revision and is exact as a JavaScript number.
      *
-     * @param known the highest revision known to have been used besides this state's
+     * @param known the highest revision known to have been used, apart from this state's
      */
     public Root atUnusedRevision(Revision known, Instant now) {
         long used = Math.max(known.value(), root.revision().value());

@@ -8,16 +8,16 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * Reads what an {@link Encoder} of some version wrote; there is one for every version ever shipped.
+ * Decodes the output of {@link Encoder}. Every released format version has an implementation.
  *
- * <p>What it is given has the right checksum. If it makes no sense nevertheless, any runtime exception may come out.
+ * <p>The caller verifies the checksum first. Input that is malformed despite that may cause any runtime exception.
  */
 public interface Decoder {
     /**
-     * The decoder of a version.
+     * Returns the decoder for a format version.
      *
-     * @param path how a user would name what holds it: a file, a table
-     * @throws StoreException if the version is not known here
+     * @param path the file or table to name in error messages
+     * @throws StoreException if the version is unknown
      */
     static Decoder of(int version, String path) {
         return switch (version) {
@@ -28,7 +28,7 @@ public interface Decoder {
         };
     }
 
-    /** The first revision of a batch, without reading on. */
+    /** Returns a batch's first revision without advancing the buffer. */
     long firstRevision(ByteBuffer batch);
 
     /** The events of a batch, which must come right after the root. */
@@ -48,6 +48,6 @@ public interface Decoder {
     /** The next entry of a snapshot. */
     Entry entry(ByteBuffer entries);
 
-    /** The number that ends a snapshot. */
+    /** Reads the entry count at the end of a snapshot. */
     long count(ByteBuffer end);
 }

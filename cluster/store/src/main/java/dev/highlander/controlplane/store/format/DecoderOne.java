@@ -16,7 +16,7 @@ import java.util.Map;
 
 /** Version 1 of the format; {@link Encoder} describes it. */
 final class DecoderOne implements Decoder {
-    /** Short strings recur in nearly every object (collections, namespaces, labels), so they are in memory once. */
+    /** Strings up to this length are interned: collections, namespaces and labels recur in nearly every object. */
     private static final int LONGEST_SHARED = 64;
 
     private static final int MOST_SHARED = 50_000;
@@ -116,7 +116,7 @@ final class DecoderOne implements Decoder {
         throw new IllegalStateException("a number of more than ten bytes");
     }
 
-    /** A number of things each of which takes a byte at least, so no number can make us reserve more than there is. */
+    /** Reads an element count. Each element takes at least a byte, which bounds the allocation for corrupt input. */
     private static int length(ByteBuffer buffer) {
         long length = number(buffer);
         if (length < 0 || length > buffer.remaining()) {
@@ -150,7 +150,7 @@ final class DecoderOne implements Decoder {
         return new String(bytes, StandardCharsets.US_ASCII);
     }
 
-    /** Unit by unit, because a decoder of UTF-16 would replace halves of surrogate pairs. */
+    /** Reads char by char, because a UTF-16 decoder would replace unpaired surrogates. */
     private static String wide(ByteBuffer buffer, int length) {
         char[] units = new char[length];
         for (int i = 0; i < length; i++) {

@@ -10,10 +10,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Writes events and entries in the newest version of the format, into a buffer that grows. For one thread at a time.
+ * Encodes events and entries in the newest format version into a growing buffer. Not thread-safe.
  *
- * <p>Numbers are LEB128 without sign. A string is its length times two, then its characters as a byte each if all are ASCII;
- * or its length times two plus one, then its UTF-16 units as two bytes each, so that every string comes back as it was.
+ * <p>Numbers are unsigned LEB128. An ASCII string is {@code 2 * length} followed by one byte per character. Any other
+ * string is {@code 2 * length + 1} followed by its UTF-16 units, so every string round-trips exactly.
  */
 public final class Encoder {
     /** The version that this class writes. */
@@ -28,7 +28,7 @@ public final class Encoder {
 
     private ByteBuffer buffer = ByteBuffer.allocateDirect(SMALLEST);
 
-    /** Begins anew, leaving room in front; a buffer that has grown far is given back. */
+    /** Clears the buffer and reserves {@code room} bytes for a header. An oversized buffer is released. */
     public void reset(int room) {
         if (buffer.capacity() > LARGEST_KEPT) {
             buffer = ByteBuffer.allocateDirect(SMALLEST);
@@ -36,12 +36,12 @@ public final class Encoder {
         buffer.clear().position(room);
     }
 
-    /** How many bytes have been written, with the room in front. */
+    /** The number of bytes written, including the reserved header. */
     public int size() {
         return buffer.position();
     }
 
-    /** What has been written, with the room in front; valid until the next {@link #reset}. */
+    /** The bytes written, including the reserved header; valid until the next {@link #reset}. */
     public ByteBuffer written() {
         return buffer.flip();
     }
@@ -53,7 +53,10 @@ public final class Encoder {
         events.forEach(this::event);
     }
 
-    /** Writes one event: its kind, its key, its document. Nothing of it tells its revision, so events may be put together anew. */
+    /**
+     * Writes an event's kind, key and document. The revision is not encoded, so events can be regrouped into other
+     * batches.
+     */
     public void event(Event event) {
         Entry current = event.current();
         if (current == null) {

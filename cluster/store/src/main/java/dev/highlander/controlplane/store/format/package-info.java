@@ -1,8 +1,7 @@
 /**
- * How changes and entries become bytes, and how they are read again, for ever.
+ * The versioned binary encoding of events and entries. All released versions stay readable.
  *
- * <p>In: events and entries. Out: bytes without any frame around them, which a file or a database keeps. The format is described
- * in {@code docs/internals/store.md}.
+ * <p>Framing is left to the journal or the database. See {@code docs/internals/store.md} for the format.
  */
 @NullMarked
 package dev.highlander.controlplane.store.format;

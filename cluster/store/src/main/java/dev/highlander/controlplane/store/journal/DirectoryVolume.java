@@ -21,18 +21,20 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A directory of the file system, locked against every other process as long as it is open. */
+/** A {@link Volume} backed by a directory, which is locked against other processes while it is open. */
 final class DirectoryVolume implements Volume {
     private static final String LOCK = "lock";
 
     /**
-     * The directories that this process has open. Asking the operating system would not do: it knows locks of processes only,
-     * and closing the file that one had opened to ask would give up the lock that one holds.
+     * The directories that this process has open. File locks cannot track this: they are per process, and closing a
+     * second descriptor of the lock file would release the lock.
      */
     private static final Set<Path> OPEN = ConcurrentHashMap.newKeySet();
 
     private final Path directory;
-    /** Null for a reader. The file holds a process's number from the moment at which a store has its first files here. */
+    /**
+     * The lock file, or null if read-only. It is empty until the store creates its first files, and then holds a PID.
+     */
     private final @Nullable FileChannel lock;
     private boolean used;
 
@@ -41,15 +43,15 @@ final class DirectoryVolume implements Volume {
         this.lock = lock;
     }
 
-    /** A directory to be read only, whoever has locked it. */
+    /** Opens a directory read-only, ignoring its lock. */
     static DirectoryVolume readOnly(Path directory) {
         return new DirectoryVolume(directory, null);
     }
 
     /**
-     * Opens a directory, creating it for its owner alone if it is not there.
+     * Opens and locks a directory, creating it with owner-only permissions if necessary.
      *
-     * @throws StoreException if somebody else has it open
+     * @throws StoreException if it is already locked
      * @throws IOException if it cannot be created or written
      */
     static DirectoryVolume open(Path directory) throws IOException {
@@ -76,7 +78,9 @@ final class DirectoryVolume implements Volume {
                 + "; stop that one first or choose another directory");
     }
 
-    /** Locks a directory, and leaves the number of this process there for whoever comes too late. */
+    /**
+     * Locks a directory. If it has been used before, records this process's PID for other processes' error messages.
+     */
     private static DirectoryVolume lock(Path directory) throws IOException {
         FileChannel channel = FileChannel.open(
                 directory.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
@@ -225,7 +229,7 @@ final class DirectoryVolume implements Volume {
 
         @Override
         public void force() throws IOException {
-            // Without metadata: what it takes to find the bytes again, such as the length, is forced all the same.
+            // fdatasync is enough: it includes the metadata needed to read the data back, such as the length.
             channel.force(false);
         }
 

@@ -7,18 +7,18 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * The first bytes of every file: what it is, in which version of the format, and which revision it belongs to.
+ * The header of a journal segment or snapshot file.
  *
- * @param kind a journal segment or a snapshot
- * @param version the version of the format
- * @param salt a random number that goes into each checksum of the file, so that nothing a user stores can look like a frame
- * @param revision of a segment its first revision, of a snapshot the revision that it is of
+ * @param kind the type of file
+ * @param version the format version
+ * @param salt a random number included in every frame's checksum, so that stored data cannot imitate a frame
+ * @param revision a segment's first revision, or a snapshot's revision
  */
 record FileHeader(Kind kind, int version, long salt, Revision revision) {
     /** Its size in bytes: magic 8, version 4, salt 8, revision 8, checksum of those 4. */
     static final int SIZE = 32;
 
-    /** What a file is. */
+    /** The type of file. */
     enum Kind {
         SEGMENT(0x484C_4A4F_5552_4E4CL, "journal-", ".log"),
         SNAPSHOT(0x484C_534E_4150_5348L, "snapshot-", ".db");
@@ -49,7 +49,7 @@ record FileHeader(Kind kind, int version, long salt, Revision revision) {
                             .allMatch(c -> c >= '0' && c <= '9');
         }
 
-        /** Whether a file of this name is one of this kind that is not complete. */
+        /** Whether the name is that of a temporary, incomplete file of this kind. */
         boolean namesUnfinished(String name) {
             return name.endsWith(FrameWriter.UNFINISHED)
                     && names(name.substring(0, name.length() - FrameWriter.UNFINISHED.length()));
@@ -74,11 +74,10 @@ record FileHeader(Kind kind, int version, long salt, Revision revision) {
     }
 
     /**
-     * Reads the header of a file.
+     * Reads a file's header.
      *
-     * @param path how a user would name the file
-     * @throws DamageException if it is not a header of this kind for that revision
-     * @throws StoreException if it is of a version that is not known here
+     * @param path the file's name in error messages
+     * @throws DamageException if the header is corrupt or has another kind or revision
      */
     static FileHeader read(Volume.OpenFile file, Kind kind, Revision revision, String path)
             throws IOException, DamageException {
@@ -100,7 +99,7 @@ record FileHeader(Kind kind, int version, long salt, Revision revision) {
     /** The four bytes that each frame of the file begins with. */
     int marker() {
         int mixed = (int) ((salt * 0x9E37_79B9_7F4A_7C15L) >>> 32);
-        // Never zero, which is how the space after the last frame begins.
+        // Never zero, because the preallocated space after the last frame is zero-filled.
         return mixed == 0 ? 1 : mixed;
     }
 }

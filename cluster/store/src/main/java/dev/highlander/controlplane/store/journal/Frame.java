@@ -4,40 +4,40 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * What stands at a place of a file.
+ * The result of reading a frame at a file offset.
  *
- * <p>A frame is a marker (4 bytes, from the file's header), the length of its payload (4), a checksum (4, CRC32C over the
- * file's salt, the length and the payload), and the payload. One frame is one write and, in a journal, one batch: of frames
- * that were not forced only the last can be torn, and it is torn as a whole.
+ * <p>A frame consists of a marker (4 bytes, derived from the file's salt), the payload's length (4), a CRC32C of salt,
+ * length and payload (4), and the payload. Each frame is one write and, in the journal, one batch. So only the last
+ * frame can be torn, and its batch is then lost as a whole.
  */
 sealed interface Frame {
     /** The bytes before the payload. */
     int HEADER = 12;
 
     /**
-     * A frame as it was written.
+     * A valid frame.
      *
      * @param payload its payload; valid until the next frame is read
-     * @param end where it ends
+     * @param end its end offset
      */
     record Whole(ByteBuffer payload, long end) implements Frame {}
 
     /**
-     * The file ends here, or has nothing but zeros from here on.
+     * The end of the file, or the start of its zero-filled tail.
      *
-     * @param offset where
+     * @param offset the offset after the last frame
      */
     record End(long offset) implements Frame {}
 
     /**
-     * Something that is not a frame.
+     * A torn or corrupt frame.
      *
-     * @param offset where it begins
-     * @param what what is wrong with it
+     * @param offset its start offset
+     * @param what a description of the problem
      */
     record Broken(long offset, String what) implements Frame {}
 
-    /** Fills in the header of a frame whose payload stands behind the room for it. */
+    /** Fills in the first {@link #HEADER} bytes of a buffer whose remainder is the payload. */
     static void seal(ByteBuffer frame, FileHeader file) {
         int length = frame.limit() - HEADER;
         frame.putInt(0, file.marker());
@@ -45,7 +45,6 @@ sealed interface Frame {
         frame.putInt(8, checksum(file, length, frame.duplicate().position(HEADER)));
     }
 
-    /** The checksum of a payload. */
     static int checksum(FileHeader file, int length, ByteBuffer payload) {
         CRC32C crc = new CRC32C();
         crc.update(ByteBuffer.allocate(12).putLong(file.salt()).putInt(length).flip());

@@ -13,7 +13,7 @@ final class FrameReader {
     private final long size;
     private long offset = FileHeader.SIZE;
 
-    /** A part of the file, and where it begins. */
+    /** The buffered part of the file, which begins at windowStart. */
     private ByteBuffer window = ByteBuffer.allocate(0);
 
     private long windowStart;
@@ -24,7 +24,7 @@ final class FrameReader {
         this.size = file.size();
     }
 
-    /** What stands behind the frame that was returned last. */
+    /** Reads the next frame, and advances if it is valid. */
     Frame next() throws IOException {
         Frame frame = at(offset);
         if (frame instanceof Frame.Whole(ByteBuffer _, long end)) {
@@ -33,7 +33,7 @@ final class FrameReader {
         return frame;
     }
 
-    /** What stands at a position. */
+    /** Reads the frame at an offset. */
     Frame at(long position) throws IOException {
         if (size - position < Frame.HEADER) {
             return isZeroFrom(position)
@@ -70,14 +70,14 @@ final class FrameReader {
     }
 
     /**
-     * Whether there is a whole frame anywhere behind a position.
+     * Whether a valid frame exists anywhere after the offset.
      *
-     * <p>A frame is written only when all those before it are on the disk. So damage that a whole frame follows has happened to
-     * what had been acknowledged, and is no torn write.
+     * <p>A frame is written only after all earlier ones have been synced. So a bad frame followed by a valid one is
+     * corruption of acknowledged data, not a torn write.
      */
     boolean hasFrameAfter(long position) throws IOException {
         for (long at = position + 1; at <= size - Frame.HEADER; at += WINDOW) {
-            // Windows overlap by what it takes to see a marker that begins at the end of one.
+            // Overlap the windows, so that a marker that spans two of them is found.
             int length = (int) Math.min(WINDOW + Integer.BYTES - 1, size - at);
             ByteBuffer bytes = bytes(at, length);
             ByteBuffer copy = ByteBuffer.allocate(length).put(bytes).flip();
@@ -90,7 +90,7 @@ final class FrameReader {
         return false;
     }
 
-    /** A stretch of the file that must lie within it; valid until the next call. */
+    /** Returns a byte range, which must lie within the file. The buffer is valid until the next call. */
     private ByteBuffer bytes(long position, int length) throws IOException {
         if (position < windowStart || position + length > windowStart + window.limit()) {
             int capacity = (int) Math.min(Math.max(length, WINDOW), size - position);

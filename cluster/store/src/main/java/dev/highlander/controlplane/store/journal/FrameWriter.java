@@ -9,11 +9,11 @@ import java.security.SecureRandom;
 /**
  * Appends frames to a file.
  *
- * <p>A file comes into being under a temporary name with its header forced, and gets its own name afterwards: whatever bears
- * a file's name has a whole header.
+ * <p>The file is created under a temporary name and renamed after its header has been synced, so a file with its final
+ * name always has a complete header.
  */
 final class FrameWriter implements AutoCloseable {
-    /** The end of the name of a file that is not complete. */
+    /** The suffix of temporary file names. */
     static final String UNFINISHED = ".tmp";
 
     private static final SecureRandom RANDOM = new SecureRandom();
@@ -28,7 +28,7 @@ final class FrameWriter implements AutoCloseable {
         this.position = position;
     }
 
-    /** Creates a file under its temporary name, with its header, nothing forced. */
+    /** Creates a file under its temporary name and writes its header, without syncing. */
     static FrameWriter create(Volume volume, FileHeader.Kind kind, Revision revision) throws IOException {
         FileHeader header = new FileHeader(kind, Encoder.VERSION, RANDOM.nextLong(), revision);
         Volume.OpenFile file = volume.create(kind.fileName(revision) + UNFINISHED);
@@ -41,12 +41,12 @@ final class FrameWriter implements AutoCloseable {
         return new FrameWriter(file, header, FileHeader.SIZE);
     }
 
-    /** Goes on writing a file where its last whole frame ends. */
+    /** Resumes writing at the end of a file's last valid frame. */
     static FrameWriter resume(Volume.OpenFile file, FileHeader header, long position) {
         return new FrameWriter(file, header, position);
     }
 
-    /** Gives a file its own name, durably; what has been written to it must have been forced. */
+    /** Durably renames the file to its final name. Call {@link #force} first. */
     void publish(Volume volume) throws IOException {
         volume.rename(name() + UNFINISHED, name());
         volume.force();
@@ -60,12 +60,12 @@ final class FrameWriter implements AutoCloseable {
         position += length;
     }
 
-    /** Writes zeros behind the last frame; what is written over them later need not make the file grow. */
+    /** Preallocates space with zeros, so that later appends do not change the file's length. */
     void reserve(ByteBuffer zeros, long at) throws IOException {
         file.write(zeros, at);
     }
 
-    /** Cuts off everything from a position on, durably, and goes on there. */
+    /** Durably truncates the file, and continues writing at its new end. */
     void truncate(long end) throws IOException {
         file.truncate(end);
         file.force();

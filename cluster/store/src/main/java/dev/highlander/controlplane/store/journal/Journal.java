@@ -11,10 +11,10 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * Keeps batches in segments: each batch one frame, forced before this says that it is kept.
+ * The write-ahead log. Each batch is appended to a segment file as one frame, and synced before it is acknowledged.
  *
- * <p>The end of a segment is written with zeros ahead of the frames, a chunk at a time: forcing bytes of a file whose length
- * stays the same spares the file system a transaction, which makes small batches half as fast again.
+ * <p>Segments are preallocated with zeros, a chunk at a time. Syncing a file whose length has not changed saves a file
+ * system transaction, which makes small batches about 50% faster.
  */
 final class Journal implements Log {
     private static final int CHUNK = 512 * 1024;
@@ -29,18 +29,18 @@ final class Journal implements Log {
 
     private FrameWriter segment;
 
-    /** Up to where the segment has been written with zeros. */
+    /** The end of the segment's preallocated space. */
     private long reserved;
     /** Where the last acknowledged frame of the segment ends. */
     private long kept;
 
-    /** How much has been written since the last snapshot was begun. */
+    /** The bytes written since the last snapshot started. */
     private long sinceSnapshot;
 
     /**
-     * Goes on where a segment ends.
+     * Continues at the end of a segment.
      *
-     * @param sinceSnapshot how many bytes of journal there are after the newest snapshot
+     * @param sinceSnapshot the bytes of journal after the newest snapshot
      */
     Journal(Volume volume, StoreOptions options, Snapshots snapshots, FrameWriter segment, long sinceSnapshot) {
         this.volume = volume;
@@ -76,7 +76,7 @@ final class Journal implements Log {
             }
             write(length);
         } catch (IOException e) {
-            // What the operating system says names no file.
+            // The operating system's message does not name the file.
             throw new IOException("writing " + volume.path(segment.name()) + ": " + e.getMessage(), e);
         }
         kept = segment.position();
@@ -90,13 +90,13 @@ final class Journal implements Log {
         reserved = kept;
     }
 
-    /** Goes on in a new segment: after a failed fsync, the kernel's copy of the old one need not be what is on the disk. */
+    /** Switches to a new segment: after a failed fsync, the old one's page cache may differ from the disk. */
     @Override
     public void reopen(Revision next) throws IOException {
         if (kept > FileHeader.SIZE) {
             roll(next);
         }
-        // Shows that there is room.
+        // Checks that the disk has free space.
         reserve(kept);
         segment.force();
     }

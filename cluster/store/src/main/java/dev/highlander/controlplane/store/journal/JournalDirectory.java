@@ -11,7 +11,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The files of a journal store for the one who checks, backs up, repairs or restores it. An instance keeps every store out. */
+/**
+ * Direct access to a journal store's files for checks, backups, repairs and restores. An instance holds the directory's
+ * lock, so no store can open it.
+ */
 public final class JournalDirectory implements AutoCloseable {
     private static final int READS = 5;
 
@@ -26,13 +29,13 @@ public final class JournalDirectory implements AutoCloseable {
         return Files.isDirectory(directory) && !files(DirectoryVolume.readOnly(directory)).isEmpty();
     }
 
-    /** Reads a directory up to its first damage without changing it, also while a store runs there. */
+    /** Reads a directory up to the first corruption. Read-only, and safe while a store is running there. */
     public static Contents read(Path directory) throws IOException {
         for (int tried = 1;; tried++) {
             try (Volume volume = DirectoryVolume.readOnly(directory)) {
                 return JournalReader.read(volume);
             } catch (NoSuchFileException e) {
-                // The running store has replaced it by a newer snapshot.
+                // The running store deleted the file after taking a newer snapshot.
                 if (tried == READS) {
                     throw e;
                 }
@@ -49,7 +52,7 @@ public final class JournalDirectory implements AutoCloseable {
         return new JournalDirectory(DirectoryVolume.open(directory));
     }
 
-    /** The highest revision that the name of a file tells, readable or not. */
+    /** The highest revision in any file name, even if that file is unreadable. */
     public Revision highestNamed() throws IOException {
         List<String> names = volume.names();
         return Stream.of(FileHeader.Kind.values()).flatMap(kind -> SnapshotTaker.revisions(names, kind).stream())
@@ -70,9 +73,9 @@ public final class JournalDirectory implements AutoCloseable {
     }
 
     /**
-     * Makes a state all that the store holds. A crash leaves the old contents, the new ones, or a directory that does not open.
+     * Replaces the store's contents. A crash leaves the old contents, the new ones, or a directory that fails to open.
      *
-     * @param root at a revision above all that the directory has
+     * @param root the new state, at a revision higher than any in the directory
      */
     public void replaceWith(Root root) throws IOException {
         List<String> old = files(volume);

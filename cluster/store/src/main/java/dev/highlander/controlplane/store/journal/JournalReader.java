@@ -11,8 +11,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads what {@link Recovery} would find, up to the first damage, and changes nothing. A store may be writing meanwhile: the result then
- * has at least what was acknowledged when the reading began.
+ * A read-only counterpart of {@link Recovery} that stops at the first corruption. If a store is writing concurrently,
+ * the result includes at least the changes acknowledged before the read began.
  */
 final class JournalReader {
     private final Volume volume;
@@ -34,7 +34,7 @@ final class JournalReader {
         return new Contents(reader.root, damage, reader.warnings);
     }
 
-    /** Returns what keeps it from reading on, or null. */
+    /** Returns a description of the corruption that stopped the read, or null. */
     private @Nullable String readAll() throws IOException {
         List<String> names = volume.names();
         for (Revision revision : SnapshotTaker.revisions(names, FileHeader.Kind.SNAPSHOT).reversed()) {
@@ -46,7 +46,7 @@ final class JournalReader {
             }
         }
         if (!warnings.isEmpty() && root.revision().equals(Revision.ZERO)) {
-            // The start does not go on without a snapshot, but the segments may still reach back to the beginning.
+            // Recovery fails if all snapshots are corrupt, but the segments may still reach back to revision 1.
             String later = readSegments(names);
             return warnings.removeFirst() + (later == null ? "" : "; " + later);
         }
@@ -95,7 +95,7 @@ final class JournalReader {
                 frame = frames.next();
             }
             if (frame instanceof Frame.Broken(long start, String what) && (!isLast
-                    // A frame that is whole at a second look was being written at the first.
+                    // If the frame is valid on a second read, the first one raced with its write.
                     || (frames.hasFrameAfter(start)
                             && !(new FrameReader(file, header).at(start) instanceof Frame.Whole)))) {
                 throw new DamageException(path, start, what);

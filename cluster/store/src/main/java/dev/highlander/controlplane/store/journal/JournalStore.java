@@ -8,18 +8,19 @@ import dev.highlander.controlplane.store.sequence.SequencedStore;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** Opens stores that outlive their process. */
+/** Opens a durable store on local disk, backed by a write-ahead log (the journal) and snapshots. */
 public final class JournalStore {
     private JournalStore() {}
 
     /**
-     * Opens the store in a directory, which is created if need be, and belongs to this process until the store is closed.
+     * Opens the store in a directory, which is created if necessary and stays locked until the store is closed.
      *
-     * <p>Watches may begin, and views be had, at revisions since the newest snapshot, as far as the options keep them.
+     * <p>Views and watches can reach back to the newest snapshot, within the options' history limits.
      *
-     * @param directory where the files are; nothing else should be there
+     * @param directory a directory for the store's exclusive use
      * @param options the limits
-     * @throws StoreException if the directory cannot be used, is in use, or holds damaged files; the message says what to do
+     * @throws StoreException if the directory is unusable, is in use, or holds corrupt files; the message says what to
+     *     do
      */
     public static Store open(Path directory, StoreOptions options) {
         try {
@@ -29,7 +30,7 @@ public final class JournalStore {
         }
     }
 
-    /** Opens the store on a volume, which is closed with it, or at once if that fails. */
+    /** Opens the store on a volume. The volume is closed with the store, or immediately if opening fails. */
     static Store open(Volume volume, StoreOptions options) throws IOException {
         Recovery.Found found;
         try {

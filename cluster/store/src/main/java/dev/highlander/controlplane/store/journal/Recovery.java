@@ -14,17 +14,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds out what was acknowledged before the process ended, in whatever way it did:
- *
+ * Restores all acknowledged changes at startup, after a shutdown or a crash.
  * <ol>
- *   <li>remove files that were never completed;
- *   <li>read the newest snapshot that is whole;
- *   <li>apply the segments after it, which must follow each other without gap;
- *   <li>cut what was torn off the end of the last one, and force it: from here on it may be read;
- *   <li>put snapshots that turned out to be damaged aside, so that they do not count as older ones.
+ * <li>Delete temporary files.
+ * <li>Load the newest valid snapshot.
+ * <li>Replay the later segments, which must have no gaps.
+ * <li>Truncate a torn write at the end of the last segment, and sync it before readers see its changes.
+ * <li>Rename corrupt snapshots, so that they are not counted as fallbacks.
  * </ol>
  *
- * <p>Anything else that is not as it was written stops the start. Going on without it would lose what was acknowledged.
+ * <p>Any other corruption fails startup, because continuing would lose acknowledged changes.
  */
 final class Recovery {
     private static final Logger LOG = LoggerFactory.getLogger(Recovery.class);
@@ -39,12 +38,12 @@ final class Recovery {
     }
 
     /**
-     * What was found.
+     * The recovered state.
      *
      * @param timeline the newest root, and the changes since the newest snapshot
-     * @param segment where to go on writing
+     * @param segment the segment to append to
      * @param snapshotBytes the size of the newest snapshot, 0 if there is none
-     * @param journalBytes how much journal there is after it
+     * @param journalBytes the bytes of journal after it
      */
     record Found(Timeline timeline, FrameWriter segment, long snapshotBytes, long journalBytes) {}
 
@@ -123,7 +122,7 @@ final class Recovery {
         return Root.EMPTY;
     }
 
-    /** Reads a snapshot; one that makes no sense is damaged. */
+    /** Reads a snapshot, and reports decoding errors as corruption. */
     static Root readSnapshot(Volume volume, Revision revision) throws IOException, DamageException {
         try {
             return SnapshotFile.read(volume, revision);
@@ -135,7 +134,10 @@ final class Recovery {
         }
     }
 
-    /** The segments that hold what comes after a revision: the last that begins no later than that, and all after it. */
+    /**
+     * Returns the segments with changes after {@code base}: the last that starts at or before the next revision, and
+     * all later ones.
+     */
     static List<Revision> needed(List<Revision> segments, Revision base) {
         int first = segments.size();
         while (first > 0 && (first == segments.size() || segments.get(first).isAfter(base.next()))) {
@@ -161,7 +163,7 @@ final class Recovery {
         }
     }
 
-    /** Publishes what a segment holds after the newest root, and returns where its last frame ends. */
+    /** Replays a segment into the timeline, and returns a writer positioned after its last frame. */
     private FrameWriter replay(Revision first, Timeline timeline, boolean isLast) throws IOException {
         String name = FileHeader.Kind.SEGMENT.fileName(first);
         String path = volume.path(name);
@@ -225,7 +227,10 @@ final class Recovery {
         }
     }
 
-    /** The last frame may have been read from pages whose sync has failed. The kernel counts those as clean, so a sync alone would skip them. */
+    /**
+     * Rewrites and syncs the last frame, which may have been read from cached pages whose fsync failed. The kernel
+     * marks such pages clean, so a sync alone would skip them.
+     */
     private static void writeAgain(Volume.OpenFile file, long from, long to) throws IOException {
         ByteBuffer frame = ByteBuffer.allocate(Math.toIntExact(to - from));
         file.read(frame, from);
@@ -238,7 +243,7 @@ final class Recovery {
         Root root = timeline.newest();
         try {
             if (decoder.firstRevision(payload) <= root.revision().value()) {
-                // A batch that the snapshot has already.
+                // The snapshot already includes this batch.
                 return;
             }
             Decoder.Batch batch = decoder.events(payload, root);

@@ -13,22 +13,22 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /**
- * A root in a file: frames of entries in key order, and one last frame that is a zero and the number of all entries. The last
- * one tells a whole snapshot from one that ends early.
+ * Reads and writes snapshot files. A snapshot consists of frames of entries in key order, and a trailer frame with a
+ * zero and the entry count. A missing trailer reveals a truncated file.
  */
 final class SnapshotFile {
     private static final int FRAME = 256 * 1024;
 
-    /** Forcing in between keeps the journal's own forcing from having to wait for all of the snapshot. */
+    /** Syncing periodically keeps the journal's fsync from waiting for the whole snapshot. */
     private static final long FORCE_EVERY = 4 * 1024 * 1024;
 
     private SnapshotFile() {}
 
     /**
-     * Writes a root and gives the file its name, durably.
+     * Writes a snapshot and durably renames it to its final name.
      *
-     * @param stop asked between frames whether to give up
-     * @return the size of the file in bytes, or -1 if it was given up
+     * @param stop checked between frames; true cancels the snapshot
+     * @return the size of the file in bytes, or -1 if cancelled
      */
     static long write(Volume volume, Root root, BooleanSupplier stop) throws IOException {
         FrameWriter file = FrameWriter.create(volume, FileHeader.Kind.SNAPSHOT, root.revision());
@@ -41,7 +41,7 @@ final class SnapshotFile {
             }
         } finally {
             if (!published) {
-                // What fails may have failed because the disk is full.
+                // Free the space: the disk may be full.
                 volume.delete(FileHeader.Kind.SNAPSHOT.fileName(root.revision()) + FrameWriter.UNFINISHED);
             }
         }
@@ -77,9 +77,9 @@ final class SnapshotFile {
     }
 
     /**
-     * Reads a root.
+     * Reads a snapshot.
      *
-     * @throws DamageException if the file is not as it was written
+     * @throws DamageException if the file is corrupt
      */
     static Root read(Volume volume, Revision revision) throws IOException, DamageException {
         String name = FileHeader.Kind.SNAPSHOT.fileName(revision);

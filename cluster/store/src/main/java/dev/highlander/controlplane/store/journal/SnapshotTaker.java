@@ -11,10 +11,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes a snapshot, and removes what it makes superfluous.
+ * Takes a snapshot and deletes the files that it makes obsolete.
  *
- * <p>The newest two snapshots are kept with all of the journal after the older one: should the newest turn out to be damaged,
- * nothing is lost. A snapshot that fails harms nothing but the time that the next start takes; it is tried again later.
+ * <p>The two newest snapshots and the journal since the older one are retained, so a corrupt snapshot loses no data. A
+ * failed snapshot only makes the next startup slower, and is retried later.
  */
 final class SnapshotTaker {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotTaker.class);
@@ -25,7 +25,7 @@ final class SnapshotTaker {
     private volatile long newestBytes;
 
     /**
-     * Works on a volume.
+     * Takes snapshots on the given volume.
      *
      * @param newestBytes the size of the newest snapshot in bytes, 0 if there is none
      */
@@ -41,9 +41,9 @@ final class SnapshotTaker {
     }
 
     /**
-     * Tries to take a snapshot; says so in the log if it fails.
+     * Takes a snapshot, logging any failure.
      *
-     * @param stop asked now and then whether to give up
+     * @param stop checked periodically; true cancels the snapshot
      */
     void attempt(Root root, BooleanSupplier stop) {
         try {
@@ -71,7 +71,7 @@ final class SnapshotTaker {
     private void removeSuperfluous() throws IOException {
         List<String> names = volume.names();
         for (String name : names) {
-            // Left by an attempt whose disk did not even let it clean up.
+            // Left by a failed attempt whose cleanup also failed.
             if (FileHeader.Kind.SNAPSHOT.namesUnfinished(name)) {
                 volume.delete(name);
             }
@@ -86,7 +86,7 @@ final class SnapshotTaker {
         }
         List<Revision> segments = revisions(names, FileHeader.Kind.SEGMENT);
         for (int i = 0; i + 1 < segments.size(); i++) {
-            // All of a segment stands in a snapshot if the next segment begins no later than right after that.
+            // The snapshot covers a segment if the following segment starts at or before the snapshot's next revision.
             if (!segments.get(i + 1).isAfter(needed.next())) {
                 volume.delete(FileHeader.Kind.SEGMENT.fileName(segments.get(i)));
             }

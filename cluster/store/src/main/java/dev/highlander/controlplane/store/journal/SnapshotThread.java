@@ -8,13 +8,13 @@ import java.util.concurrent.BlockingQueue;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Takes snapshots on a thread of its own, while the journal goes on. */
+/** Takes snapshots on a background thread, so that writes continue. */
 final class SnapshotThread implements Snapshots {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotThread.class);
 
     private final SnapshotTaker taker;
 
-    /** What to take a snapshot of; empty to end the thread. */
+    /** The next state to snapshot. An empty Optional stops the thread. */
     private final BlockingQueue<Optional<Root>> requested = new ArrayBlockingQueue<>(1);
 
     private final Thread thread;
@@ -43,7 +43,7 @@ final class SnapshotThread implements Snapshots {
                 taker.attempt(root.get(), () -> closed);
             }
         } catch (InterruptedException e) {
-            // Nobody interrupts this thread, which is not handed out; if somebody does, there will be no more snapshots.
+            // Unexpected: the thread is private and is never interrupted. No more snapshots are taken.
             LOG.error("snapshots end", e);
         }
     }

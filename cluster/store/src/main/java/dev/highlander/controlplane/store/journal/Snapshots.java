@@ -2,15 +2,15 @@ package dev.highlander.controlplane.store.journal;
 
 import dev.highlander.controlplane.store.timeline.Root;
 
-/** Whom a journal asks for snapshots. */
+/** Takes snapshots at the journal's request. */
 interface Snapshots extends AutoCloseable {
-    /** Asks for a snapshot of a root; false if one is under way, or asked for, already. Returns at once. */
+    /** Requests a snapshot without waiting for it. Returns false if another request is pending. */
     boolean request(Root root);
 
     /** The size of the newest snapshot in bytes, 0 if there is none. */
     long newestBytes();
 
-    /** Gives up what is under way. Idempotent. */
+    /** Cancels any snapshot in progress. Idempotent. */
     @Override
     void close();
 }

@@ -5,37 +5,37 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * A flat directory as the journal sees it: the few operations whose durability it depends on. Tests put one in its place that
- * loses and tears what was not forced.
+ * The file operations on one flat directory that the journal's durability depends on. Tests use an implementation that
+ * drops and tears unsynced writes.
  */
 interface Volume extends AutoCloseable {
     /** The names of the files, in no particular order. */
     List<String> names() throws IOException;
 
-    /** Creates an empty file, in the place of one of that name. */
+    /** Creates an empty file, replacing any existing one. */
     OpenFile create(String name) throws IOException;
 
-    /** Opens a file that is there. */
+    /** Opens an existing file. */
     OpenFile open(String name) throws IOException;
 
-    /** Gives a file another name, atomically, in the place of one of that name. */
+    /** Renames a file atomically, replacing any existing target. */
     void rename(String from, String to) throws IOException;
 
-    /** Removes a file that is there. */
+    /** Deletes an existing file. */
     void delete(String name) throws IOException;
 
-    /** Makes creations, renamings and removals durable. */
+    /** Syncs the directory, which makes creations, renames and deletions durable. */
     void force() throws IOException;
 
-    /** Whether a store has had files here before, so that finding none means that they are lost. */
+    /** Whether a store has used this directory before. If so, missing files mean data loss. */
     default boolean wasUsed() {
         return false;
     }
 
-    /** Notes that a store has its files here now. */
+    /** Records that a store has created its files here. */
     default void markUsed() throws IOException {}
 
-    /** How a user would name a file, or the directory if the name is empty. */
+    /** The path of a file for messages, or of the directory if the name is empty. */
     String path(String name);
 
     @Override
@@ -52,10 +52,9 @@ interface Volume extends AutoCloseable {
         /** Writes all of the buffer at a position; the file grows if need be. */
         void write(ByteBuffer buffer, long position) throws IOException;
 
-        /** Cuts the file at a length. */
         void truncate(long length) throws IOException;
 
-        /** Makes everything written and cut so far durable. */
+        /** Makes all earlier writes and truncations durable. */
         void force() throws IOException;
 
         @Override

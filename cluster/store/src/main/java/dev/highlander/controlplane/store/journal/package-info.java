@@ -1,9 +1,9 @@
 /**
- * The durable store: a journal of batches and snapshots of roots, in one directory.
+ * The durable store on local disk: a write-ahead log (the journal) and snapshots in one directory.
  *
- * <p>In: batches of events, each on the disk before it is acknowledged. Out: after any crash, the root that the acknowledged
- * events lead to, or a {@link dev.highlander.controlplane.store.StoreException} that says which file is damaged where. The
- * format is described in {@code docs/internals/store.md}.
+ * <p>Each batch is synced before it is acknowledged. After a crash, recovery either restores all acknowledged changes
+ * or throws a {@link dev.highlander.controlplane.store.StoreException} with the corrupt file and offset. See
+ * {@code docs/internals/store.md} for the format.
  */
 @NullMarked
 package dev.highlander.controlplane.store.journal;

@@ -12,7 +12,7 @@ import dev.highlander.controlplane.store.timeline.Timeline;
 public final class MemoryStore {
     private MemoryStore() {}
 
-    /** An empty store at revision 0. What is acknowledged is as durable as the process. */
+    /** Opens an empty store at revision 0. Its contents are lost when the process exits. */
     public static Store open(StoreOptions options) {
         Timeline timeline = new Timeline(Root.EMPTY, options);
         return new SequencedStore(timeline, GroupCommit.start(timeline, Log.NONE, options));

@@ -1,8 +1,6 @@
 /**
- * A store that lives and ends with its process.
- *
- * <p>In: {@link dev.highlander.controlplane.store.StoreOptions}. Out: a {@link dev.highlander.controlplane.store.Store} that is
- * the durable one in everything but the journal.
+ * An in-memory {@link dev.highlander.controlplane.store.Store}. It shares all code with the durable store except the
+ * journal.
  */
 @NullMarked
 package dev.highlander.controlplane.store.memory;

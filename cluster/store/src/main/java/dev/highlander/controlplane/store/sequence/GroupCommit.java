@@ -20,36 +20,40 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The sequencer of a single process: one thread that does, for one batch after the other,
- *
+ * The sequencer of a single-process store, using group commit. One thread repeats these steps:
  * <ol>
- *   <li>take everything that arrived while the last batch was on its way to the disk;
- *   <li>decide each change against the root that those before it lead to, and give it the next revision;
- *   <li>have the log keep the events (one write, one fsync);
- *   <li>publish the last root;
- *   <li>answer the writers;
- *   <li>wake the watchers, unless the next batch waits already.
+ * <li>Take all changes that were queued while the previous batch was being written.
+ * <li>Check each precondition against the state after the preceding changes, and assign the next revision.
+ * <li>Append the events to the log with one write and one fsync.
+ * <li>Publish the new state.
+ * <li>Complete the writers' futures.
+ * <li>Wake the watchers, unless the next batch is already waiting.
  * </ol>
  *
- * <p>So a refusal that is due to a change of the same batch is answered when that change is durable, and an answer never
- * shows anything that a crash could take back.
+ * <p>A conflict within a batch is thus reported only once the winning change is durable, so no response reveals state
+ * that a crash could undo.
  *
- * <p>When the log fails, as on a full disk, changes are rejected until it can be reopened: that is tried for each batch, and every second.
+ * <p>If the log fails, for example on a full disk, changes are rejected until it can be reopened. Reopening is tried
+ * before each batch and every second.
  */
 public final class GroupCommit implements Sequencer {
     private static final Logger LOG = LoggerFactory.getLogger(GroupCommit.class);
 
     /**
-     * For how long watchers sleep on while one batch follows the other, in nanoseconds. Under load they are then woken once for several
-     * batches, which costs the writers less; when nothing waits they are woken at once.
+     * How long waking the watchers may be delayed under load, in nanoseconds. One wake-up for several batches costs the
+     * writers less. With an empty queue there is no delay.
      */
     private static final long LONGEST_SILENCE = 1_000_000;
     /**
-     * With so many writers at once it pays to wait for company, as PostgreSQL's {@code commit_siblings} has it: a fast disk is otherwise
-     * flushed for every second or third change, which takes the processor from those who bring them. Fewer writers never wait.
+     * The number of concurrent writers from which a commit waits for more changes, like PostgreSQL's
+     * {@code commit_siblings}. Otherwise a fast disk is synced every two or three changes, which takes CPU from the
+     * writers.
      */
     private static final int COMMIT_SIBLINGS = 4;
-    /** Measured with 16 writers on two processors: a fifth more changes than without waiting; waiting for all 16 leaves processors idle. */
+    /**
+     * The batch size to wait for. With 16 writers on two CPUs it measured 20% more throughput than not waiting; waiting
+     * for all 16 leaves CPUs idle.
+     */
     private static final int WANTED_BATCH = 8;
     private static final Duration COMMIT_DELAY = Duration.ofMillis(1);
 
@@ -68,7 +72,7 @@ public final class GroupCommit implements Sequencer {
     private final LongAdder nanos = new LongAdder();
     private volatile @Nullable StoreException failure;
 
-    /** When watchers were last woken, and how many events there have been since. Only the sequencer's thread. */
+    /** When watchers were last woken, and the number of events since. Used only by the sequencer thread. */
     private long woken;
 
     private int unheard;
@@ -82,11 +86,11 @@ public final class GroupCommit implements Sequencer {
     }
 
     /**
-     * Starts a sequencer that goes on where a timeline ends.
+     * Starts a sequencer at the timeline's newest revision.
      *
-     * @param timeline what it publishes to; nobody else may
-     * @param log what keeps its batches; closed with it
-     * @param options the bounds of what may wait, the clock and the observer
+     * @param timeline the timeline, which must have no other publisher
+     * @param log persists the batches; closed with the sequencer
+     * @param options the queue limits, the clock and the observer
      */
     public static GroupCommit start(Timeline timeline, Log log, StoreOptions options) {
         GroupCommit sequencer = new GroupCommit(timeline, log, options);
@@ -124,7 +128,7 @@ public final class GroupCommit implements Sequencer {
             } catch (IOException e) {
                 suspend(batch, e);
             } catch (RuntimeException | Error e) {
-                // It is not known what has been kept or shown, so nothing may be acknowledged from here on.
+                // It is unknown what was persisted or published, so no further write may be acknowledged.
                 fail(batch, e);
             }
             batch = failure == null ? next(batch.size()) : nextWhileFailing();
@@ -269,10 +273,11 @@ public final class GroupCommit implements Sequencer {
         log.close();
     }
 
-    /** Waits for another thread that has been told to end, however often this thread is interrupted meanwhile. */
+    /** Waits uninterruptibly for a thread that has been told to stop. */
     public static void join(Thread ending) {
         if (ending.equals(Thread.currentThread())) {
-            // Somebody closes the store from within an answer. The thread ends once it has given the rest of them.
+            // The store is being closed from a commit callback. The thread exits after completing the remaining
+            // futures.
             return;
         }
         boolean interrupted = false;

@@ -9,10 +9,9 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The changes that wait for the next batch, bounded in number and bytes.
+ * The queue of changes for the next batch, bounded by count and by bytes.
  *
- * <p>Taking a batch takes everything at once and leaves an empty list, so the lock is held for a few instructions however
- * large the batch is.
+ * <p>Taking a batch swaps in an empty list, so the lock is held only briefly, whatever the batch's size.
  */
 public final class Inbox {
     private final int mostChanges;
@@ -28,10 +27,10 @@ public final class Inbox {
     private @Nullable StoreException closed;
 
     /**
-     * An empty one.
+     * Creates an empty queue.
      *
-     * @param mostChanges how many may wait, 1 or more
-     * @param mostBytes how many bytes of documents may wait; a single change may exceed it
+     * @param mostChanges the maximum number of changes, 1 or more
+     * @param mostBytes the maximum total size of their documents; a single change may exceed it
      */
     public Inbox(int mostChanges, long mostBytes) {
         this.mostChanges = mostChanges;
@@ -65,7 +64,10 @@ public final class Inbox {
         }
     }
 
-    /** Returns when so many changes wait, the time has passed, or it is closed; for the one thread that takes. */
+    /**
+     * Waits until that many changes are queued, the timeout expires or the queue is closed. For the consumer thread
+     * only.
+     */
     void await(int changes, Duration longest) {
         lock.lock();
         try {
@@ -99,7 +101,7 @@ public final class Inbox {
         }
     }
 
-    /** Takes all that waits now; empty if nothing does, or the inbox was closed. */
+    /** Takes all queued changes without waiting. Returns none if the queue is closed. */
     public List<Pending> poll() {
         lock.lock();
         try {
@@ -110,9 +112,9 @@ public final class Inbox {
     }
 
     /**
-     * Accepts no more changes; the first reason given stays.
+     * Rejects all further changes with {@code reason}, unless already closed.
      *
-     * @return the changes that were waiting
+     * @return the changes that were still queued
      */
     public List<Pending> close(StoreException reason) {
         lock.lock();
@@ -127,7 +129,6 @@ public final class Inbox {
         }
     }
 
-    /** Whether it accepts no more changes. */
     boolean isClosed() {
         lock.lock();
         try {
@@ -145,7 +146,6 @@ public final class Inbox {
         return taken;
     }
 
-    /** How many wait. */
     public int size() {
         lock.lock();
         try {

@@ -6,9 +6,9 @@ import dev.highlander.controlplane.store.timeline.Root;
 import java.io.IOException;
 import java.util.List;
 
-/** Where a {@link GroupCommit} keeps its batches. Used by one thread at a time. */
+/** The write-ahead log to which {@link GroupCommit} persists its batches. Used by one thread at a time. */
 public interface Log extends AutoCloseable {
-    /** A log that forgets. */
+    /** A log that persists nothing. */
     Log NONE = new Log() {
         @Override
         public long append(List<Event> batch) {
@@ -17,11 +17,11 @@ public interface Log extends AutoCloseable {
     };
 
     /**
-     * Keeps a batch: when this returns, it outlives the process and the machine's power.
+     * Appends a batch durably: on return, it survives a crash or a power failure.
      *
-     * @param batch the events right after those of the last call
-     * @return how many bytes were written
-     * @throws IOException if it may or may not have been kept; nothing more is appended before {@link #reopen} has succeeded
+     * @param batch the events that directly follow those of the last call
+     * @return the number of bytes written
+     * @throws IOException if the outcome is unknown; the caller must not append again until {@link #reopen} succeeds
      */
     long append(List<Event> batch) throws IOException;
 
@@ -42,7 +42,7 @@ public interface Log extends AutoCloseable {
      */
     default void reopen(Revision next) throws IOException {}
 
-    /** Told of each root that has become durable and visible, for snapshots. Must return at once. */
+    /** Called with each state that has become durable and visible, to trigger snapshots. Must not block. */
     default void published(Root root) {}
 
     /** Releases what the log holds. Idempotent. */

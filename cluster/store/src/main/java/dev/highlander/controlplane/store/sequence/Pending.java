@@ -6,18 +6,17 @@ import dev.highlander.controlplane.store.Outcome;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A change on its way, and the answer that its writer waits for.
+ * A queued change and the future that its writer waits on.
  *
  * @param change the change
- * @param answer completed once its fate is known
+ * @param answer completed with the change's outcome
  */
 public record Pending(Change change, CompletableFuture<Outcome> answer) {
-    /** A change that nobody has been answered yet. */
     public Pending(Change change) {
         this(change, new CompletableFuture<>());
     }
 
-    /** How many bytes of documents it holds. */
+    /** The size of the new document in bytes, or 0 for a deletion. */
     public int size() {
         Document document = change.next();
         return document == null ? 0 : document.size();

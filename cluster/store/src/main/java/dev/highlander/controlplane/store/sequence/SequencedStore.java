@@ -19,7 +19,7 @@ public final class SequencedStore implements Store {
     private final Timeline timeline;
     private final Sequencer sequencer;
 
-    /** Puts the two together; closing the store closes both. */
+    /** Takes ownership of both arguments, and closes them with the store. */
     public SequencedStore(Timeline timeline, Sequencer sequencer) {
         this.timeline = timeline;
         this.sequencer = sequencer;

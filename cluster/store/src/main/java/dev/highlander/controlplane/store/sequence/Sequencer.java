@@ -7,39 +7,36 @@ import dev.highlander.controlplane.store.StoreStatistics;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Puts changes into one order and keeps them: a thread of this process, a database, a Raft group.
+ * Orders changes and makes them durable, for example in a local journal or a shared database.
  *
- * <p>Its contract:
- *
+ * <p>An implementation must:
  * <ol>
- *   <li>It decides each change by {@link dev.highlander.controlplane.store.timeline.Root#decide} against the root that all
- *       changes before it lead to, whether or not they are durable yet.
- *   <li>Once events are durable it publishes them to the timeline, in order and without gaps, whoever made them.
- *   <li>Only then does it answer their writers, and those who were refused because of them.
- *   <li>When it cannot tell whether it has kept a change, it fails that change, and decides no later one before it knows where
- *       the sequence ends.
+ * <li>check each change with {@link dev.highlander.controlplane.store.timeline.Root#decide} against the state after all
+ *     earlier changes, durable or not;
+ * <li>publish all durable events to the timeline, including other processes' events, in order and without gaps;
+ * <li>only then complete those changes and any that conflicted with them;
+ * <li>fail a change whose outcome is unknown, and process no later one until it knows where the log ends.
  * </ol>
  */
 public interface Sequencer extends AutoCloseable {
     /**
-     * Takes a change in. Blocks while too many wait.
+     * Queues a change, blocking while the queue is full.
      *
-     * @return what {@link dev.highlander.controlplane.store.Store#commit} returns
+     * @return the future described by {@link dev.highlander.controlplane.store.Store#commit}
      */
     CompletableFuture<Outcome> submit(Change change);
 
     /**
-     * Blocks until the timeline shows every change that anybody had been acknowledged when this was called. Nothing needs to be
-     * done where only this sequencer writes.
+     * Blocks until the timeline has every change that any process acknowledged before this call. Does nothing if this
+     * sequencer is the only writer.
      *
-     * @throws StoreException if it cannot find out
+     * @throws StoreException if the shared log cannot be read
      */
     default void catchUp() {}
 
-    /** What it has done so far. */
     StoreStatistics.Writes writes();
 
-    /** Stops; what has not been answered fails with {@link StoreException}. Idempotent. */
+    /** Stops the sequencer. Pending changes fail with {@link StoreException}. Idempotent. */
     @Override
     void close();
 }

@@ -1,10 +1,9 @@
 /**
- * How changes become one sequence of events.
+ * The store's write path. It orders concurrent changes, assigns revisions, persists the events and publishes them to a
+ * {@link dev.highlander.controlplane.store.timeline.Timeline}.
  *
- * <p>In: {@link dev.highlander.controlplane.store.Change changes} from any number of threads. Out: durable events with
- * revisions, published to a {@link dev.highlander.controlplane.store.timeline.Timeline}, and an answer to each writer. What
- * orders and what keeps them is exchangeable: a {@link dev.highlander.controlplane.store.sequence.Sequencer} or, below it, a
- * {@link dev.highlander.controlplane.store.sequence.Log}.
+ * <p>A storage backend implements either {@link dev.highlander.controlplane.store.sequence.Sequencer} or just {@link
+ * dev.highlander.controlplane.store.sequence.Log}.
  */
 @NullMarked
 package dev.highlander.controlplane.store.sequence;

@@ -6,8 +6,10 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ends the waits of one reader in time, with one timer for many waits. A virtual thread that parks for a time has the JDK set a timer and cancel it
- * again, and both wake the timers' thread: with a thousand watchers that was a sixth of the cost of an event. Thread-safe.
+ * The timeout timer of one watch, reused across many waits. Thread-safe.
+ *
+ * <p>A timed park of a virtual thread sets and cancels a JDK timer, and both wake the timer thread. With a thousand
+ * watchers, that was a sixth of the cost of an event.
  */
 final class Alarm {
     private static final ScheduledThreadPoolExecutor TIMERS = new ScheduledThreadPoolExecutor(1,
@@ -31,12 +33,12 @@ final class Alarm {
         this.ring = ring;
     }
 
-    /** Whether it has yet to ring, and will by a deadline; times are those of {@link System#nanoTime}. Takes no lock. */
+    /** Whether the timer is pending and fires by the deadline, a {@link System#nanoTime} value. Lock-free. */
     boolean isSetBy(long deadline) {
         return due - System.nanoTime() > 0 && due - deadline <= 0;
     }
 
-    /** Has it ring at a deadline instead of when it would have. */
+    /** Reschedules the timer for the deadline. */
     synchronized void set(long deadline) {
         if (!off) {
             cancel();

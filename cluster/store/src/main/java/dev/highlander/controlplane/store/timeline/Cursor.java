@@ -13,7 +13,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** A watch: a place in a topic, and nothing more. */
+/** Implements {@link Watch} as a position in a {@link Topic}, with no buffer of its own. */
 final class Cursor implements Watch {
     private static final Duration LONGEST = Duration.ofDays(36_500);
 
@@ -24,8 +24,8 @@ final class Cursor implements Watch {
     private final Alarm alarm = new Alarm(this::rouse);
 
     /**
-     * The sequence number of the next event to look at. The reader moves it on, and so does, while the reader sleeps, the publisher:
-     * over what is of no interest.
+     * The sequence number of the next event. The reader advances it. While the reader is parked, the publisher advances
+     * it past events that do not match the filter.
      */
     private final AtomicLong next;
 
@@ -37,7 +37,7 @@ final class Cursor implements Watch {
 
     private volatile boolean closed;
 
-    /** Whether there were changes that nobody here knows. */
+    /** Whether the timeline was reset, so that this watch has missed events. */
     private volatile boolean lost;
 
     Cursor(Timeline timeline, Range range, Topic topic, Predicate<Event> interest, long next, Revision position) {
@@ -70,12 +70,12 @@ final class Cursor implements Watch {
         waiting = Thread.currentThread();
         try {
             while (true) {
-                // Looked at again after it has been said that this thread waits: who comes later sees it and wakes it.
+                // Check again after setting `waiting`, to avoid a lost wake-up.
                 found = take(limit);
                 if (!found.isEmpty() || closed || deadline - System.nanoTime() <= 0) {
                     return found;
                 }
-                // Setting a timer takes a lock, and to wait for that may use up a wake-up: so one more look first.
+                // Setting the timer takes a lock, which may consume the unpark permit. So check again before parking.
                 if (alarm.isSetBy(deadline)) {
                     LockSupport.park(this);
                 } else {
@@ -94,19 +94,19 @@ final class Cursor implements Watch {
         if (closed) {
             return List.of();
         }
-        // The root is read before the topic. An event is in its topic before the root that shows it is published, so all
-        // events up to this revision are found there; a later one that is there already must wait until a view shows it.
+        // Read the root before the topic. Events are added to their topic before their root is published, so the topic
+        // has all events up to this revision. Later events are held back until a view includes them.
         Revision newest = timeline.newest().revision();
         List<Event> found = new ArrayList<>();
         long from = next.get();
         long to = topic.read(from, newest, limit, interest, found);
         while (to == Topic.NONE && next.get() != from) {
-            // It was forgotten after the publisher had found that it does not matter here.
+            // The compacted events were ones that the publisher had already skipped for this watch.
             found.clear();
             from = next.get();
             to = topic.read(from, newest, limit, interest, found);
         }
-        // The newest root moves on over what is lost only when this has been said.
+        // A reset sets `lost` before it publishes the new root, so the position never skips a gap.
         if (lost || to == Topic.NONE) {
             throw new CompactedException(position, timeline.oldest());
         }
@@ -121,14 +121,17 @@ final class Cursor implements Watch {
         }
     }
 
-    /** Wakes the reader if it waits and something of interest has come. */
+    /** Wakes a waiting reader if a matching event has arrived. */
     void wake() {
         if (waiting != null && !passes()) {
             rouse();
         }
     }
 
-    /** Goes on over events that are of no interest, so that they may be forgotten while the reader sleeps. */
+    /**
+     * Skips all pending events if none matches, so that compacting them does not expire the watch. Returns whether it
+     * did.
+     */
     private boolean passes() {
         long from = next.get();
         long to = topic.skip(from, interest);
@@ -146,7 +149,7 @@ final class Cursor implements Watch {
         }
     }
 
-    /** Says that changes are missing, which the reader is told by its next look. */
+    /** Expires the watch: the next poll throws {@link CompactedException}. */
     void lose() {
         lost = true;
         rouse();
@@ -170,7 +173,7 @@ final class Cursor implements Watch {
         }
     }
 
-    /** Ends the watch without telling the timeline, which does so by itself. */
+    /** Closes the watch without unregistering it from the timeline. */
     void end() {
         closed = true;
         alarm.turnOff();

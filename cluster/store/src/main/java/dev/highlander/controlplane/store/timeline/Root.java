@@ -14,17 +14,17 @@ import dev.highlander.controlplane.store.tree.EntryTree;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The whole store at one revision: the root of a tree that shares nearly everything with those before and after it.
+ * The immutable state of the store at one revision. Its tree shares most nodes with those of nearby revisions.
  *
  * @param revision the revision
  * @param tree the entries
- * @param bytes the size of their documents
+ * @param bytes the total size of their documents
  */
 public record Root(Revision revision, EntryTree tree, long bytes) implements View {
     /** Before the first change. */
     public static final Root EMPTY = new Root(Revision.ZERO, EntryTree.EMPTY, 0);
 
-    /** The event that a change is when it takes effect right after this root; null if what it expects does not hold. */
+    /** Returns the event that the change would produce at the next revision, or null if its precondition fails. */
     public @Nullable Event decide(Change change) {
         Entry current = tree.get(change.key());
         if (!holds(change.expected(), current)) {
@@ -34,9 +34,9 @@ public record Root(Revision revision, EntryTree tree, long bytes) implements Vie
     }
 
     /**
-     * The event that puts a document at a key, or removes what stands there, right after this root.
+     * Returns the event for an unconditional put or delete at the next revision.
      *
-     * @param next the document, or null to remove
+     * @param next the document, or null to delete
      */
     public Event event(Key key, @Nullable Document next) {
         return event(key, tree.get(key), next);
@@ -47,7 +47,7 @@ public record Root(Revision revision, EntryTree tree, long bytes) implements Vie
         if (document == null) {
             return new Event(next, key, current, null);
         }
-        // The key object of the entry that stands there is used again, so that a key is in memory once.
+        // Reuse the existing Key instance to save memory.
         Key kept = current == null ? key : current.key();
         Revision created = current == null ? next : current.created();
         return new Event(next, kept, current, new Entry(kept, created, next, document));

@@ -6,15 +6,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A root that is kept, and the events after it up to the next one that is.
+ * A piece of history: a retained root and the events up to the next retained root.
  *
- * <p>Keeping the root of every revision would cost the copied paths of every change. A root every so many events costs nearly
- * nothing, and those between are found again by applying a few events.
+ * <p>Retaining every revision's root would retain a copied tree path per change. Occasional roots cost almost nothing,
+ * and those in between are rebuilt by replaying a few events.
  */
 final class Span {
     /**
-     * What an event costs in memory beside the document that it replaced, in bytes: itself, its entry, its places in two
-     * topics, its share of the kept roots. An estimate.
+     * The estimated memory of an event in bytes, apart from the replaced document: the event, its entry, its slots in
+     * two topics and its share of the retained roots.
      */
     private static final long COST = 400;
 
@@ -50,7 +50,7 @@ final class Span {
         return bytes;
     }
 
-    /** The reading of the clock when the newest event came. */
+    /** The clock time at which the last event was added. */
     long touched() {
         return touched;
     }

@@ -20,10 +20,10 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
 
 /**
- * The newest root, the recent events, and everybody who follows them.
+ * The store's current state, recent history and open watches, comparable to Kubernetes' watch cache.
  *
- * <p>One thread at a time publishes. Reading the newest root and following a watch take no lock; opening and closing a watch,
- * an old view and compaction share a lock with the publisher, who holds it for a moment.
+ * <p>One thread at a time publishes. Reading the current state and polling a watch are lock-free. Opening or closing a
+ * watch, reading an old view and compacting share a lock with the publisher, which holds it briefly.
  */
 public final class Timeline {
     /** How many events at most separate two kept roots when batches are small. */
@@ -33,16 +33,15 @@ public final class Timeline {
     private final int spanLength;
     private final ReentrantLock lock = new ReentrantLock();
 
-    // Guarded by lock: the kept roots with the events after each, by the revision of the root; what is remembered of each
-    // range; how much all that is; and whether it is over.
+    // The history, by each span's base revision. This and the next two fields are guarded by lock.
     private final TreeMap<Long, Span> spans = new TreeMap<>();
     private final Map<Range, Topic> topics = new HashMap<>();
     private boolean closed;
 
-    /** What has changed since its followers were last woken. Only the publisher's. */
+    /** Topics whose watchers have not been woken for their newest events. Used only by the publisher. */
     private final Set<Topic> unheard = new LinkedHashSet<>();
 
-    // Written under lock, read by anybody.
+    // Written under lock, read without it.
     private volatile Root newest;
     private volatile Revision oldest;
     private final AtomicLong keptBytes = new AtomicLong();
@@ -62,17 +61,17 @@ public final class Timeline {
         return newest;
     }
 
-    /** The oldest revision of which there is a view, and after which a watch may begin. */
+    /** The oldest revision that can still be viewed or watched from. */
     public Revision oldest() {
         return oldest;
     }
 
-    /** How many events are remembered. */
+    /** The number of events in the history. */
     public long keptEvents() {
         return Math.max(0, newest.revision().value() - oldest.value());
     }
 
-    /** How many bytes of memory the remembered events cost, roughly. */
+    /** The approximate memory that the history retains, in bytes. */
     public long keptBytes() {
         return keptBytes.get();
     }
@@ -82,7 +81,7 @@ public final class Timeline {
         return watches.get();
     }
 
-    /** How many ranges have remembered events or watches; for tests. */
+    /** The number of ranges with retained events or watches; for tests. */
     int topics() {
         lock.lock();
         try {
@@ -93,10 +92,10 @@ public final class Timeline {
     }
 
     /**
-     * Makes durable events visible, and wakes those who follow what has changed.
+     * Makes durable events visible and wakes their watchers.
      *
-     * @param events the events right after the newest root, in order, without gaps
-     * @param root the root that they lead to
+     * @param events the events that follow the newest root, in order and without gaps
+     * @param root the state after the events
      */
     public void publish(List<Event> events, Root root) {
         show(events, root);
@@ -104,11 +103,10 @@ public final class Timeline {
     }
 
     /**
-     * Makes durable events visible to whoever looks. Those who wait for them sleep on until {@link #wakeFollowers}, which the
-     * publisher owes them soon.
+     * Makes durable events visible without waking watchers. The publisher must call {@link #wakeFollowers} soon.
      *
-     * @param events the events right after the newest root, in order, without gaps
-     * @param root the root that they lead to
+     * @param events the events that follow the newest root, in order and without gaps
+     * @param root the state after the events
      */
     public void show(List<Event> events, Root root) {
         lock.lock();
@@ -143,17 +141,16 @@ public final class Timeline {
         }
     }
 
-    /** Wakes those who follow what has changed since this was last called. For the publisher only. */
+    /** Wakes the watchers of all ranges that have changed since the last call. For the publisher only. */
     public void wakeFollowers() {
         unheard.forEach(Topic::wake);
         unheard.clear();
     }
 
     /**
-     * Goes on from a root whose way from the newest one is not known: every open watch is told that it has missed changes, and
-     * nothing older is kept.
+     * Resets the timeline to a state whose preceding events are unknown. Discards the history and expires all watches.
      *
-     * @param root the new beginning
+     * @param root the new state
      * @throws IllegalArgumentException if it is older than the newest root
      */
     public void restart(Root root) {
@@ -218,10 +215,10 @@ public final class Timeline {
     }
 
     /**
-     * The view at a revision.
+     * Returns the view at a revision.
      *
-     * @throws CompactedException if it is older than the oldest
-     * @throws IllegalArgumentException if it is newer than the newest
+     * @throws CompactedException if the revision has been compacted
+     * @throws IllegalArgumentException if it is in the future
      */
     public View view(Revision revision) {
         Root root = newest;
@@ -245,11 +242,11 @@ public final class Timeline {
     }
 
     /**
-     * Opens a watch of the events of a range after a revision.
+     * Watches a range for events after a revision.
      *
-     * @param interest which of them; must be quick and neither block nor fail
-     * @throws CompactedException if the revision is older than the oldest
-     * @throws IllegalArgumentException if it is newer than the newest
+     * @param interest the event filter; must be fast and must neither block nor throw
+     * @throws CompactedException if the revision has been compacted
+     * @throws IllegalArgumentException if it is in the future
      * @throws StoreException if the timeline is closed
      */
     public Watch watch(Range range, Revision after, Predicate<Event> interest) {
@@ -295,10 +292,10 @@ public final class Timeline {
     }
 
     /**
-     * Forgets what stood before a revision.
+     * Discards the history before a revision.
      *
-     * @param revision the oldest one to keep; one that is not newer than the oldest changes nothing
-     * @throws IllegalArgumentException if it is newer than the newest
+     * @param revision the oldest revision to retain; ignored unless it is after {@link #oldest()}
+     * @throws IllegalArgumentException if it is in the future
      */
     public void compact(Revision revision) {
         lock.lock();
@@ -316,7 +313,7 @@ public final class Timeline {
         }
     }
 
-    /** Keeps only what comes after a revision of the oldest span. */
+    /** Trims the oldest span so that it starts at the revision. */
     private void shorten(Span span, Revision revision) {
         Root base = span.base();
         List<Event> gone = span.eventsTo(revision);
@@ -333,7 +330,7 @@ public final class Timeline {
         gone.forEach(this::forget);
     }
 
-    /** Ends every watch; views stay. Idempotent. */
+    /** Closes all watches. Views remain readable. Idempotent. */
     public void close() {
         lock.lock();
         try {

@@ -10,11 +10,10 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Predicate;
 
 /**
- * The remembered events of one range, in order, so that whoever follows the range never looks at those of others.
+ * A ring buffer of the retained events of one key range, so that its watchers never scan other ranges' events.
  *
- * <p>A ring with a sequence number per event. There is one writer at a time (the timeline's lock sees to it) and any number of
- * readers, who take no lock: they read the end first and the beginning last, and discard what they have read if the beginning
- * has passed them meanwhile.
+ * <p>Each event has a sequence number. The timeline's lock allows one writer at a time. Readers are lock-free: they
+ * read {@code end} first and {@code begin} last, and discard their result if {@code begin} has overtaken them.
  */
 final class Topic {
     private static final int SMALLEST = 8;
@@ -22,7 +21,7 @@ final class Topic {
     /** No sequence number. */
     static final long NONE = -1;
 
-    /** How many readers the publisher wakes itself; waking one costs it about a microsecond. */
+    /** The most readers that the publisher wakes on its own thread. Each costs about a microsecond. */
     private static final int FEW = 16;
 
     private final Set<Cursor> cursors = ConcurrentHashMap.newKeySet();
@@ -46,10 +45,10 @@ final class Topic {
         end = sequence + 1;
     }
 
-    /** Forgets the oldest event. Only the timeline's writer may call this. */
+    /** Removes the oldest event. Only the timeline's writer may call this. */
     void forgetOldest() {
         long sequence = begin;
-        // The beginning moves before the slot is emptied, so that a reader who finds the slot empty also sees why.
+        // Advance `begin` first, so that a reader that finds the slot empty also sees that it was compacted.
         begin = sequence + 1;
         slots.set(slot(slots, sequence), null);
         int length = slots.length();
@@ -79,26 +78,26 @@ final class Topic {
         cursors.forEach(Cursor::end);
     }
 
-    /** Lets every watch of this range go, telling it that it has missed something. */
+    /** Expires and unregisters every watch of this range. */
     void loseAll() {
         cursors.forEach(Cursor::lose);
         cursors.clear();
     }
 
-    /** Wakes whoever waits for this range; a crowd is woken by a thread of its own, so that writers need not wait for it. */
+    /** Wakes the range's watchers. Large numbers are woken on a separate thread, so that writers do not wait. */
     void wake() {
         if (cursors.size() <= FEW) {
             cursors.forEach(Cursor::wake);
         } else if (waking.compareAndSet(false, true)) {
             Thread.ofVirtual().name("store-wake").start(() -> {
-                // Before it begins: an event that finds the flag set is seen by those who are woken from here on.
+                // Clear the flag first: any event that found it set is then visible to the readers woken below.
                 waking.set(false);
                 cursors.forEach(Cursor::wake);
             });
         }
     }
 
-    /** The sequence number of the first remembered event after a revision. Only under the timeline's lock. */
+    /** The sequence number of the first retained event after a revision. Requires the timeline's lock. */
     long firstAfter(Revision revision) {
         long low = begin;
         long high = end;
@@ -115,10 +114,10 @@ final class Topic {
     }
 
     /**
-     * Adds the events of interest from a sequence number on to a list, as far as they are not after a revision. May be called by
-     * anybody.
+     * Collects the matching events from a sequence number up to revision {@code newest}. Thread-safe.
      *
-     * @return the number of the event to go on with, or {@link #NONE}; what has been added then means nothing
+     * @return the next sequence number to read, or {@link #NONE} if events were compacted; the collected events are
+     *     then invalid
      */
     long read(long from, Revision newest, int limit, Predicate<Event> interest, List<Event> into) {
         long to = end;
@@ -141,9 +140,9 @@ final class Topic {
     }
 
     /**
-     * How far one may go on from a sequence number without missing anything of interest. May be called by anybody.
+     * Checks whether all events from a sequence number on can be skipped. Thread-safe.
      *
-     * @return the number after the last event if none is of interest, or {@link #NONE} if one is, or may have been
+     * @return the number after the last event, or {@link #NONE} if an event matches or has been compacted
      */
     long skip(long from, Predicate<Event> interest) {
         long to = end;

@@ -1,9 +1,8 @@
 /**
- * What every store shows of its past, whatever orders and keeps its changes.
+ * The store's read path, shared by all backends: current and historical views, watches and compaction.
  *
- * <p>In: batches of durable {@link dev.highlander.controlplane.store.Event events} in the order of their revisions, each with
- * the {@link dev.highlander.controlplane.store.timeline.Root} it leads to. Out: views of the newest and of older revisions,
- * watches that are cursors in the sequence, and forgetting what is too old, too much or no longer wanted.
+ * <p>A sequencer publishes durable events in revision order, each batch with its resulting {@link
+ * dev.highlander.controlplane.store.timeline.Root}. History is bounded by age, count and size.
  */
 @NullMarked
 package dev.highlander.controlplane.store.timeline;

@@ -5,13 +5,12 @@ import dev.highlander.controlplane.store.Range;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A place between two neighbouring keys: every key lies either before or behind it. Ranges are two cuts, so their ends need
- * no made-up smallest or greatest key.
+ * A boundary between two adjacent keys. A range is a pair of cuts, so it needs no sentinel keys.
  *
- * @param collection the collection at whose border the cut lies
- * @param namespace the namespace in it, or null for the border of the whole collection
- * @param name the name in it, or null for the border of the whole namespace
- * @param behind whether the cut lies behind what the three name, rather than before it
+ * @param collection the collection
+ * @param namespace the namespace, or null for a boundary of the whole collection
+ * @param name the name, or null for a boundary of the whole namespace
+ * @param behind true for the boundary after the named keys, false for the one before them
  */
 public record Cut(String collection, @Nullable String namespace, @Nullable String name, boolean behind) {
     /** The cut before the first key of a range. */
@@ -19,12 +18,12 @@ public record Cut(String collection, @Nullable String namespace, @Nullable Strin
         return new Cut(range.collection(), range.namespace(), null, false);
     }
 
-    /** The cut behind the last key of a range. */
+    /** The cut after the last key of a range. */
     public static Cut behind(Range range) {
         return new Cut(range.collection(), range.namespace(), null, true);
     }
 
-    /** The cut right behind a key. */
+    /** The cut directly after a key. */
     public static Cut behind(Key key) {
         return new Cut(key.collection(), key.namespace(), key.name(), true);
     }

@@ -39,7 +39,6 @@ public final class EntryTree {
         return new EntryTree(builder.finish());
     }
 
-    /** How many entries there are. */
     public int size() {
         return root.size();
     }
@@ -49,7 +48,7 @@ public final class EntryTree {
         return root.get(key);
     }
 
-    /** This tree with an entry put at its key, in the place of the one that stood there. */
+    /** Returns a tree with the entry added or replaced. */
     public EntryTree with(Entry entry) {
         Node node = root.with(entry);
         if (node.width() <= Node.MOST) {
@@ -60,7 +59,7 @@ public final class EntryTree {
                 new Inner(new Key[]{node.separator(half)}, new Node[]{node.left(half), node.right(half)}));
     }
 
-    /** This tree without the entry at a key; this very tree if there is none. */
+    /** Returns a tree without the key, or this instance if the key is absent. */
     public EntryTree without(Key key) {
         Node node = root.without(key);
         if (node == root) {
@@ -75,10 +74,10 @@ public final class EntryTree {
     }
 
     /**
-     * The entries at some positions, in order; may be iterated any number of times.
+     * Returns the entries in a range of positions, in key order. The result can be iterated repeatedly.
      *
-     * @param from the position of the first, 0 or more
-     * @param to the position behind the last, at most {@link #size()}; nothing is returned if it is not above {@code from}
+     * @param from the start, inclusive; 0 or more
+     * @param to the end, exclusive; at most {@link #size()}. The result is empty unless it exceeds {@code from}
      */
     public Iterable<Entry> slice(int from, int to) {
         if (from < 0 || to > size()) {

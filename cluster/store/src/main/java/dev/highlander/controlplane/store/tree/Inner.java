@@ -6,15 +6,15 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Children in key order, with a separator before each but the first: every key below child {@code i} is smaller than
- * {@code separators[i]}, every key below child {@code i + 1} is not.
+ * An inner node of the B-tree. Every key under child {@code i} is less than {@code separators[i]}, and every key under
+ * child {@code i + 1} is greater or equal.
  */
 final class Inner implements Node {
     private final Key[] separators;
     private final Node[] children;
     private final int size;
 
-    /** Takes the arrays over. They may be shared with other nodes, so nobody may change them. */
+    /** Does not copy the arrays. They may be shared with other nodes and must not be modified. */
     Inner(Key[] separators, Node[] children) {
         this.separators = separators;
         this.children = children;
@@ -112,7 +112,7 @@ final class Inner implements Node {
         return new Inner(keys, nodes);
     }
 
-    /** The child below which a key stands, if anywhere. */
+    /** The index of the child whose range contains the key. */
     private int position(Key key) {
         int low = 0;
         int high = separators.length;
@@ -127,7 +127,7 @@ final class Inner implements Node {
         return low;
     }
 
-    /** The separators are shared with the copy: only where a child is split or merged do they change. */
+    /** Copies this node with one child replaced. The separators are shared, as only splits and merges change them. */
     private Inner replaced(int position, Node child) {
         Node[] copy = children.clone();
         copy[position] = child;

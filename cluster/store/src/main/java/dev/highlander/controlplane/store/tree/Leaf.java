@@ -5,7 +5,7 @@ import dev.highlander.controlplane.store.Key;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** Entries in key order. */
+/** A leaf of the B-tree, with its entries in key order. */
 final class Leaf implements Node {
     static final Leaf EMPTY = new Leaf(new Entry[0]);
 
@@ -99,7 +99,7 @@ final class Leaf implements Node {
         return new Leaf(all);
     }
 
-    /** The position of a key, or minus one minus the position where it would have to be inserted. */
+    /** Binary search: returns the key's index, or {@code -(insertion point) - 1}. */
     private int find(Key key) {
         int low = 0;
         int high = entries.length - 1;

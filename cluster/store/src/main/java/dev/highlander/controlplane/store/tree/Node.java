@@ -5,10 +5,10 @@ import dev.highlander.controlplane.store.Key;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node of the B-tree; never changed once it can be seen from outside the operation that made it.
+ * An immutable B-tree node.
  *
- * <p>An operation may return a node that is one item too large or too small. Its parent (or the tree, for the root) sets that
- * right before anybody else sees it: it splits the one and merges the other with a neighbour.
+ * <p>An operation may return a node that is one item too large or too small. Its parent, or the tree for the root,
+ * splits or merges it before the result is published.
  */
 sealed interface Node permits Leaf, Inner {
     /**
@@ -23,17 +23,17 @@ sealed interface Node permits Leaf, Inner {
     /** How many entries are below this node. */
     int size();
 
-    /** How many items this very node has. */
+    /** The number of direct entries or children. */
     int width();
 
     /** The entry at a key, or null. */
     @Nullable
     Entry get(Key key);
 
-    /** This node with an entry put at its key. */
+    /** Returns a node with the entry added or replaced. */
     Node with(Entry entry);
 
-    /** This node without the entry at a key; this very node if there is none. */
+    /** Returns a node without the key, or this instance if the key is absent. */
     Node without(Key key);
 
     /** How many entries lie before a cut. */
@@ -45,7 +45,7 @@ sealed interface Node permits Leaf, Inner {
     /** The items from a position on, as a node of their own. */
     Node right(int position);
 
-    /** The smallest key that may be found from a position on, and that none before it reaches. */
+    /** The separator key for a split at the position: earlier keys are less, and later ones greater or equal. */
     Key separator(int position);
 
     /** This node and its right neighbour in one, which may be too wide. */

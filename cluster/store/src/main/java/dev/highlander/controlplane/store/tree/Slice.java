@@ -5,8 +5,8 @@ import java.util.Iterator;
 import java.util.NoSuchElementException;
 
 /**
- * Walks over the entries at some positions. It keeps the path to the current leaf, so a step costs nothing but at the end of
- * a leaf.
+ * Iterates over the entries in a range of positions. It keeps the path to the current leaf, so it traverses the tree
+ * only between leaves.
  */
 final class Slice implements Iterator<Entry> {
     /** Enough for any size that fits an int: even with the fewest children everywhere, 12 to the 9th exceeds 2 to the 31st. */

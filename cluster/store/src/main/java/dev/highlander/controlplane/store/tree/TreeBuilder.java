@@ -53,7 +53,7 @@ final class TreeBuilder {
         return lowest.separator(0);
     }
 
-    /** Cuts items into groups of nearly equal width, none under the fewest that a node may have unless it is the only one. */
+    /** Divides items into groups of nearly equal size. Only a sole group can be below a node's minimum. */
     private static int[] widths(int items) {
         int groups = Math.max(1, (items + WIDTH - 1) / WIDTH);
         int[] widths = new int[groups];

@@ -1,9 +1,8 @@
 /**
- * The immutable ordered map that a view is made of: a path-copying B-tree of entries.
+ * The immutable sorted map behind each view: a persistent, path-copying B-tree.
  *
- * <p>In: an {@link dev.highlander.controlplane.store.Entry} to put or a key to remove. Out: another tree that shares all but
- * the path from its root to the changed leaf; every older tree stays as it was. It counts and slices ranges in time
- * logarithmic in its size.
+ * <p>An update returns a new tree that shares everything with the old one except the path to the changed leaf. Counting
+ * and locating a range take logarithmic time.
  */
 @NullMarked
 package dev.highlander.controlplane.store.tree;

@@ -132,7 +132,7 @@ public abstract class ChangeContract extends StoreContract {
         List<CompletableFuture<Outcome>> answers = new ArrayList<>();
         answers.add(store.commit(Change.create(KEY, document("0"))));
         for (int i = 1; i < 500; i++) {
-            // Each depends on the one before it, which is not durable yet when this one is handed in.
+            // Each change depends on the previous one, which is not yet durable when it is submitted.
             answers.add(store.commit(Change.update(KEY, new Revision(i), document(Integer.toString(i)))));
         }
 

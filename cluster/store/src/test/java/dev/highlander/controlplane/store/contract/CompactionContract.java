@@ -20,7 +20,7 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
-/** The past is kept as long as the options say, and forgotten when asked. */
+/** History is retained as configured and compacted on request. */
 public abstract class CompactionContract extends StoreContract {
     private static final Range ALL = Range.collection("configmaps");
 

@@ -142,7 +142,7 @@ public abstract class ConcurrencyContract extends StoreContract {
                 Watch watch = store.watch(ALL, Revision.ZERO);
                 watches.add(watch);
                 ends.add(threads.submit(() -> {
-                    // Patient beyond the test's end: who is not woken is found out.
+                    // The poll outlasts the test's timeout, so a lost wake-up fails the test.
                     for (int count = 0; count < changes; count += watch.poll(Duration.ofHours(1), 1).size()) {
                         seen.release(count == 0 ? 0 : 1);
                     }
@@ -176,7 +176,7 @@ public abstract class ConcurrencyContract extends StoreContract {
         }
     }
 
-    /** Follows a range from the beginning until everything has been seen, once told that all is written. */
+    /** Watches a range from the start until {@code done} is set and all events have arrived. */
     private static List<Event> follow(Store store, Range range, int limit, AtomicBoolean done) throws Exception {
         List<Event> seen = new ArrayList<>();
         try (Watch watch = store.watch(range, Revision.ZERO)) {
@@ -201,7 +201,7 @@ public abstract class ConcurrencyContract extends StoreContract {
                 while (!done.get()) {
                     View newest = store.view();
                     View oldest = oldest(store);
-                    // Each revision adds one entry, so a view that mixes revisions is found out.
+                    // Each revision adds one entry, so this detects a view that mixes revisions.
                     assertThat(newest.count(ALL)).isEqualTo(newest.revision().value());
                     assertThat(oldest.count(ALL)).isEqualTo(oldest.revision().value());
                 }
@@ -222,7 +222,7 @@ public abstract class ConcurrencyContract extends StoreContract {
             try {
                 return store.view(store.oldest());
             } catch (CompactedException _) {
-                // Forgotten between the two calls.
+                // The revision was compacted between the two calls.
                 Thread.onSpinWait();
             }
         }

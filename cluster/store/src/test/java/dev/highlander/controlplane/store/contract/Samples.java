@@ -17,16 +17,16 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Documents, and changes made with few words. */
+/** Sample documents, and shortcuts for committing changes. */
 public final class Samples {
     private Samples() {}
 
-    /** A key of config maps. */
+    /** The key of a ConfigMap. */
     public static Key key(String namespace, String name) {
         return new Key("configmaps", namespace, name);
     }
 
-    /** A document around a text, with something in every field of its index. */
+    /** A document that contains the text, with every index field set. */
     public static Document document(String text) {
         return new Document(
                 "{\"metadata\":{\"resourceVersion\":\"".getBytes(StandardCharsets.UTF_8),
@@ -34,18 +34,18 @@ public final class Samples {
                 new Index("uid-" + text, Map.of("text", text), List.of("owner-" + text), Map.of("spec.text", text)));
     }
 
-    /** The text that a document was made around. */
+    /** The text that was passed to {@link #document}. */
     public static String text(Entry entry) {
         String whole = new String(entry.bytes(), StandardCharsets.UTF_8);
         return whole.substring(whole.indexOf("data\":\"") + 7, whole.length() - 2);
     }
 
-    /** What becomes of a change. */
+    /** Submits a change and waits for its outcome. */
     public static Outcome outcome(Store store, Change change) throws Exception {
         return store.commit(change).get(30, SECONDS);
     }
 
-    /** The event of a change that takes effect. */
+    /** Commits a change that must succeed, and returns its event. */
     public static Event commit(Store store, Change change) throws Exception {
         Outcome outcome = outcome(store, change);
         if (outcome instanceof Outcome.Committed(Event event)) {
@@ -54,12 +54,12 @@ public final class Samples {
         throw new AssertionError(change.key() + " was refused: " + outcome);
     }
 
-    /** Creates a document that is its key's name. */
+    /** Creates a document whose text is its key's name. */
     public static Event add(Store store, Key key) throws Exception {
         return commit(store, Change.create(key, document(key.name())));
     }
 
-    /** What must be there. */
+    /** Asserts that the entry is not null, and returns it. */
     public static Entry present(@Nullable Entry entry) {
         return Objects.requireNonNull(entry, "nothing stands there");
     }

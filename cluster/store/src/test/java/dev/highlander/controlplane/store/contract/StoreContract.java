@@ -10,7 +10,7 @@ import org.junit.jupiter.api.AfterEach;
 public abstract class StoreContract {
     private final List<Store> opened = new ArrayList<>();
 
-    /** Opens a store that is empty, independent of all others, and keeps to the options. */
+    /** Opens an empty, independent store with these options. */
     protected abstract Store newStore(StoreOptions options) throws Exception;
 
     /** Opens an empty store that is closed after the test. */

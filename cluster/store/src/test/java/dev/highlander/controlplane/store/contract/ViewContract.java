@@ -21,7 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A view shows one revision, for ever. */
+/** A view is an immutable snapshot of one revision. */
 public abstract class ViewContract extends StoreContract {
     private static final Range ALL = Range.collection("configmaps");
 

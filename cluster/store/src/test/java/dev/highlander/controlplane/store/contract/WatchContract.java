@@ -28,7 +28,7 @@ import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A watch delivers every change of its range, once and in order, or says that it cannot. */
+/** A watch delivers every change in its range once and in order, or fails explicitly. */
 public abstract class WatchContract extends StoreContract {
     private static final Range ALL = Range.collection("configmaps");
     private static final Duration AT_ONCE = Duration.ZERO;
@@ -247,7 +247,7 @@ public abstract class WatchContract extends StoreContract {
             }
 
             assertThatThrownBy(() -> slow.poll(AT_ONCE, 10)).isInstanceOf(CompactedException.class);
-            // Nothing of its range has been forgotten, so nothing is missed.
+            // No event in the watch's range was compacted, so the watch is still valid.
             assertThat(quiet.poll(AT_ONCE, 10)).isEmpty();
             Event secret = add(store, new Key("secrets", "default", "s"));
             assertThat(quiet.poll(LONG, 10)).containsExactly(secret);
@@ -264,7 +264,7 @@ public abstract class WatchContract extends StoreContract {
         assertThat(store.statistics().watches()).isZero();
     }
 
-    /** A thread that has begun to wait. */
+    /** Starts a thread and returns once it blocks. */
     private static Thread waiting(Callable<?> action) {
         Thread thread = Thread.ofPlatform().name("reader").start(new FutureTask<>(action));
         await().until(() -> thread.getState() == Thread.State.WAITING);

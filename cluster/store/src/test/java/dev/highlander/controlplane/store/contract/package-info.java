@@ -1,8 +1,4 @@
-/**
- * What every store promises, as tests.
- *
- * <p>In: a way to open an empty store. Out: one abstract test class per promise; an implementation extends them and passes.
- */
+/** The contract tests for stores. Each implementation extends these abstract classes and supplies an empty store. */
 @NullMarked
 package dev.highlander.controlplane.store.contract;
 

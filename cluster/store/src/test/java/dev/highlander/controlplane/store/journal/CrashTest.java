@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** Whatever a crash leaves of the files, what was acknowledged is found again. */
+/** Acknowledged changes survive any crash. */
 class CrashTest {
     @Test
     void aBatchTornAtAnyByteIsCutOffAndTheRestIsFound() throws Exception {
@@ -70,7 +70,7 @@ class CrashTest {
                 world.assertFound(CrashWorld.start(volume.afterPowerFailure(new Random(seed))), crash);
             }
             world.assertFound(CrashWorld.start(volume.afterKill()), "operation " + failing + " failed, then killed");
-            // What a restarted process has shown to anybody must not be lost either, though it was never acknowledged.
+            // Changes that became visible after a restart must also be durable, even if they were never acknowledged.
             volume.failAfter(-1);
             CrashWorld restarted = CrashWorld.start(volume);
             for (int seed = 0; seed < 2; seed++) {
@@ -99,7 +99,7 @@ class CrashTest {
                 world.write(random);
             }
         } catch (IOException _) {
-            // As intended: the journal is not written to any more.
+            // Expected: the injected failure stops the journal.
         }
     }
 
@@ -121,7 +121,7 @@ class CrashTest {
         }
     }
 
-    /** Recovers while operations of the recovery itself fail, and the power with them, until it is through. */
+    /** Retries recovery under injected I/O errors and power failures until it succeeds. */
     private static CrashWorld recoverWithFailures(FaultyVolume volume, Random random) {
         FaultyVolume current = volume;
         while (true) {

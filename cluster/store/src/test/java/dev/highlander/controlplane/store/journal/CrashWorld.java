@@ -27,7 +27,7 @@ final class CrashWorld {
     private final Timeline timeline;
     private final Journal journal;
 
-    /** The root that the last batch leads to if it was kept; it may not have been acknowledged. */
+    /** The root after the last batch, which may not have been acknowledged. */
     private Root attempted;
 
     private CrashWorld(FaultyVolume volume, Recovery.Found found) {
@@ -38,7 +38,7 @@ final class CrashWorld {
         this.journal = new Journal(volume, SMALL, new AtOnce(taker), found.segment(), found.journalBytes());
     }
 
-    /** Takes each snapshot when it is asked for. */
+    /** Takes snapshots synchronously. */
     private record AtOnce(SnapshotTaker taker) implements Snapshots {
         @Override
         public boolean request(Root root) {
@@ -59,7 +59,7 @@ final class CrashWorld {
         return new CrashWorld(volume, Recovery.run(volume, SMALL));
     }
 
-    /** What has been acknowledged. */
+    /** The last acknowledged state. */
     Root acknowledged() {
         return timeline.newest();
     }
@@ -69,7 +69,7 @@ final class CrashWorld {
         write(random, 1 + random.nextInt(4));
     }
 
-    /** Writes a batch of so many random changes. */
+    /** Writes a batch of {@code size} random changes. */
     void write(Random random, int size) throws IOException {
         Root root = timeline.newest();
         List<Event> events = new ArrayList<>();
@@ -99,7 +99,7 @@ final class CrashWorld {
                 : Change.update(key, current.modified(), Samples.document(text));
     }
 
-    /** Asserts that what was found after a crash is what had been acknowledged, or that and the batch on its way. */
+    /** Asserts that the recovered state is the acknowledged one, with or without the batch in flight. */
     void assertFound(CrashWorld after, String crash) {
         Root found = after.acknowledged();
         Root expected = found.revision().equals(timeline.newest().revision()) ? timeline.newest() : attempted;
@@ -108,7 +108,7 @@ final class CrashWorld {
         assertThat(found.bytes()).as(crash).isEqualTo(expected.bytes());
     }
 
-    /** Everything about every entry. */
+    /** Describes all entries, for comparison. */
     static List<String> contents(Root root) {
         List<String> contents = new ArrayList<>();
         for (Entry entry : root.tree().slice(0, root.tree().size())) {
@@ -117,7 +117,7 @@ final class CrashWorld {
         return contents;
     }
 
-    /** Everything about an entry, the same for the same entry. */
+    /** Describes all fields of an entry deterministically. */
     static String describe(Entry entry) {
         Index index = entry.document().index();
         return entry.key() + " " + entry.created() + " " + new String(entry.bytes(), StandardCharsets.ISO_8859_1) + " "

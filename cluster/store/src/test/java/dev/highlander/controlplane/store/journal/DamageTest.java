@@ -12,7 +12,7 @@ import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What a disk has changed or lost stops the start, with a message that says where and what to do. */
+/** Corrupt or missing files prevent startup, with a message that gives the location and the remedy. */
 class DamageTest {
     private static final String FIRST = FileHeader.Kind.SEGMENT.fileName(new Revision(1));
 
@@ -57,7 +57,7 @@ class DamageTest {
         }
     }
 
-    /** Frames are found as the reader finds them. */
+    /** Walks the frames in the same way as the reader. */
     private static int startOfLastFrame(byte[] content) {
         ByteBuffer buffer = ByteBuffer.wrap(content);
         int start = FileHeader.SIZE;

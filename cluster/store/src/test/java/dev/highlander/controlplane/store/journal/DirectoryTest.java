@@ -129,7 +129,7 @@ class DirectoryTest {
         try (Store store = JournalStore.open(folder, small)) {
             add(store, key("default", "other"));
             newest = add(store, key("default", "a")).revision();
-            // Some 25 segments; then, should the snapshots be slow, until they have caught up.
+            // Write about 25 segments, then continue until the snapshots have caught up.
             for (int i = 0; i < 400 || (i < 20_000 && files(FileHeader.Kind.SEGMENT) > 12); i++) {
                 newest = commit(store, Change.update(key("default", "a"), newest, document("v" + i))).revision();
             }

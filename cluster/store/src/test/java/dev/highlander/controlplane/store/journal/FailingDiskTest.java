@@ -187,7 +187,7 @@ class FailingDiskTest {
         try (Store again = JournalStore.open(volume.afterKill(), StoreOptions.defaults())) {
             assertThat(again.view().count(ALL)).isEqualTo(1000);
             assertThat(again.oldest()).isGreaterThan(Revision.ZERO);
-            // A client that was disconnected by the restart goes on where it was.
+            // A client that the restart disconnected can resume its watch.
             try (Watch watch = again.watch(ALL, again.oldest())) {
                 assertThat(watch.poll(Duration.ZERO, 2000)).hasSize((int) (1000 - again.oldest().value()));
             }

@@ -11,34 +11,34 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * A volume in memory that behaves as a disk may when the power fails: what was not forced is there, or not, or in part, in
- * any order. It can also fail an operation.
+ * An in-memory volume that simulates power failures: unsynced writes may be kept, lost, torn or reordered. It can also
+ * inject I/O errors.
  */
 final class FaultyVolume implements Volume {
-    /** What a disk writes as a whole; the tests take a small one to tear as much as possible. */
+    /** The unit of atomic writes. It is small, to tear as many writes as possible. */
     private static final int SECTOR = 16;
 
-    /** What the process sees. */
+    /** The directory as the process sees it. */
     private final Map<String, Inode> names = new TreeMap<>();
 
-    /** What a crash leaves of the directory. */
+    /** The directory as of its last sync. */
     private Map<String, Inode> forcedNames = new TreeMap<>();
 
-    /** Operations until one fails; negative if none is to. */
+    /** The number of operations before the injected failure, or negative for none. */
     private int untilFailure = -1;
 
     private boolean failed;
     private int operations;
 
-    /** A file: what the process sees of it, what is on the disk for certain, and the writes in between. */
+    /** A file's visible content, durable content and unsynced writes. */
     private static final class Inode {
         private byte[] bytes = new byte[0];
         private byte[] forced = new byte[0];
         private final List<Write> unforced = new ArrayList<>();
     }
 
-    /** Bytes at a place; or, without bytes, a cut there. */
-    // An array, because nobody compares writes.
+    /** A write at a position, or a truncation to it. */
+    // Instances are never compared.
     @SuppressWarnings("ArrayRecordComponent")
     private record Write(long position, byte[] bytes, boolean cut) {
         /** The content after this write; changed in place unless its length changes. */
@@ -57,18 +57,18 @@ final class FaultyVolume implements Volume {
         }
     }
 
-    /** Lets the operation after so many fail, and every one after it. */
+    /** Fails every operation after the next {@code count}. */
     synchronized void failAfter(int count) {
         untilFailure = count;
         failed = false;
     }
 
-    /** As Linux after a failed sync: what was not forced can still be read, but no later sync writes it. */
+    /** Simulates Linux after a failed fsync: unsynced data stays readable, but no later fsync writes it. */
     synchronized void markPagesClean() {
         names.values().forEach(inode -> inode.unforced.clear());
     }
 
-    /** How many operations there have been that could have failed. */
+    /** The number of operations so far at which a failure could be injected. */
     synchronized int operations() {
         return operations;
     }
@@ -82,7 +82,7 @@ final class FaultyVolume implements Volume {
         untilFailure--;
     }
 
-    /** What is left after the power has failed: each write that was not forced is kept whole, in part or not at all. */
+    /** The volume after a power failure. Each unsynced write is kept, torn or lost. */
     synchronized FaultyVolume afterPowerFailure(Random random) {
         FaultyVolume left = new FaultyVolume();
         Map<String, Inode> directory = random.nextBoolean() ? names : forcedNames;
@@ -108,7 +108,7 @@ final class FaultyVolume implements Volume {
         return content;
     }
 
-    /** What is left after the process alone has ended: everything. */
+    /** The volume after a process crash, which loses no writes. */
     synchronized FaultyVolume afterKill() {
         FaultyVolume left = new FaultyVolume();
         names.forEach((name, inode) -> left.add(name, inode.bytes));

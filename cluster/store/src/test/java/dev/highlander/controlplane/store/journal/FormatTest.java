@@ -25,7 +25,7 @@ import net.jqwik.api.Provide;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** What is encoded is decoded again, for ever. */
+/** Tests round trips and backward compatibility of the file format. */
 class FormatTest {
     @Provide
     Arbitrary<Index> indexes() {
@@ -76,7 +76,7 @@ class FormatTest {
         return entry == null ? "nothing" : CrashWorld.describe(entry);
     }
 
-    /** A segment and a snapshot as version 1 wrote them; these bytes must be readable as long as there is a Highlander. */
+    /** A segment and a snapshot in format version 1. Every future release must read these bytes. */
     @Test
     void filesOfVersionOneAreStillRead() throws Exception {
         FaultyVolume volume = new FaultyVolume();

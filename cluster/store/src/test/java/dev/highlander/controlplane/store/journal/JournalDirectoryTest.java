@@ -28,7 +28,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Reading a journal from outside, and the backup made of it. */
+/** Tests reading and backing up a journal without opening its store. */
 class JournalDirectoryTest {
     @TempDir
     Path folder;

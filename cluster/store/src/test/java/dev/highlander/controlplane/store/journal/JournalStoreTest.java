@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The durable store keeps the contract. */
+/** Runs the store contract on the journal store. */
 class JournalStoreTest {
     @TempDir
     Path folder;

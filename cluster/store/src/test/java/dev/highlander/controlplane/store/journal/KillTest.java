@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code kill -9} at any moment loses nothing that was acknowledged, and doubles nothing. */
+/** A {@code kill -9} at any moment neither loses nor duplicates an acknowledged change. */
 @Tag("long")
 class KillTest {
     private static final int ROUNDS = 8;
@@ -33,7 +33,7 @@ class KillTest {
     @TempDir
     Path folder;
 
-    /** What a key holds: who it is and its text, or a text of "-" for nothing. */
+    /** The UID and text at a key. The text is "-" if the key is absent. */
     private record State(String uid, String text) {}
 
     private final Map<String, State> acknowledged = new HashMap<>();
@@ -57,7 +57,7 @@ class KillTest {
     @Test
     void aSecondProcessOnTheSameDirectoryIsRefusedByName() throws Exception {
         try (Store _ = JournalStore.open(folder, KilledWriter.OPTIONS)) {
-            // To ask within this process must not give up what keeps other processes out.
+            // A second open in this process must not release the file lock.
             assertThatThrownBy(() -> JournalStore.open(folder, KilledWriter.OPTIONS))
                     .isInstanceOf(StoreException.class);
             Process second = command().redirectErrorStream(true).start();
@@ -82,7 +82,7 @@ class KillTest {
                 folder.toString());
     }
 
-    /** Lets a writer acknowledge some changes, kills it, and takes down all that it said. */
+    /** Runs a writer until it has acknowledged some changes, kills it, and records its output. */
     private int runAndKill(int changes, Map<String, State> underWay) throws Exception {
         Process process = command().redirectError(ProcessBuilder.Redirect.INHERIT).start();
         int done = 0;
@@ -101,7 +101,7 @@ class KillTest {
                         acknowledge(words[1], state, words.length == 3 ? words[2] : "");
                         done++;
                         if (done == changes) {
-                            // By its handle: the process's own method would also close the pipe we read.
+                            // Use the handle, because Process.destroyForcibly would also close the pipe that we read.
                             process.toHandle().destroyForcibly();
                         }
                     }
@@ -159,7 +159,7 @@ class KillTest {
         }
     }
 
-    /** What stands at a key; if nothing does, the uid of whoever stood there last is taken from what could have been. */
+    /** The state of a key. For an absent key, the UID comes from the acknowledged or in-flight state. */
     private static State state(@Nullable Entry entry, @Nullable State acknowledged, @Nullable State underWay) {
         if (entry != null) {
             return new State(entry.document().index().uid(),

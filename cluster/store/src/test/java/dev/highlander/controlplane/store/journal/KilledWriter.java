@@ -22,8 +22,8 @@ import java.util.Random;
 import java.util.UUID;
 
 /**
- * The program that {@link KillTest} kills: a few threads change keys of their own as fast as they can. What each is about to
- * do and what it was told is a line on standard output, which outlives the process.
+ * The program that {@link KillTest} kills. A few threads write their own keys as fast as they can, and print each
+ * attempt and acknowledgement to stdout.
  */
 final class KilledWriter {
     static final int THREADS = 4;
@@ -40,7 +40,9 @@ final class KilledWriter {
         this.out = out;
     }
 
-    /** Takes the directory. Ends with its input, so that a test that is broken off leaves nobody behind who writes for ever. */
+    /**
+     * The argument is the store's directory. Exits when stdin closes, so that an aborted test leaves no writer running.
+     */
     public static void main(String[] arguments) throws IOException {
         PrintStream out = new PrintStream(new FileOutputStream(FileDescriptor.out), true, StandardCharsets.UTF_8);
         KilledWriter writer = new KilledWriter(JournalStore.open(Path.of(arguments[0]), OPTIONS), out);

@@ -1,4 +1,4 @@
-/** Tests of the durable store: the contract, its files, and what is left of them after crashes. */
+/** Tests of the journal store: the contract, the file format and crash recovery. */
 @NullMarked
 package dev.highlander.controlplane.store.journal;
 

@@ -9,7 +9,7 @@ import dev.highlander.controlplane.store.contract.WatchContract;
 import dev.highlander.controlplane.store.contract.ViewContract;
 import org.junit.jupiter.api.Nested;
 
-/** The store in memory keeps the contract. */
+/** Runs the store contract on the in-memory store. */
 class MemoryStoreTest {
     @Nested
     class Changes extends ChangeContract {

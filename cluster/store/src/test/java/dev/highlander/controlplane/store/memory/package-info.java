@@ -1,4 +1,4 @@
-/** Tests of the store in memory: the contract. */
+/** Tests of the in-memory store. */
 @NullMarked
 package dev.highlander.controlplane.store.memory;
 

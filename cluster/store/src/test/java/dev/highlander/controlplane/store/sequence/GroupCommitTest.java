@@ -29,7 +29,7 @@ import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Nothing is shown to anybody before it is durable. */
+/** No change is visible before it is durable. */
 class GroupCommitTest {
     private static final Range ALL = Range.collection("configmaps");
 
@@ -37,7 +37,7 @@ class GroupCommitTest {
     private final List<Integer> observed = new CopyOnWriteArrayList<>();
     private final Store store = open();
 
-    /** A log whose disk takes as long as the test wants. */
+    /** A log whose writes block until the test releases them. */
     private static final class HeldLog implements Log {
         private final Semaphore arrived = new Semaphore(0);
         private final Semaphore allowed = new Semaphore(0);
@@ -201,7 +201,7 @@ class GroupCommitTest {
         assertThatThrownBy(() -> queued.get(10, SECONDS)).hasCauseInstanceOf(StoreException.class);
         held.allowed.release();
         closer.join();
-        // What was on its way when the store was closed has been kept, and its writer is told so.
+        // The change that was in flight during close is committed and acknowledged.
         assertThat(first.get(10, SECONDS)).isInstanceOf(Outcome.Committed.class);
     }
 }

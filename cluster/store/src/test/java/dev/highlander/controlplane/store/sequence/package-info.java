@@ -1,4 +1,4 @@
-/** Tests of the sequencer: what may be seen when, with a log that the test holds up. */
+/** Tests of when the sequencer makes changes visible, using a log that the test can block. */
 @NullMarked
 package dev.highlander.controlplane.store.sequence;
 

@@ -16,7 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What the timeline takes in, and what it lets go of. */
+/** Tests which events the timeline accepts and evicts. */
 class TimelineTest {
     private static final StoreOptions FEW = StoreOptions.defaults().keeping(16, 1 << 20, Duration.ofDays(1));
 
@@ -45,7 +45,7 @@ class TimelineTest {
             put(key("n" + i, "a"));
         }
 
-        // One for the collection, and one for each namespace that has a remembered event.
+        // One buffer for the collection, and one for each namespace with a retained event.
         assertThat(timeline.topics()).isLessThanOrEqualTo(1 + 16);
     }
 
@@ -76,7 +76,7 @@ class TimelineTest {
             timeline.restart(elsewhere);
 
             assertThatThrownBy(() -> busy.poll(Duration.ofDays(1), 1)).isInstanceOf(CompactedException.class);
-            // Nobody can tell whether anything happened in its range.
+            // The watch may have missed events in its range.
             assertThatThrownBy(() -> quiet.poll(Duration.ofDays(1), 1)).isInstanceOf(CompactedException.class);
             assertThat(timeline.oldest()).isEqualTo(new Revision(1000));
             assertThatThrownBy(() -> timeline.view(first.revision())).isInstanceOf(CompactedException.class);

@@ -1,4 +1,4 @@
-/** Tests of the timeline: what it accepts and what it lets go of. */
+/** Tests of the timeline. */
 @NullMarked
 package dev.highlander.controlplane.store.timeline;
 

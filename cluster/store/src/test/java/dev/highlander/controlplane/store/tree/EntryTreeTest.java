@@ -26,7 +26,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import org.junit.jupiter.api.Test;
 
-/** The tree does what {@link TreeMap} does, and leaves what it was as it was. */
+/** The tree behaves like {@link TreeMap}, and updates leave earlier versions unchanged. */
 class EntryTreeTest {
     private static final Document EMPTY = new Document(new byte[0], new byte[0],
             new Index("", Map.of(), List.of(), Map.of()));
