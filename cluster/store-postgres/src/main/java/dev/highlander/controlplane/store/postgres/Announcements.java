@@ -3,25 +3,25 @@ package dev.highlander.controlplane.store.postgres;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How the servers of one store tell each other that they have appended something. It may be lost, late or doubled: revisions decide what
- * is new, and the log has it all. Nothing depends on this but speed.
+ * Notifies the other API servers of a store that a batch was appended to the log. Notifications may be lost, delayed or
+ * duplicated. They only reduce latency: the log and its revisions are the source of truth.
  */
 interface Announcements extends AutoCloseable {
-    /** Begins to listen. */
+    /** Starts listening for notifications. */
     void start();
 
-    /** What the database is to tell all who listen there, with the commit; null if it needs not. */
+    /** The {@code NOTIFY} payload to send with a commit, or null to send none. */
     @Nullable
     String notice();
 
     /**
-     * Tells the others of a batch that has been kept, unless the database has.
+     * Publishes a committed batch, unless the database has already sent a notification.
      *
-     * @param changes its changes, if they are all in one piece
+     * @param changes the encoded changes, or null if only some of them were committed
      */
     void kept(LogRow row, byte @Nullable [] changes);
 
-    /** Says which log this is about; told again when it has moved. */
+    /** Sets the identity of the log, which changes when the database moves to another server. */
     void at(String place);
 
     @Override

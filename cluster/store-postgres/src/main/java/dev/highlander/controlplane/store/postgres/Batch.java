@@ -11,7 +11,7 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Changes of this server on their way into the log: each would take effect, as far as the server knew when it decided them. */
+/** Changes that this server is appending to the log. Their preconditions held at the base position. */
 final class Batch {
     private final UUID id = UUID.randomUUID();
     private final Position base;
@@ -21,19 +21,21 @@ final class Batch {
     private final byte[] payload;
     private final int format;
 
-    /** What each change has become, in the order of the changes, with null for one that is not in the log; null until that is known. */
+    /**
+     * The event of each change, in order, or null for a rejected change. The list is null until the result is known.
+     */
     private volatile @Nullable List<@Nullable Event> landed;
 
     private volatile boolean forgotten;
 
     /**
-     * A batch.
+     * Creates a batch.
      *
-     * @param base where the changes were decided
+     * @param base the log position at which the preconditions were checked
      * @param changes the changes, in order
-     * @param keys the hash of each one's key
-     * @param ends where each one ends in the payload
-     * @param payload the changes, encoded
+     * @param keys the hash of each change's key
+     * @param ends the end offset of each change in the payload
+     * @param payload the encoded changes
      * @param format the version of the encoding
      */
     Batch(Position base, List<Pending> changes, long[] keys, int[] ends, byte[] payload, int format) {
@@ -73,28 +75,30 @@ final class Batch {
         return format;
     }
 
-    /** What each change has become, with null for one that others came before; null as long as nobody has found the batch in the log. */
+    /**
+     * Returns the event of each change, with null for a change that conflicted with another server's. Returns null
+     * until the batch has been seen in the log.
+     */
     @Nullable
     List<@Nullable Event> landed() {
         return landed;
     }
 
-    /** Says that nobody can tell any more whether the batch was in the log. */
+    /** Records that the log was compacted, so it is no longer possible to tell whether the batch was committed. */
     void forget() {
         forgotten = true;
     }
 
-    /** Whether nobody can tell any more whether the batch was in the log. */
     boolean isForgotten() {
         return forgotten;
     }
 
     /**
-     * Says that the batch has been found in the log, and gives its changes their revisions.
+     * Records that the batch is in the log, and assigns revisions to its changes.
      *
-     * @param row the batch as it stands there
-     * @param root what all batches before it lead to
-     * @return the events of the changes that were kept
+     * @param row the batch's row in the log
+     * @param root the state before the batch
+     * @return the events of the committed changes
      */
     List<Event> land(LogRow row, Root root) {
         Set<Long> kept = row.keys() == null || row.changes() == changes.size()

@@ -3,8 +3,9 @@ package dev.highlander.controlplane.store.postgres;
 import dev.highlander.controlplane.store.Revision;
 
 /**
- * The database no longer has changes that this server had seen before it ended, see {@link PostgresStore#open(PostgresStoreConfig, java.nio.file.Path, dev.highlander.controlplane.store.StoreOptions)}. Whoever opens
- * the store with {@link PostgresStoreConfig.Builder#acceptLoss} gives them up.
+ * Thrown by {@link PostgresStore#open(PostgresStoreConfig, java.nio.file.Path,
+ * dev.highlander.controlplane.store.StoreOptions)} if the database has lost changes that this server saw in an earlier
+ * run. Use {@link PostgresStoreConfig.Builder#acceptLoss} to continue without them.
  */
 public final class ChangesLostException extends RuntimeException {
     private static final long serialVersionUID = 1L;

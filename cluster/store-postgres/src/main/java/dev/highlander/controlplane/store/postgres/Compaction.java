@@ -11,16 +11,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes a snapshot when there is enough log since the last one, and deletes what it makes superfluous.
+ * Takes a snapshot when the log has grown enough, and deletes the rows that the snapshot makes obsolete.
  *
- * <p>Every server of a store has one of these; the database lets one at a time go ahead. It writes rows that nobody reads yet and deletes
- * rows that nobody writes, a few at a time, on a connection of its own.
+ * <p>Every API server runs a compaction thread, but the database lets only one take a snapshot at a time. The thread
+ * has its own connection and works in small steps, writing rows that are not read yet and deleting rows that are no
+ * longer written.
  */
 final class Compaction implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Compaction.class);
     private static final Duration BETWEEN_LOOKS = Duration.ofSeconds(1);
 
-    /** The log's newest minute is kept in any case, so what was spared at one time is due at the next. */
+    /** The last minute of the log is always retained, so rows that one run skips can be deleted by the next. */
     private static final Duration BETWEEN_DELETIONS = Duration.ofMinutes(1);
 
     private final Database database;
@@ -31,7 +32,7 @@ final class Compaction implements AutoCloseable {
     private final Thread thread;
     private final CountDownLatch closed = new CountDownLatch(1);
 
-    /** Where the replica's count of bytes stood when the last snapshot was taken. Only the thread's. */
+    /** The replica's byte count at the last snapshot. Used only by the compaction thread. */
     private long counted;
 
     Compaction(Database database, SnapshotTable table, Replica replica, StoreOptions options) {
@@ -65,7 +66,7 @@ final class Compaction implements AutoCloseable {
         }
     }
 
-    /** Takes a snapshot if the database agrees that it is due. */
+    /** Takes a snapshot if the database confirms that one is due. */
     private boolean attempt() throws SQLException {
         long began = options.clock().getAsLong();
         long reached = replica.bytes();
@@ -76,7 +77,7 @@ final class Compaction implements AutoCloseable {
             counted = reached - since.getAsLong();
             return false;
         }
-        // Each part is a transaction of its own, so that nothing waits for long.
+        // One transaction per part, so that no lock is held for long.
         long bytes = table.write(call -> table.housekeeping(line, call), state.root(), this::isClosed);
         if (bytes < 0) {
             return false;

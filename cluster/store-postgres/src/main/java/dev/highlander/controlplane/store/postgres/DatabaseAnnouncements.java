@@ -14,11 +14,11 @@ import org.postgresql.PGConnection;
 import org.postgresql.PGNotification;
 
 /**
- * By {@code LISTEN} and {@code NOTIFY}: the database tells of each batch as it becomes visible. A pooler may give the listening session to
- * another client, so behind one the log is polled instead.
+ * Change notifications through PostgreSQL's {@code LISTEN} and {@code NOTIFY}, which are delivered on commit. A
+ * connection pooler may give the listening session to another client, so behind one the log is polled instead.
  */
 final class DatabaseAnnouncements implements Announcements {
-    /** How long it is listened before the connection is tried. */
+    /** How long to wait for a notification before checking the connection. */
     private static final Duration QUIET = Duration.ofSeconds(5);
     private static final Duration POOLED_POLL = Duration.ofMillis(50);
     private static final Duration PAUSE = Duration.ofMillis(200);
@@ -51,12 +51,12 @@ final class DatabaseAnnouncements implements Announcements {
 
     @Override
     public void kept(LogRow row, byte @Nullable [] changes) {
-        // The database has told them.
+        // The commit has already sent the notification.
     }
 
     @Override
     public void at(String place) {
-        // A channel is its database's own.
+        // Channels are scoped to their database, so they need no log identity.
     }
 
     private void run() {
@@ -68,7 +68,7 @@ final class DatabaseAnnouncements implements Announcements {
                         return;
                     }
                     line.call(this::listen);
-                    // What was told while nobody listened.
+                    // Catch up on notifications that were missed while disconnected.
                     follower.nudge();
                 }
                 PGNotification[] told = line.call(DatabaseAnnouncements::await);
@@ -109,7 +109,7 @@ final class DatabaseAnnouncements implements Announcements {
         if (told != null && told.length > 0) {
             return told;
         }
-        // Silence may mean that nobody is there any more.
+        // Check that the idle connection is still alive.
         try (Statement statement = connection.createStatement()) {
             statement.execute("select 1");
         }

@@ -11,20 +11,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads on in the log whenever somebody says that there is news, somebody wants to be sure that there is none, or a while has passed.
+ * Tails the log table and applies new batches to the {@link Replica}. It polls after a notification, for a linearizable
+ * read, and periodically.
  *
- * <p>Who wants to be sure waits for a look that began after he asked: then everything is shown that anybody had been acknowledged by
- * then. One look serves all who wait for it.
+ * <p>A linearizable read waits for a poll that started after the read did, and so sees every write acknowledged before
+ * it. Concurrent reads share one poll.
  */
 final class Follower implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Follower.class);
     private static final Duration SHORTEST_PAUSE = Duration.ofMillis(20);
     private static final Duration LONGEST_PAUSE = Duration.ofSeconds(1);
 
-    /** A connection to a pooler outlives the server behind it. */
+    /** How often to reread the log's identity: a connection to a pooler survives a failover of the server behind it. */
     private static final int LOOKS_PER_PLACE = 64;
 
-    /** Is told where the log is, on each new connection and now and then: it may have moved to another server. */
+    /** Receives the log's identity on each new connection and periodically, as the database may have failed over. */
     interface PlaceListener {
         void at(String place);
     }
@@ -41,13 +42,13 @@ final class Follower implements AutoCloseable {
     private final Condition wanted = lock.newCondition();
     private final Condition answered = lock.newCondition();
 
-    // Guarded by lock: looks are numbered by who asks for them.
+    // Guarded by lock. The number of the latest catch-up request.
     private long asked;
     private long served;
     private boolean news;
     private boolean closed;
 
-    // Only used by whoever looks.
+    // Used only by the polling thread.
     private long looks;
     // Set once, before the thread starts.
     private PlaceListener places = _ -> {};
@@ -64,10 +65,10 @@ final class Follower implements AutoCloseable {
     }
 
     /**
-     * Takes what there is, then follows.
+     * Reads the log to its end, then starts the thread that tails it.
      *
-     * @param listener is told where the log is
-     * @param memory is told what has been seen
+     * @param listener receives the log's identity
+     * @param memory records the position reached
      */
     void start(PlaceListener listener, LastSeen memory) throws SQLException {
         places = listener;
@@ -77,7 +78,7 @@ final class Follower implements AutoCloseable {
         thread.start();
     }
 
-    /** There may be something new. Never blocks. */
+    /** Triggers a poll without waiting for it. */
     void nudge() {
         lock.lock();
         try {
@@ -89,9 +90,9 @@ final class Follower implements AutoCloseable {
     }
 
     /**
-     * Waits until everything is shown that had been acknowledged to anybody when this was called.
+     * Waits until the replica has every write that any server acknowledged before this call.
      *
-     * @throws StoreException if the log cannot be read within the configuration's patience, or the waiting thread is interrupted
+     * @throws StoreException if the log cannot be read within the configured timeout, or the thread is interrupted
      */
     void catchUp() {
         long remaining = database.config().patience().toNanos();
@@ -171,7 +172,7 @@ final class Follower implements AutoCloseable {
         return twice.compareTo(LONGEST_PAUSE) < 0 ? twice : LONGEST_PAUSE;
     }
 
-    /** Waits for a reason to look, and returns whom the look will serve; -1 if this is closed. */
+    /** Waits until a poll is due. Returns the latest catch-up request that the poll will satisfy, or -1 if closed. */
     private long await(Duration longest) {
         lock.lock();
         try {
@@ -189,7 +190,7 @@ final class Follower implements AutoCloseable {
     }
 
     private static long endedBy(InterruptedException e) {
-        // Nobody interrupts this thread, which is not handed out.
+        // Unexpected: the thread is private and is never interrupted.
         LOG.error("store=postgres event=ended what='following the log'", e);
         return -1;
     }
@@ -213,7 +214,7 @@ final class Follower implements AutoCloseable {
         }
     }
 
-    /** Takes all that is new. */
+    /** Applies all new batches of the log. */
     private void look() throws SQLException {
         if (line.open() || ++looks % LOOKS_PER_PLACE == 0) {
             places.at(line.call(table::place));
@@ -227,7 +228,8 @@ final class Follower implements AutoCloseable {
             }
             for (LogRow row : tail.rows()) {
                 if (row.revision() > from.revision().value() && replica.offer(row) == Replica.Fit.MISFIT) {
-                    // Somebody else has offered batches of another log meanwhile, or this one has changed: the next look tells.
+                    // The replica has since applied batches of a diverged log, or this log has changed. The next poll
+                    // finds out which.
                     break;
                 }
             }
@@ -243,7 +245,7 @@ final class Follower implements AutoCloseable {
         }
     }
 
-    /** Whether the log has the batch that this server stands at, or at least one that follows it. */
+    /** Whether the tail starts with the batch at {@code from} or with its successor. */
     private static boolean leadsOn(Position from, LogTable.Tail tail) {
         List<LogRow> rows = tail.rows();
         if (rows.isEmpty()) {
@@ -255,7 +257,7 @@ final class Follower implements AutoCloseable {
                 : first.previous().equals(from.batch());
     }
 
-    /** Reads everything again, because the log has been cut off above this server's place, or is another one. */
+    /** Reloads the whole state, because the log was compacted past this server's position or has diverged from it. */
     private void beginAnew(Position from) throws SQLException {
         boolean lost = line.call(connection -> table.leap(connection, from.revision(), "leap"));
         if (lost) {

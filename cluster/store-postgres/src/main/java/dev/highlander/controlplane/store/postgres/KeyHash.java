@@ -3,11 +3,11 @@ package dev.highlander.controlplane.store.postgres;
 import dev.highlander.controlplane.store.Key;
 
 /**
- * What stands for a key in the log: 64 bits by FNV-1a (Fowler, Noll and Vo) over the UTF-16 units of collection, namespace and
- * name, with a zero after each.
+ * The hash by which the log detects conflicts on a key: 64-bit FNV-1a over the UTF-16 units of collection, namespace
+ * and name, with a zero after each.
  *
- * <p>All servers, of whatever version, must agree on it. Two keys with the same hash do no harm: a change of one then counts as a
- * change of the other, and whoever lost against it looks again.
+ * <p>Servers of all versions must compute the same hash. A collision is harmless: it causes a spurious conflict, and
+ * the rejected change is checked again.
  */
 final class KeyHash {
     private static final long BASIS = 0xCBF29CE484222325L;

@@ -15,10 +15,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The place in the log that this server has last seen, on its own disk. A server that runs notices by itself when the database has lost
- * changes; this is for the case that all servers were down.
+ * Persists on local disk the last log position that this server saw. A running server detects data loss in the database
+ * directly; this file detects a loss that happened while all servers were down.
  *
- * <p>Written once a second at most and at the end. An older place is as good, as long as the lost changes are older than that.
+ * <p>The file is written at most once a second, and on close. A stale position still detects any loss that reaches back
+ * to it.
  */
 final class LastSeen {
     private static final Logger LOG = LoggerFactory.getLogger(LastSeen.class);
@@ -26,15 +27,15 @@ final class LastSeen {
 
     private final @Nullable Path file;
     private final LongSupplier clock;
-    // Used by one thread at a time: the follower's, then who closes it.
+    // Used by one thread at a time: the follower's, then the one that closes it.
     private @Nullable Position written;
     private long writtenAt;
     private boolean failing;
 
     /**
-     * In a file.
+     * Uses the given file.
      *
-     * @param file null to remember nothing
+     * @param file null to persist nothing
      * @param clock monotonic time in nanoseconds
      */
     LastSeen(@Nullable Path file, LongSupplier clock) {
@@ -42,7 +43,7 @@ final class LastSeen {
         this.clock = clock;
     }
 
-    /** What was written before; empty if there is nothing, or nothing that can be read. */
+    /** Returns the saved position, or empty if the file is missing or unreadable. */
     Optional<Position> read() {
         if (file == null || !Files.exists(file)) {
             return Optional.empty();
@@ -61,14 +62,14 @@ final class LastSeen {
         return Optional.empty();
     }
 
-    /** Remembers a place, unless the last one was written a moment ago. */
+    /** Saves the position, unless the file was written less than a second ago. */
     void note(Position position) {
         if (!position.equals(written) && (written == null || clock.getAsLong() - writtenAt >= BETWEEN_WRITES_NANOS)) {
             write(position);
         }
     }
 
-    /** Remembers a place now. */
+    /** Saves the position immediately. */
     void write(Position position) {
         if (file == null || position.equals(written)) {
             return;

@@ -6,11 +6,11 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connection of one thread: made when it is needed, and let go when anything fails on it, so that the next call gets another
- * one, perhaps to another server. There is no pool, because each of the few connections has one user for life.
+ * One thread's database connection. It is opened on demand and discarded after any failure, so the next call
+ * reconnects, possibly to another server. No pool is needed: each of the few connections has one user for life.
  */
 final class Line implements AutoCloseable {
-    /** What is done on a connection. */
+    /** An operation on a connection. */
     interface Call<T> {
         T on(Connection connection) throws SQLException;
     }
@@ -24,9 +24,9 @@ final class Line implements AutoCloseable {
     }
 
     /**
-     * Makes the connection unless there is one. What fails here has not reached the log.
+     * Connects if necessary. A failure here means that nothing was sent to the log.
      *
-     * @return whether it was made now
+     * @return whether a new connection was opened
      */
     boolean open() throws SQLException {
         if (held.get() != null) {
@@ -42,7 +42,7 @@ final class Line implements AutoCloseable {
         return true;
     }
 
-    /** Makes the connection unless there is one, and does something on it. */
+    /** Runs the operation, connecting first if necessary. */
     <T> T call(Call<T> call) throws SQLException {
         boolean _ = open();
         Connection connection = held.get();
@@ -57,7 +57,7 @@ final class Line implements AutoCloseable {
         }
     }
 
-    /** Breaks off what is under way, from whatever thread. Idempotent. */
+    /** Aborts any call in progress. Thread-safe and idempotent. */
     @Override
     public void close() {
         closed = true;
@@ -68,10 +68,10 @@ final class Line implements AutoCloseable {
         Connection connection = held.getAndSet(null);
         if (connection != null) {
             try {
-                // Without a word to the server, which may not listen.
+                // Skip the orderly shutdown: the server may be unresponsive.
                 connection.abort(Runnable::run);
             } catch (SQLException _) {
-                // It was gone already.
+                // Already closed.
             }
         }
     }

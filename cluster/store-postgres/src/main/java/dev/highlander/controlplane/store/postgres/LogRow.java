@@ -4,15 +4,15 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A batch as it stands in the log.
+ * A row of the log table, which holds one batch.
  *
  * @param revision the revision of its last change
- * @param changes how many changes it has; 0 for a leap, after which the log goes on far beyond
- * @param batch its name
- * @param previous the batch before it
+ * @param changes the number of changes; 0 for a leap, which skips a large range of revisions after data loss
+ * @param batch the batch's id
+ * @param previous the id of the preceding batch
  * @param format the version of the payload's format
- * @param keys a hash of each change's key; null if nobody needs them
- * @param payload the changes; null for a batch of this server, which knows them
+ * @param keys the hash of each change's key; null if not needed
+ * @param payload the encoded changes; null for this server's own batch, whose changes are in memory
  */
 // Arrays on purpose: they come from the driver and are read once.
 @SuppressWarnings("ArrayRecordComponent")

@@ -15,9 +15,9 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.PGConnection;
 
-/** The calls of the log's functions; what they do stands beside them, in the migrations. */
+/** Calls the SQL functions that read and append to the log. The migration scripts document each function. */
 final class LogTable {
-    /** How many bytes of changes one look at the log fetches at most, and one batch more. */
+    /** The payload limit for one read of the log. A read may exceed it by one batch. */
     private static final long TAIL_BYTES = 8 << 20;
 
     private final String append;
@@ -29,19 +29,21 @@ final class LogTable {
     private final String place;
 
     LogTable(Database database) {
-        // A procedure that commits must be alone in its round trip, and a pooler's session is not ours to change: so the settings of
-        // its transaction are made while an argument is evaluated.
+        // A procedure that commits must be the only statement in its round trip, and a pooled session's settings must
+        // not change. So the transaction's settings are applied as a side effect of an argument.
         String bounded = "case when " + database.lockTimeout() + " || " + SynchronousStandby.SHOW_WARNINGS
                 + " is not null then ?::bigint end";
         append = "call " + database.qualified("highlander_append_1") + "(" + bounded
                 + ", ?, ?, ?, ?, ?, ?, ?, null, null, null, null)";
         leap = "call " + database.qualified("highlander_leap_1") + "(" + bounded + ", ?, null)";
         String log = database.qualified("highlander_log");
-        // The function counts the batch that the reader stands at against the limit, although it does not return its changes.
+        // The function counts the batch at the start position against the limit without returning its payload, so add
+        // that size.
         tail = "select * from " + database.qualified("highlander_tail_1") + "(" + bounded
                 + ", ? + coalesce((select octet_length(payload) from " + log + " where revision = ?), 0))";
         String parts = database.qualified("highlander_snapshot_parts");
-        // Only a transaction that writes waits for the standby. Under the log's lock, so that at most one backend waits.
+        // Make a dummy write, because only a writing transaction waits for the standby. Take the log's lock, so that at
+        // most one backend waits.
         confirm = "select " + database.lockTimeout() + ", " + SynchronousStandby.SHOW_WARNINGS
                 + ", case when current_setting('synchronous_commit') = 'off' then set_config('synchronous_commit', 'on', true) end;"
                 + "select pg_advisory_xact_lock(hashtext('highlander_log'), hashtext('" + database.schema() + "'));"
@@ -55,34 +57,37 @@ final class LogTable {
                 + "() || '-' || extract(epoch from pg_postmaster_start_time())";
     }
 
-    /** What became of a batch. */
+    /** The result of appending a batch. */
     sealed interface Answer {
         /**
-         * It is in the log.
+         * Some or all of the changes were committed.
          *
-         * @param row where, without its payload; its keys are null if all changes were kept
+         * @param row the batch's row without its payload; its keys are null if all changes were committed
          */
         record Kept(LogRow row) implements Answer {}
 
-        /** Others have changed all its keys; nothing of it is in the log. */
+        /** Nothing was committed, because other servers have changed all of the batch's keys. */
         record Disputed() implements Answer {}
 
-        /** The log does not lead on from where the batch was decided; nothing of it is in this log, or it no longer knows. */
+        /**
+         * The log does not continue from the batch's base position. The batch was not committed, or has been compacted
+         * away.
+         */
         record Elsewhere() implements Answer {}
     }
 
     /**
-     * What the log holds after a place.
+     * The result of reading the log from a position.
      *
-     * @param newest the newest revision
-     * @param rows the batches from that place on, itself included if it is still there; not all if they are many
+     * @param newest the log's newest revision
+     * @param rows the batches from that position on, inclusive unless compacted, up to the size limit
      */
     record Tail(long newest, List<LogRow> rows) {}
 
     /**
-     * Appends a batch, once however often this is called with it.
+     * Appends a batch. Idempotent: repeating the call does not append it twice.
      *
-     * @param notice what listeners are told; null if they are told otherwise
+     * @param notice the {@code NOTIFY} payload, or null to send none
      */
     Answer append(Connection connection, Batch batch, @Nullable String notice) throws SQLException {
         try (PreparedStatement statement = connection.prepareStatement(append)) {
@@ -116,8 +121,8 @@ final class LogTable {
     }
 
     /**
-     * Returns once all that the log shows has reached the synchronous standby, if there is one: a commit waits for everything before it.
-     * A batch whose own commit was cut short is visible although it has not.
+     * Waits until the whole visible log has reached the synchronous standby, if there is one. A batch whose commit was
+     * interrupted is visible without being replicated; a later commit waits for everything before it.
      */
     void confirm(Connection connection) throws SQLException {
         try (PreparedStatement statement = connection.prepareStatement(confirm)) {
@@ -137,7 +142,7 @@ final class LogTable {
         }
     }
 
-    /** Reads on from a place. */
+    /** Reads the log from a revision on. */
     Tail tail(Connection connection, Revision from) throws SQLException {
         try (PreparedStatement statement = connection.prepareStatement(tail)) {
             statement.setLong(1, from.value());
@@ -157,9 +162,9 @@ final class LogTable {
     }
 
     /**
-     * The newest state, read from an older one without showing anything.
+     * Replays the log on top of a state and returns the newest state, without publishing it to readers.
      *
-     * @throws IllegalStateException if the log does not lead there
+     * @throws IllegalStateException if the log does not continue from that state
      */
     Replica.State readOn(Line line, Replica replica, Replica.State from) throws SQLException {
         Replica.State state = from;
@@ -180,9 +185,9 @@ final class LogTable {
     }
 
     /**
-     * Has the log go on far beyond a revision, if the database has lost changes up to there that had been seen.
+     * Advances the log's revision far past {@code seen} if the database has lost changes up to that revision.
      *
-     * @return false if the log has only been cut off above that revision
+     * @return false if nothing was lost and the log was merely compacted past it
      */
     boolean leap(Connection connection, Revision seen, @Nullable String notice) throws SQLException {
         try (PreparedStatement statement = connection.prepareStatement(leap)) {
@@ -199,8 +204,8 @@ final class LogTable {
     }
 
     /**
-     * The newest revision if the log led to a place once and does not any more; empty if it does, or has been cut off above that place, as it
-     * is in time, so that nobody can tell.
+     * Returns the log's newest revision if the log has lost the given position. Returns empty if it still has the
+     * position, or has been compacted past it so that a loss cannot be detected.
      */
     OptionalLong lost(Connection connection, Position seen) throws SQLException {
         try (PreparedStatement statement = connection.prepareStatement(lost)) {
@@ -213,7 +218,7 @@ final class LogTable {
         }
     }
 
-    /** What tells this log from a copy of it elsewhere. */
+    /** Returns an identity that distinguishes this log from its copies on other servers. */
     String place(Connection connection) throws SQLException {
         try (PreparedStatement statement = connection.prepareStatement(place);
                 ResultSet answer = statement.executeQuery()) {

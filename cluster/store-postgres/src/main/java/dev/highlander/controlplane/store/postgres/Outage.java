@@ -8,14 +8,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Since when something has failed without a success in between, and why. A connection that breaks and is made again at once is none.
- * Tells the log once when it begins to matter and once when it is over.
+ * Tracks the start and the cause of a run of consecutive failures. Logs once when the outage has lasted a second and
+ * once when it ends, so an immediate reconnect is not reported.
  */
 final class Outage {
     private static final Logger LOG = LoggerFactory.getLogger(Outage.class);
     private static final Duration WORTH_TELLING = Duration.ofSeconds(1);
 
-    /** A failure that nobody has tried to repeat for so long says nothing about the present. */
+    /** A failure is no longer reported if the operation has not been retried for this long. */
     private static final Duration STALE = Duration.ofSeconds(15);
 
     private final String what;
@@ -28,16 +28,16 @@ final class Outage {
     private boolean told;
 
     /**
-     * None yet.
+     * Starts in the healthy state.
      *
-     * @param what does not work then, for the log
+     * @param what the name of the operation in log messages
      */
     Outage(String what, LongSupplier clock) {
         this.what = what;
         this.clock = clock;
     }
 
-    /** It has failed. */
+    /** Records a failure. */
     synchronized void failed(StoreException failure) {
         last = clock.getAsLong();
         if (reason == null) {
@@ -51,7 +51,7 @@ final class Outage {
         }
     }
 
-    /** It has worked. */
+    /** Records a success, which ends the outage. */
     synchronized void over() {
         if (reason == null) {
             return;
@@ -64,22 +64,22 @@ final class Outage {
         told = false;
     }
 
-    /** Whether it has failed for at least so long. */
+    /** Whether the current outage has lasted at least this long. */
     synchronized boolean lasts(Duration least) {
         return reason != null && clock.getAsLong() - since >= least.toNanos();
     }
 
-    /** Whether the last failure is at least so long ago. */
+    /** Whether the last failure was at least this long ago. */
     synchronized boolean isOlder(Duration least) {
         return clock.getAsLong() - last >= least.toNanos();
     }
 
-    /** The newest reason; null if it works. */
+    /** The latest failure, or null if there is no outage. */
     synchronized @Nullable StoreException reason() {
         return reason;
     }
 
-    /** The reason, if it matters to others; null otherwise. */
+    /** The failure to report in statistics, or null if the outage is over, too short or stale. */
     synchronized @Nullable StoreException trouble() {
         return lasts(WORTH_TELLING) && clock.getAsLong() - last <= STALE.toNanos() ? reason : null;
     }

@@ -12,27 +12,29 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is to be done with waiting changes, as far as this server can see. Others may have written meanwhile, so the log has the last word.
+ * Pending changes, partitioned by checking their preconditions against the local replica. The result is tentative,
+ * because other servers may have appended to the log since.
  *
- * @param batch those that would take effect; null if none would
- * @param refused those that would not
- * @param later those that must wait for the answer to the batch
+ * @param batch the changes whose preconditions hold; null if there are none
+ * @param refused the changes whose preconditions fail
+ * @param later the changes deferred until the batch's result is known
  */
 record Plan(@Nullable Batch batch, List<Pending> refused, List<Pending> later) {
     /**
-     * A batch takes no further change once it has this size. With the largest object it stays below the 8 MiB at which the previous
-     * release cannot read on.
+     * The size at which a batch is full. Even with the largest object added it stays below 8 MiB, the size at which the
+     * previous release gets stuck reading the log.
      */
     static final int BATCH_BYTES = 2 << 20;
     /**
-     * Decides changes in their order.
+     * Checks the changes in order.
      *
-     * <p>A change is decided by its own key alone, and the log keeps it only if nobody has touched that key since. So it may get any
-     * revision. The exception is one that expects a revision which the batch itself would have to give: it waits until that is known.
+     * <p>A precondition depends only on the change's own key, and the log rejects the change if that key has been
+     * written since {@code base}, so any revision may be assigned to it. A change that expects a revision newer than
+     * {@code root} is deferred, because this batch might produce that revision.
      *
-     * @param root what the log leads to
-     * @param base where the log ended then
-     * @param encoder is used up
+     * @param root the state at {@code base}
+     * @param base the last known log position
+     * @param encoder a scratch buffer, which is overwritten
      */
     static Plan of(List<Pending> waiting, Root root, Position base, Encoder encoder) {
         List<Pending> changes = new ArrayList<>(waiting.size());

@@ -4,11 +4,11 @@ import dev.highlander.controlplane.store.Revision;
 import java.util.UUID;
 
 /**
- * A place in the log: the end of a batch. A revision alone would not do, because a database that has lost its newest changes gives
- * their revisions to others.
+ * A position in the log, at the end of a batch. The revision alone is ambiguous, because a database that has lost its
+ * newest changes reuses their revisions.
  *
  * @param revision the revision of the batch's last change
- * @param batch the batch
+ * @param batch the batch's id
  */
 record Position(Revision revision, UUID batch) {
     @Override

@@ -17,16 +17,21 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 
-/** The tables of a PostgreSQL store for the one who checks, backs up or restores it. Methods throw {@link StoreException}. */
+/**
+ * Direct access to a PostgreSQL store's tables for checks, backups and restores. Methods throw {@link StoreException}.
+ */
 public final class PostgresLog {
     private final Database database;
 
-    /** Connects to nothing yet. */
+    /** Does not connect yet. */
     public PostgresLog(PostgresStoreConfig config) {
         database = new Database(config);
     }
 
-    /** Reads up to the first damage without changing anything, also while servers write; empty if the database has no store. */
+    /**
+     * Reads the store up to the first corruption, or returns empty if the database has none. Read-only, and safe while
+     * servers are writing.
+     */
     public Optional<Contents> read() {
         try (Line line = new Line(database)) {
             return line.call(connection -> Schema.exists(database, connection))
@@ -49,7 +54,7 @@ public final class PostgresLog {
         }
     }
 
-    /** Whether an API server uses the store, as far as this role can see: each reads the log every second. */
+    /** Whether {@code pg_stat_activity} shows this role an API server that polls the log, as each does every second. */
     public boolean isServed() {
         try (Connection connection = database.connect()) {
             database.chooseSchema(connection);
@@ -68,10 +73,10 @@ public final class PostgresLog {
     }
 
     /**
-     * Makes some contents all that the store holds, in one transaction; creates the tables if need be.
+     * Replaces the store's contents in one transaction, creating the tables if necessary.
      *
-     * @param now the time, from which the new revision is made
-     * @return that revision
+     * @param now the time from which the new revision is derived
+     * @return the new revision
      */
     public Revision replaceWith(Contents contents, Instant now) {
         try (Line line = new Line(database)) {
@@ -100,7 +105,7 @@ public final class PostgresLog {
                 newest.next();
                 root = contents.atUnusedRevision(new Revision(newest.getLong(1)), now);
             }
-            // The log begins again with an empty batch that follows no other, so that every server loads the snapshot.
+            // Restart the log with an empty batch that has no predecessor, which makes every server load the snapshot.
             String values = root.revision() + ", '" + UUID.randomUUID() + "', " + Encoder.VERSION;
             statement.execute("delete from " + log + "; delete from " + snapshots + "; delete from "
                     + database.qualified("highlander_snapshot_parts") + "; insert into " + log

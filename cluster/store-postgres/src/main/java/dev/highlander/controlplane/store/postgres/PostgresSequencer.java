@@ -27,25 +27,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The sequencer of one server among several: one thread that does, for one batch after the other,
- *
+ * Commits one API server's changes to the shared log, using group commit. A single thread repeats these steps:
  * <ol>
- *   <li>take everything that arrived while the last batch was on its way;
- *   <li>decide each change against the newest state that this server knows;
- *   <li>have the database append those that would take effect, in one call, which leaves out what others have come before;
- *   <li>show everything up to the batch;
- *   <li>answer: those that were kept; those that cannot take effect there. The few others wait for the next batch.
+ * <li>Take all changes that were queued during the previous batch.
+ * <li>Check their preconditions against the local replica.
+ * <li>Append those that pass in one call. The database drops any that conflict with another server's writes.
+ * <li>Bring the replica up to the end of the batch.
+ * <li>Complete the changes that were committed or whose preconditions fail. Retry the rest in the next batch.
  * </ol>
  *
- * <p>A call whose answer is lost is made again with the same batch, which the log keeps once. If that goes on for too long the writers
- * are told that their changes may or may not come to be.
+ * <p>Appending is idempotent, so a call whose response is lost is retried with the same batch. After the timeout, the
+ * changes fail with an unknown outcome.
  */
 final class PostgresSequencer implements Sequencer {
     private static final Logger LOG = LoggerFactory.getLogger(PostgresSequencer.class);
     private static final Duration SHORTEST_PAUSE = Duration.ofMillis(10);
     private static final Duration LONGEST_PAUSE = Duration.ofMillis(500);
 
-    /** While the database is away, it is tried so often; whoever writes in between is told at once. */
+    /** The interval between attempts during a long outage. Writes in between fail fast. */
     private static final Duration BETWEEN_TRIES = Duration.ofSeconds(1);
 
     private final Database database;
@@ -57,7 +56,7 @@ final class PostgresSequencer implements Sequencer {
     private final StoreOptions options;
     /** The database cannot be reached. */
     private final Outage away;
-    /** It can, and refuses: its disk is full, it is a standby. */
+    /** The database is reachable but rejects writes, for example because its disk is full or it is a standby. */
     private final Outage refusing;
     private final Line line;
     private final Encoder encoder = new Encoder();
@@ -71,7 +70,7 @@ final class PostgresSequencer implements Sequencer {
     private final LongAdder bytes = new LongAdder();
     private final LongAdder nanos = new LongAdder();
 
-    /** Whether the last call failed. Only the sequencer's thread. */
+    /** Whether the last call failed. Used only by the sequencer thread. */
     private boolean failedBefore;
 
     PostgresSequencer(Database database, LogTable table, Replica replica, Follower follower,
@@ -110,7 +109,7 @@ final class PostgresSequencer implements Sequencer {
         follower.catchUp();
     }
 
-    /** {@inheritDoc} Its failure is that the database is away or refuses; it ends by itself when that does. */
+    /** {@inheritDoc} A failure is reported only while the database is unreachable or rejects writes. */
     @Override
     public StoreStatistics.Writes writes() {
         StoreException trouble = away.trouble();
@@ -127,7 +126,7 @@ final class PostgresSequencer implements Sequencer {
             } catch (StoreException e) {
                 fail(waiting, e);
             } catch (RuntimeException | Error e) {
-                // Whatever it was: the log knows what was kept, and this server reads it there.
+                // It is safe to continue after any error: the follower learns from the log what was committed.
                 LOG.error("store=postgres event=failed what='a batch of {} changes'", waiting.size(), e);
                 fail(waiting, StoreException.undecided("it is not known whether the change was kept: " + e, e));
             }
@@ -135,7 +134,10 @@ final class PostgresSequencer implements Sequencer {
         }
     }
 
-    /** What is left over takes no more from the inbox than fills a batch, or the inbox would bound nothing. */
+    /**
+     * Adds queued changes to the leftovers only if those do not fill a batch. Otherwise the queue's bound would have no
+     * effect.
+     */
     private List<Pending> next(List<Pending> again) {
         if (again.isEmpty()) {
             return inbox.take();
@@ -151,14 +153,14 @@ final class PostgresSequencer implements Sequencer {
         return all;
     }
 
-    /** Does what can be done at once, and returns what must be decided again. */
+    /** Processes one batch, and returns the changes to retry in the next. */
     private List<Pending> carryOut(List<Pending> waiting) {
         Replica.State state = replica.state();
         Plan plan = Plan.of(waiting, state.root(), state.position(), encoder);
         Batch batch = plan.batch();
         List<@Nullable Event> landed = null;
         if (batch == null) {
-            // Somebody may have changed what these are refused for.
+            // The preconditions may have failed only because the replica is stale.
             try {
                 follower.catchUp();
             } catch (StoreException e) {
@@ -189,7 +191,7 @@ final class PostgresSequencer implements Sequencer {
         return again;
     }
 
-    /** Refuses a change that can't take effect after what others have done. */
+    /** Reports a conflict if the change's precondition fails in {@code root}, and otherwise schedules a retry. */
     private void settle(Pending pending, Root root, List<Pending> again) {
         if (root.decide(pending.change()) != null) {
             again.add(pending);
@@ -200,17 +202,17 @@ final class PostgresSequencer implements Sequencer {
     }
 
     /**
-     * Brings a batch into the log and shows everything up to it.
+     * Appends a batch and brings the replica up to its end.
      *
-     * @return what became of its changes; null if nothing of it was kept
-     * @throws StoreException if that can't be found out
+     * @return the event of each change, or null if none was committed
+     * @throws StoreException if the result cannot be determined
      */
     private @Nullable List<@Nullable Event> land(Batch batch) {
         long began = options.clock().getAsLong();
         LogTable.Answer answer = append(batch, began);
         long time = options.clock().getAsLong() - began;
         if (!(answer instanceof LogTable.Answer.Kept(LogRow row)) || replica.offer(row) == Replica.Fit.MISFIT) {
-            // Others have written in between: what they did comes first.
+            // Other servers have appended batches, which must be applied first.
             try {
                 follower.catchUp();
             } catch (StoreException e) {
@@ -224,7 +226,7 @@ final class PostgresSequencer implements Sequencer {
                         "PostgreSQL at " + database.config() + " no longer has what was written then"));
             }
             if (replica.state().position().equals(batch.base())) {
-                // Deciding again would give the same batch and the same response, for ever.
+                // A retry would produce the same batch and the same response forever.
                 throw new IllegalStateException("the log rejects a batch decided at revision " + batch.base()
                         + ", but has nothing newer");
             }
@@ -242,7 +244,7 @@ final class PostgresSequencer implements Sequencer {
         return landed;
     }
 
-    /** Calls the database until it answers, or patience ends. */
+    /** Retries the append with backoff until the database responds or the timeout expires. */
     private LogTable.Answer append(Batch batch, long began) {
         Duration patience = database.config().patience();
         StoreException known = away.reason();
@@ -274,7 +276,9 @@ final class PostgresSequencer implements Sequencer {
         }
     }
 
-    /** Adds neither another waiting backend nor another unconfirmed batch while the synchronous standby is away. */
+    /**
+     * Fails while the synchronous standby is down, so that waiting backends and unreplicated batches do not pile up.
+     */
     private boolean confirmLog(Connection connection) throws SQLException {
         SynchronousStandby.requireNoneWaiting(connection, database.config().answerTimeout().dividedBy(2));
         table.confirm(connection);
@@ -284,7 +288,7 @@ final class PostgresSequencer implements Sequencer {
     private LogTable.Answer send(Connection connection, Batch batch, boolean repeated) throws SQLException {
         LogTable.Answer answer = table.append(connection, batch, announcements.notice());
         if (repeated) {
-            // Finding the batch of an earlier call writes nothing, and so waits for no standby.
+            // A retry that finds its batch already in the log writes nothing, so it has not waited for the standby.
             table.confirm(connection);
             if (answer instanceof LogTable.Answer.Kept(LogRow row) && !table.holds(connection, row)) {
                 throw new SQLException("a pooler has switched to a server that lacks the batch", "08006");

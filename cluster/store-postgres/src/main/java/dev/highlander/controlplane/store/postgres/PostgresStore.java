@@ -15,11 +15,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens the store in PostgreSQL (14 or later), which any number of API servers may have open at once.
+ * Opens a store in PostgreSQL (14 or later), which any number of API servers can share.
  *
- * <p>Each keeps all objects in memory, so reads and watches cost the database nothing; a linearizable read costs a question for the newest
- * revision, which many readers share. While the database is away, {@link Store#view()} and watches go on with what is known, writes and
- * {@link Store#latest()} fail after the configuration's patience, and all goes on by itself when it is back.
+ * <p>Each server caches all objects in memory, so reads and watches do not touch the database. A linearizable read
+ * costs one query, which concurrent readers share. During a database outage, {@link Store#view()} and watches serve the
+ * cached state, while writes and {@link Store#latest()} fail after the configured timeout. Recovery is automatic.
  */
 public final class PostgresStore {
     private static final Logger LOG = LoggerFactory.getLogger(PostgresStore.class);
@@ -28,26 +28,26 @@ public final class PostgresStore {
     private PostgresStore() {}
 
     /**
-     * Opens the store; makes its tables if they are missing.
+     * Opens the store, creating its tables if they are missing.
      *
-     * <p>Of the options, {@code segmentBytes} has no meaning here, and {@code snapshotBytes} is how much is written to the log between two
-     * snapshots.
+     * <p>The option {@code segmentBytes} is ignored, and {@code snapshotBytes} is the log's growth between snapshots.
      *
-     * @param config where it is
+     * @param config the connection settings
      * @param options the limits
-     * @throws StoreException if the database cannot be reached within the configuration's patience, or used at all; the message says what
-     *     to do
+     * @throws StoreException if the database is unusable or not reachable within the startup timeout; the message says
+     *     what to do
      */
     public static Store open(PostgresStoreConfig config, StoreOptions options) {
         return open(config, new LastSeen(null, options.clock()), options);
     }
 
     /**
-     * The same, and remembers what it has last seen: so that changes which the database loses while no server is up are missed.
+     * Opens the store and records the last seen log position in a file, to detect changes that the database loses while
+     * no server is running.
      *
-     * @param memory a file of this server's own; need not exist
+     * @param memory a file that only this server uses; need not exist
      * @throws ChangesLostException if the database has lost changes that this server had seen
-     * @throws StoreException as above
+     * @throws StoreException if the database is unusable or unreachable
      */
     public static Store open(PostgresStoreConfig config, Path memory, StoreOptions options) {
         return open(config, new LastSeen(memory, options.clock()), options);
@@ -112,7 +112,10 @@ public final class PostgresStore {
         return new SequencedStore(timeline, sequencer);
     }
 
-    /** Whoever has seen changes that are no more must not go on as if nothing had happened: clients have seen them, too. */
+    /**
+     * Fails if the database has lost changes that this server saw, unless the loss is accepted. Clients may have seen
+     * them too.
+     */
     private static void requireKnown(PostgresStoreConfig config, LogTable table, LastSeen lastSeen, Line line)
             throws SQLException {
         Position before = lastSeen.read().orElse(null);

@@ -8,7 +8,9 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Where the log is, who is told of changes, and how long to wait for either. Shows no password, whatever it is turned into. */
+/**
+ * The connection, notification and timeout settings of a {@link PostgresStore}. Its string form contains no password.
+ */
 public final class PostgresStoreConfig {
     private static final Pattern SCHEMA = Pattern.compile("[a-z_][a-z0-9_]{0,39}");
     private static final Pattern URL = Pattern.compile("jdbc:postgresql://[^/?#@\\s]*/[^/?#\\s]+");
@@ -44,15 +46,15 @@ public final class PostgresStoreConfig {
     }
 
     /**
-     * Begins with the defaults for a database.
+     * Returns a builder with default settings.
      *
-     * @param url the database as JDBC has it, without parameters: {@code jdbc:postgresql://host:5432/name}; several hosts are
-     *     separated by commas
+     * @param url a JDBC URL without parameters: {@code jdbc:postgresql://host:5432/name}; several hosts are separated
+     *     by commas
      * @throws IllegalArgumentException if it is not such a URL
      */
     public static Builder builder(String url) {
         if (!URL.matcher(url).matches()) {
-            // Not shown: somebody may have written a password into it.
+            // Do not quote the URL: it may contain a password.
             throw new IllegalArgumentException(
                     "url: expected jdbc:postgresql://host:5432/name, with user, password and parameters given apart");
         }
@@ -108,14 +110,14 @@ public final class PostgresStoreConfig {
         return acceptLoss;
     }
 
-    /** The database as users write it, for logs and messages: no secrets. */
+    /** Returns a {@code postgres://} URL without secrets, for logs and messages. */
     @Override
     public String toString() {
         String user = properties.getOrDefault("user", "");
         return url.replaceFirst("^jdbc:postgresql://", "postgres://" + (user.isEmpty() ? "" : user + "@"));
     }
 
-    /** Collects what differs from the defaults. */
+    /** Builds a {@link PostgresStoreConfig}. */
     public static final class Builder {
         private final String url;
         private final Map<String, String> properties = new TreeMap<>();
@@ -133,13 +135,15 @@ public final class PostgresStoreConfig {
             this.url = url;
         }
 
-        /** Properties of the PostgreSQL JDBC driver, by its names: {@code user}, {@code password}, {@code sslmode} and the like. */
+        /**
+         * Adds properties of the PostgreSQL JDBC driver, such as {@code user}, {@code password} and {@code sslmode}.
+         */
         public Builder properties(Map<String, String> values) {
             properties.putAll(values);
             return this;
         }
 
-        /** The password; an empty one changes nothing. */
+        /** Sets the password. An empty value is ignored. */
         public Builder password(String value) {
             if (!value.isEmpty()) {
                 properties.put("password", value);
@@ -154,8 +158,8 @@ public final class PostgresStoreConfig {
         }
 
         /**
-         * The schema that the tables are in: 1 to 40 small letters, digits and underscores. By default {@code public} if they are there
-         * already, and otherwise what {@code search_path} says.
+         * Sets the tables' schema: 1 to 40 lowercase letters, digits and underscores. The default is {@code public} if
+         * the tables already exist there, and otherwise follows {@code search_path}.
          */
         public Builder schema(String value) {
             schema = value;
@@ -163,17 +167,18 @@ public final class PostgresStoreConfig {
         }
 
         /**
-         * The Redis whose streams tell all servers of changes; without one the database does by {@code NOTIFY}. All servers of a
-         * store should be given the same.
+         * Sends change notifications through Redis Streams instead of {@code NOTIFY}. All servers of a store should use
+         * the same Redis.
          *
-         * @param uri {@code redis://user:password@host:6379/0}, {@code rediss://…} or {@code redis-sentinel://…#primary}
-         * @throws IllegalArgumentException if it is not such a URI; the message does not show it
+         * @param uri {@code redis://user:password@host:6379/0}, {@code rediss://…} or
+         *     {@code redis-sentinel://…#primary}
+         * @throws IllegalArgumentException if it is not such a URI; the message does not quote it
          */
         public Builder events(String uri) {
             try {
                 events = RedisURI.create(uri);
             } catch (RuntimeException e) {
-                // Without the cause, whose text may quote a part of a password.
+                // Omit the cause: its message may quote part of the password.
                 throw new IllegalArgumentException(
                         "events: expected redis://user:password@host:6379/0 with percent escapes for special characters");
             }
@@ -181,49 +186,52 @@ public final class PostgresStoreConfig {
         }
 
         /**
-         * How large a batch of changes may be in bytes to travel in the stream itself; of a larger one, only the news do. 64 KiB
-         * by default; 0 keeps all objects out of Redis.
+         * Sets the largest batch, in bytes, whose payload is included in its Redis notification. The default is 64 KiB;
+         * 0 keeps all objects out of Redis.
          */
         public Builder carriedBytes(int value) {
             carriedBytes = value;
             return this;
         }
 
-        /** How long the database may take for an answer before the connection is given up: 100 ms to 5 min, 5 s by default. */
+        /** Sets the response timeout, after which a connection is dropped: 100 ms to 5 min, 5 s by default. */
         public Builder answerTimeout(Duration value) {
             answerTimeout = value;
             return this;
         }
 
-        /** How long writers and readers wait for a database that is away before they are told so: 0 to 5 min, 7 s by default. */
+        /** Sets the timeout of writes and linearizable reads during a database outage: 0 to 5 min, 7 s by default. */
         public Builder patience(Duration value) {
             patience = value;
             return this;
         }
 
-        /** The same for the start of the store: 0 to 1 h, 15 s by default. */
+        /** Sets the timeout for reaching the database at startup: 0 to 1 h, 15 s by default. */
         public Builder startPatience(Duration value) {
             startPatience = value;
             return this;
         }
 
         /**
-         * How often the log is looked at when nobody tells of news: 10 ms to 1 min, 1 s by default. All that a lost wake-up can
-         * delay.
+         * Sets how often the log is polled without a notification: 10 ms to 1 min, 1 s by default. This bounds the
+         * delay that a lost notification causes.
          */
         public Builder pollInterval(Duration value) {
             pollInterval = value;
             return this;
         }
 
-        /** Gives up changes that the database has lost ({@link ChangesLostException}): revisions go on far beyond them, and all clients read anew. */
+        /**
+         * Continues after data loss instead of throwing {@link ChangesLostException}. The revision jumps far past the
+         * lost changes, and all clients relist.
+         */
         public Builder acceptLoss(boolean value) {
             acceptLoss = value;
             return this;
         }
 
         /**
-         * Checks everything and makes the configuration.
+         * Validates the settings and builds the configuration.
          *
          * @throws IllegalArgumentException naming the field, its value and what was expected
          */

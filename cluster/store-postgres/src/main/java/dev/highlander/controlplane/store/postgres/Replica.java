@@ -15,10 +15,10 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What this server knows of the log, and its only way into the timeline.
+ * This server's in-memory replica of the log, and the only writer of its {@link Timeline}.
  *
- * <p>Batches may arrive by any way, any number of times and in any order: with the answer to an append, from the table, through
- * Redis. A batch is taken if it is the next one, and that it is, it says itself, by the name of the one before it.
+ * <p>Batches arrive from append responses, the log table and Redis, in any order and possibly more than once. Each
+ * names its predecessor, and is applied only if that is the last batch applied.
  */
 final class Replica {
     private final Timeline timeline;
@@ -30,19 +30,19 @@ final class Replica {
     private @Nullable Batch awaited;
     private long bytes;
 
-    /** Stands where the timeline ends. */
+    /** Starts at the timeline's newest revision, which is the end of {@code batch}. */
     Replica(Timeline timeline, UUID batch) {
         this.timeline = timeline;
         this.position = new Position(timeline.newest().revision(), batch);
     }
 
-    /** What became of a batch that was offered. */
+    /** The result of offering a batch. */
     enum Fit {
-        /** It was the next one, and can be seen now. */
+        /** The batch was applied and is visible to readers. */
         TAKEN,
-        /** It is older than what can be seen. */
+        /** The batch is not newer than the replica. */
         KNOWN,
-        /** It does not follow what can be seen. */
+        /** The batch is newer, but does not directly follow the replica's position. */
         MISFIT
     }
 
@@ -54,7 +54,6 @@ final class Replica {
      */
     record State(Root root, Position position) {}
 
-    /** The newest state. */
     State state() {
         lock.lock();
         try {
@@ -64,7 +63,7 @@ final class Replica {
         }
     }
 
-    /** How many bytes of changes have been taken so far. */
+    /** The total payload size of the batches applied so far. */
     long bytes() {
         lock.lock();
         try {
@@ -74,7 +73,7 @@ final class Replica {
         }
     }
 
-    /** Recognises a batch of this server when it is offered, until another one, or none, is expected. */
+    /** Registers this server's in-flight batch, so that {@link #offer} records its result. Null clears it. */
     void expect(@Nullable Batch batch) {
         lock.lock();
         try {
@@ -84,7 +83,7 @@ final class Replica {
         }
     }
 
-    /** Takes a batch if it is the next one. */
+    /** Applies a batch if it directly follows the current position. */
     Fit offer(LogRow row) {
         lock.lock();
         try {
@@ -102,7 +101,7 @@ final class Replica {
                 reached = reached.after(event);
             }
             if (row.changes() == 0) {
-                // Somebody may have seen revisions in between that are no more, so nobody may go on from one of them.
+                // A leap: clients may have seen revisions that were lost, so no watch may resume from before it.
                 timeline.restart(leapt(row, root));
             } else {
                 check(row, reached);
@@ -117,7 +116,7 @@ final class Replica {
         }
     }
 
-    /** The state after the next batch, for whoever reads the log without showing it. */
+    /** Computes the state after a batch without publishing it. */
     State after(State state, LogRow row) {
         lock.lock();
         try {
@@ -138,10 +137,10 @@ final class Replica {
     }
 
     /**
-     * Goes on from a state whose way from the present one is not known; open watches are told so.
+     * Resets the replica to a reloaded state, which expires all open watches.
      *
-     * @param lost whether the log never led on from the present state; otherwise it has been cut off, and nobody can tell any more
-     *     whether a batch under way was in it
+     * @param lost true if the log has diverged from the replica; false if it was compacted, which leaves the result of
+     *     an in-flight batch unknown
      */
     void restart(State state, boolean lost) {
         lock.lock();

@@ -11,14 +11,14 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Sees to it that the tables and functions of the log are there. */
+/** Creates the store's tables and functions if they are missing. */
 final class Schema {
     private static final Logger LOG = LoggerFactory.getLogger(Schema.class);
     private static final Duration LONGEST_MIGRATION = Duration.ofMinutes(2);
     static final String HISTORY = "highlander_store_history";
     private static final Migrations MIGRATIONS = new Migrations(Schema.class, HISTORY, "V1__log.sql");
 
-    /** What this version calls. A newer one may have added its own, which does no harm. */
+    /** The functions that this version calls. Those added by newer versions are ignored. */
     private static final List<String> FUNCTIONS = List.of(
             "highlander_append_1(bigint, uuid, uuid, smallint, bigint[], integer[], bytea, text, text, bigint, uuid, bigint[])",
             "highlander_tail_1(bigint, bigint)", "highlander_leap_1(bigint, text, boolean)", "highlander_place_1()",
@@ -27,18 +27,18 @@ final class Schema {
     private Schema() {}
 
     /**
-     * Looks whether everything is there, and runs the migrations if not: of many servers that start at once, one does. Who finds everything
-     * needs no right to make it.
+     * Runs the migrations if the schema is incomplete. If several servers start at once, only one migrates. A complete
+     * schema needs no DDL privileges.
      */
     static void ensure(Database database) throws SQLException {
         try (Connection connection = database.connect()) {
             if (exists(database, connection)) {
                 return;
             }
-            // A migration commits, and would wait with all others that try.
+            // If the synchronous standby is down, the migration's commit would add one more blocked backend.
             SynchronousStandby.requireNoneWaiting(connection, database.config().answerTimeout());
             connection.setNetworkTimeout(Runnable::run, Math.toIntExact(LONGEST_MIGRATION.toMillis()));
-            // The lock is the transaction's, not the session's, which a pooler might keep for others.
+            // Use a transaction-level lock: a pooler could pass a session-level one on to another client.
             connection.setAutoCommit(false);
             try (PreparedStatement statement = connection
                     .prepareStatement(

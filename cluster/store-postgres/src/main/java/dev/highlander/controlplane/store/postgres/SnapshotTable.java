@@ -20,7 +20,10 @@ import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** All entries at one revision, in parts of about a MiB, so that a start need not read all history. */
+/**
+ * Reads and writes snapshots, which spare startup a replay of the whole log. A snapshot holds all entries at one
+ * revision, in parts of about 1 MiB.
+ */
 final class SnapshotTable {
     private static final int PART = 1 << 20;
     private static final int PARTS_AT_ONCE = 4;
@@ -42,7 +45,8 @@ final class SnapshotTable {
         newest = "select revision, batch, format, entries from " + snapshots
                 + " where finished is not null order by revision desc limit 1";
         parts = "select payload from " + partTable + " where revision = ? order by part";
-        // A server may not have noticed yet that the database has lost its newest changes. No log would lead on from its snapshot.
+        // A server may not have noticed yet that the database lost its newest changes. The log would not continue from
+        // such a server's snapshot.
         String inLog = "exists (select from " + database.qualified("highlander_log")
                 + " l where l.revision = s.revision and l.batch = s.batch)";
         begin = "select case when " + inLog + " then " + database.qualified("highlander_begin_snapshot_1")
@@ -53,11 +57,12 @@ final class SnapshotTable {
                 + " s set finished = clock_timestamp(), entries = ?, bytes = ? where revision = ? and finished is null and "
                 + inLog;
         forget = "select " + database.qualified("highlander_forget_1") + "(?)";
-        // A standby replays in order, so it never has a deletion without the snapshot before it: nothing here waits for one.
+        // Synchronous replication is unnecessary: a standby replays in order, so it never has a deletion without the
+        // preceding snapshot.
         housekeeping = "select set_config('synchronous_commit', 'local', true), " + database.lockTimeout();
     }
 
-    /** Makes a call in a transaction that waits for no standby and for no lock without a bound. */
+    /** Runs a call in a transaction that has a lock timeout and does not wait for the standby. */
     <T> T housekeeping(Line line, Line.Call<T> call) throws SQLException {
         return line.call(connection -> {
             connection.setAutoCommit(false);
@@ -71,7 +76,7 @@ final class SnapshotTable {
         });
     }
 
-    /** Decides in which transaction a call is made. */
+    /** Runs a call in a transaction of the implementation's choice. */
     interface Calls {
         int make(Line.Call<Integer> call) throws SQLException;
     }
@@ -79,15 +84,15 @@ final class SnapshotTable {
     private record Found(Revision revision, UUID batch, int format, long entries) {}
 
     /**
-     * Reads the newest snapshot; without one, the beginning of everything.
+     * Loads the newest snapshot, or the empty state if there is none.
      *
-     * @throws StoreException if it is not whole, or of a newer version
+     * @throws StoreException if the snapshot is incomplete or has a newer format
      */
     Replica.State load(Line line) throws SQLException {
         return line.call(connection -> {
             connection.setAutoCommit(false);
             try (Statement statement = connection.createStatement()) {
-                // What is read stays as it is, even if another server removes it meanwhile.
+                // Keeps the rows readable even if another server deletes them concurrently.
                 statement.execute("set transaction isolation level repeatable read, read only");
             }
             Replica.State state = read(connection);
@@ -144,10 +149,11 @@ final class SnapshotTable {
     }
 
     /**
-     * Asks whether a snapshot of a state is due.
+     * Starts a snapshot at the position if one is due.
      *
-     * @param least how many bytes of log there must be since the last one, if that was not larger
-     * @return how many there are, if it is not due or somebody else is at it; empty if it is to be written now
+     * @param least the minimum log growth in bytes; the last snapshot's size applies if that is larger
+     * @return empty if the caller should write the snapshot now; the log's growth if none is due or another server is
+     *     writing one
      */
     OptionalLong begin(Connection connection, Position position, long least) throws SQLException {
         try (PreparedStatement statement = connection.prepareStatement(begin)) {
@@ -164,10 +170,11 @@ final class SnapshotTable {
     }
 
     /**
-     * Writes a snapshot that was begun, with a call for each part.
+     * Writes a snapshot after {@link #begin}, with one call per part.
      *
-     * @param stop asked between parts whether to give up
-     * @return its size in bytes; -1 if it was given up, somebody else has taken it for abandoned, or the log has lost its revision
+     * @param stop checked between parts; true cancels the snapshot
+     * @return its size in bytes; -1 if it was cancelled, another server removed it as abandoned, or the log has lost
+     *     its revision
      */
     long write(Calls calls, Root root, BooleanSupplier stop) throws SQLException {
         Encoder encoder = new Encoder();
@@ -213,7 +220,7 @@ final class SnapshotTable {
         });
     }
 
-    /** Deletes some of what is superfluous, and returns how much: 0 if nothing is left. */
+    /** Deletes a limited number of obsolete rows. Returns their count, which is 0 when none are left. */
     int forget(Connection connection) throws SQLException {
         try (PreparedStatement statement = connection.prepareStatement(forget)) {
             statement.setInt(1, ROWS_AT_ONCE);

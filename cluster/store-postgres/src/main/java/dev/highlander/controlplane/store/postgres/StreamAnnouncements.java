@@ -33,13 +33,14 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Through a stream in Redis, which carries the batches themselves as long as they are small: then the others need not ask the database.
+ * Change notifications through a Redis stream. Small batches are included in the message, which saves the other servers
+ * a database query.
  *
- * <p>Whoever begins to read, or begins again, first looks where the stream ends, then has the log read, then goes on from that end: what
- * was told before stands in the log by then. So a stream that was trimmed, or emptied with its Redis, costs one look at the log.
+ * <p>On each connect, the reader notes the stream's last id, triggers a poll of the log, and reads on from that id. The
+ * poll covers all earlier messages, so a trimmed or lost stream costs only one poll.
  */
 final class StreamAnnouncements implements Announcements {
-    /** How many batches the stream remembers, roughly; who is further behind reads the log anyway. */
+    /** The stream's approximate maximum length. A server that is further behind reads the log. */
     private static final long REMEMBERED = 1000;
     private static final int AT_ONCE = 128;
     private static final Duration QUIET = Duration.ofSeconds(2);
@@ -76,7 +77,7 @@ final class StreamAnnouncements implements Announcements {
                 .build();
         client = RedisClient.create(resources);
         client.setOptions(ClientOptions.builder()
-                // Connections are replaced here, where it is known what must be done then.
+                // run() reconnects, because it must also catch up from the log.
                 .autoReconnect(false)
                 .disconnectedBehavior(ClientOptions.DisconnectedBehavior.REJECT_COMMANDS)
                 .requestQueueSize(Math.toIntExact(REMEMBERED))
@@ -154,8 +155,8 @@ final class StreamAnnouncements implements Announcements {
         }
     }
 
-    /** Hears of news until a connection breaks or the log has moved. */
-    @SuppressWarnings("unchecked") // one offset in an array that nobody else sees
+    /** Reads the stream until a connection breaks or the log's identity changes. */
+    @SuppressWarnings("unchecked") // the generic varargs array does not escape
     private void follow(RedisCommands<String, byte[]> commands, StatefulRedisConnection<String, byte[]> telling) {
         String name = stream;
         if (name == null) {
@@ -168,7 +169,7 @@ final class StreamAnnouncements implements Announcements {
                     XReadArgs.Builder.block(QUIET).count(AT_ONCE), StreamOffset.from(name, last));
             outage.over();
             if (messages == null || messages.isEmpty()) {
-                // A stream that has begun anew, after a fail-over, may tell of much before it gets to the place where this one waits.
+                // After a Redis failover, a recreated stream may have ids lower than the one that we read from.
                 String end = end(commands, name);
                 if (!end.equals(last)) {
                     last = end;
@@ -203,7 +204,7 @@ final class StreamAnnouncements implements Announcements {
                 follower.nudge();
             }
         } catch (RuntimeException e) {
-            // Whatever it is, the log knows better.
+            // Fall back to the log.
             failed("understand what others tell", e);
             follower.nudge();
         }
@@ -246,7 +247,7 @@ final class StreamAnnouncements implements Announcements {
     @Override
     public void close() {
         closed.countDown();
-        // Ends what the thread waits for.
+        // Unblocks the reader thread.
         letGo();
         GroupCommit.join(thread);
         client.shutdown(0, 2, TimeUnit.SECONDS);

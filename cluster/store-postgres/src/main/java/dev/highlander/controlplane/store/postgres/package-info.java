@@ -1,9 +1,9 @@
 /**
- * The store on PostgreSQL: one log for any number of API servers.
+ * A {@link dev.highlander.controlplane.store.Store} in PostgreSQL, shared by any number of API servers.
  *
- * <p>In: changes, and what other servers have appended. Out: the same {@link dev.highlander.controlplane.store.Store} as in one
- * process. The log's table decides the order; each server keeps the view in memory and follows the log; Redis Streams or
- * {@code NOTIFY} tell that there is something new, and nothing depends on them but speed. {@code docs/internals/store.md} says how and why.
+ * <p>A log table orders all changes. Each server tails it into an in-memory replica. Notifications through Redis
+ * Streams or {@code NOTIFY} reduce latency, but correctness does not depend on them. See
+ * {@code docs/internals/store.md}.
  */
 @NullMarked
 package dev.highlander.controlplane.store.postgres;

@@ -36,8 +36,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Thousands of writers in conflict, and connections that are killed all the time, leave no gap at which a watch would wait: what froze
- * clusters on other logs in SQL databases.
+ * Thousands of conflicting writers and constantly killed connections leave no revision gap that would stall a watch.
+ * Such gaps have frozen clusters on other SQL-backed stores.
  */
 @Tag("long")
 class ConflictStormTest {
@@ -107,7 +107,7 @@ class ConflictStormTest {
         }
     }
 
-    /** What was acknowledged happened once; what was refused never; what nobody could tell at most once. */
+    /** Acknowledged writes happened once, rejected writes never, and writes with an unknown outcome at most once. */
     private void checkAnswers(List<Event> seen) {
         Map<String, Integer> times = new HashMap<>();
         for (Event event : seen) {
@@ -141,7 +141,7 @@ class ConflictStormTest {
                     (done ? acknowledged : refused).add(value);
                 }
             } catch (ExecutionException e) {
-                // Nobody could tell: both are right.
+                // The outcome is unknown, so either result is valid.
                 assertThat(e).hasMessageContaining("PostgreSQL");
             }
         }

@@ -40,8 +40,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Clients that list once and then watch, on whatever server answers, end with a copy of the store: while others write at random, connections
- * break, the past is compacted, servers are replaced by new ones, and the database loses its newest changes.
+ * Clients that list and then watch on any server converge to the store's state, despite random writes, broken
+ * connections, compaction, server restarts and a database that loses its newest changes.
  */
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("long")
@@ -50,7 +50,7 @@ class CopiesTest {
     private static final int STEPS = 50;
     private static final int WRITES_IN_A_STEP = 15;
     private static final int CLIENTS = 6;
-    /** What is remembered for watches: little, so that slow clients must list again. */
+    /** A short watch history, so that slow clients must relist. */
     private static final StoreOptions FORGETFUL = StoreOptions.defaults().keeping(300, 1 << 20, Duration.ofDays(1))
             .writing(1 << 20, 30_000);
 
@@ -161,7 +161,7 @@ class CopiesTest {
         }
     }
 
-    /** Lists, then watches; goes on at another server now and then, and lists again when it is told to. */
+    /** Lists and watches, occasionally switching servers, and relists when required. */
     private Map<Key, String> copy(Random random) throws InterruptedException {
         while (true) {
             Map<Key, String> copy;
@@ -191,10 +191,10 @@ class CopiesTest {
                         return copy;
                     }
                 } catch (StoreException e) {
-                    // Closed meanwhile, or its database is away: another one, from where this one was left.
+                    // The store was closed or lost its database. Resume on another server.
                     Thread.onSpinWait();
                 } catch (CompactedException | IllegalArgumentException e) {
-                    // The past is gone, or never was: what the API answers with 410 and 504.
+                    // The revision is compacted or in the future, which the API reports as 410 or 504.
                     break;
                 }
             }

@@ -14,7 +14,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
-/** Somebody who follows all config maps of a store from a revision on, and remembers what he saw. */
+/** Watches all ConfigMaps of a store from a revision and records the events. */
 final class Follow implements AutoCloseable {
     private static final Duration LONG = Duration.ofSeconds(60);
 
@@ -34,7 +34,7 @@ final class Follow implements AutoCloseable {
         });
     }
 
-    /** Everything up to a revision, once it has been seen. */
+    /** Waits for a revision and returns all events up to it. */
     List<Event> upTo(Revision revision) throws Exception {
         end.complete(revision);
         return seen.get(LONG.toSeconds(), TimeUnit.SECONDS);

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A standby that is away, connections that die in silence, and a pooler. */
+/** Tests an unreachable standby, silently dropped connections and a connection pooler. */
 @Tag("long")
 class InfrastructureTest {
     private static final Duration LONG = Duration.ofSeconds(60);
@@ -115,7 +115,7 @@ class InfrastructureTest {
     void twoServersWorkBehindPgBouncerInASchemaOfTheSearchPath(@TempDir Path folder) throws Exception {
         String database = server.emptyDatabase();
         try (PgBouncer pooler = new PgBouncer(server, folder)) {
-            // Without the regular poll, so that the other server must find the news by itself.
+            // Without periodic polling, the other server must detect the changes by other means.
             PostgresStoreConfig config = Server.config(database, pooler.port())
                     .properties(Map.of("currentSchema", "own"))
                     .answerTimeout(LONG).pollInterval(Duration.ofMinutes(1)).build();

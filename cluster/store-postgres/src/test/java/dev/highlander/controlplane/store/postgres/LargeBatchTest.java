@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** No limit on sizes is smaller than something that has to pass it. */
+/** Large batches pass through every internal size limit. */
 @Tag("long")
 class LargeBatchTest {
     private final Server server = Server.shared();

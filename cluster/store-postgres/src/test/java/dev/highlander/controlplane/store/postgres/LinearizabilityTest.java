@@ -38,14 +38,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What clients of any server are told can be explained by one order of all they did, in which each did it between question and answer. */
+/** The history of operations across all servers is linearizable. */
 @Tag("long")
 class LinearizabilityTest {
     private static final int CLIENTS = 8;
     private static final int OPERATIONS = 150;
     private static final int KEYS = 3;
 
-    /** What breaks while clients are at work. */
+    /** A fault that is injected while the clients run. */
     private interface Disturbance {
         void once() throws Exception;
     }
@@ -107,7 +107,7 @@ class LinearizabilityTest {
         }
     }
 
-    /** Reads, and writes on condition of what it has read last, each time by any of the servers. */
+    /** Runs reads and compare-and-swap writes, each on a random server. */
     private static List<Operation> work(List<Store> servers, int client) throws InterruptedException {
         Random random = new Random(client);
         List<Operation> operations = new ArrayList<>();

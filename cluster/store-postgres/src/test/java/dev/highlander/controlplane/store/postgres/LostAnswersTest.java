@@ -25,7 +25,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A change is made once, whatever becomes of the answer. */
+/** A change is applied once, even if the database's response is lost. */
 @Tag("integration")
 class LostAnswersTest {
     private final Server server = Server.shared();
@@ -60,7 +60,7 @@ class LostAnswersTest {
             await().atMost(Duration.ofSeconds(10)).until(() -> logged() > before);
             assertThat(answer).isNotDone();
 
-            // In this order: otherwise the answer would arrive.
+            // The order matters: otherwise the response would arrive.
             proxy.reset();
             proxy.silence();
 
@@ -80,7 +80,7 @@ class LostAnswersTest {
                 .hasMessageContaining("it is not known whether the change was kept");
         assertThat(store.view().revision()).isEqualTo(new Revision(1));
 
-        // It was: and is seen as soon as anything is.
+        // The change was committed, and becomes visible once the connection is back.
         proxy.heal();
         await().atMost(Duration.ofSeconds(20)).until(() -> store.view().get(key("default", "second")) != null);
         assertThat(add(store, key("default", "third")).revision()).isEqualTo(new Revision(3));

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** While the database is away everybody is told the truth, and when it is back all goes on by itself. */
+/** During a database outage callers get accurate errors, and afterwards the store recovers by itself. */
 @Tag("long")
 class OutageTest {
     private static final Duration LONG = Duration.ofSeconds(60);

@@ -17,7 +17,7 @@ import java.util.Objects;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** What a server sends to the log, and what it makes of the answer. */
+/** Tests how a batch is planned and how the database's result is applied. */
 class PlanTest {
     private static final Key A = key("default", "a");
     private static final Key B = key("default", "b");
@@ -63,14 +63,14 @@ class PlanTest {
 
         assertThat(Objects.requireNonNull(plan.batch()).changes()).containsExactly(creation);
         assertThat(plan.later()).containsExactly(hopeful, after);
-        // Alone, it can only be refused: nobody has given that revision yet.
+        // On its own the change must be rejected, because its expected revision does not exist yet.
         assertThat(plan(hopeful).refused()).containsExactly(hopeful);
     }
 
     @Test
     void aBatchOfWhichTheLogKeptAPartGetsRevisionsForThatPartOnly() {
         Batch batch = Objects.requireNonNull(plan(create(B), update(A, 1), create(key("default", "c"))).batch());
-        // Others have written to A, and something else, in between.
+        // Meanwhile, other servers have written to A and to another key.
         Event foreign = root.event(A, document("theirs"));
         Root now = root.after(foreign);
 

@@ -10,7 +10,7 @@ import dev.highlander.controlplane.store.contract.WatchContract;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 
-/** The store on PostgreSQL, woken by the database itself, keeps the contract. */
+/** Runs the store contract on PostgreSQL with LISTEN/NOTIFY. */
 @Tag("integration")
 class PostgresStoreTest {
     private static Store newStore(StoreOptions options) {

@@ -11,7 +11,7 @@ import dev.highlander.testsupport.server.RedisServer;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 
-/** The store on PostgreSQL, woken through Redis, keeps the contract. */
+/** Runs the store contract on PostgreSQL with notifications through Redis. */
 @Tag("long")
 class PostgresWithRedisTest {
     private static Store newStore(StoreOptions options) {

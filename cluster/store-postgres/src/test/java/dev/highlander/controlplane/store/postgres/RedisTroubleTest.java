@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Whatever becomes of the stream, every change is seen once and in order. */
+/** Every change is delivered once and in order, despite faults in the Redis stream. */
 @Tag("long")
 class RedisTroubleTest {
     private static final Duration LONG = Duration.ofSeconds(30);
@@ -43,7 +43,7 @@ class RedisTroubleTest {
     private final Store reader = open();
 
     private Store open() {
-        // News come through the stream, or not within the test's time.
+        // Poll so rarely that changes can arrive in time only through the stream.
         return server.open(database, config -> config.events(redis.uri()).pollInterval(Duration.ofMinutes(1)),
                 StoreOptions.defaults());
     }
@@ -55,7 +55,9 @@ class RedisTroubleTest {
         redis.close();
     }
 
-    /** The stream's name, once both servers are connected: a change that is made before travels by the log alone. */
+    /**
+     * Waits until both servers are connected and returns the stream's name. Earlier changes would bypass the stream.
+     */
     private String stream() throws Exception {
         for (int i = 0; true; i++) {
             List<String> names = redis.raw(raw -> raw.keys("highlander:store:*"));
@@ -77,7 +79,7 @@ class RedisTroubleTest {
         await().atMost(LONG).until(() -> reader.view().revision().equals(written));
     }
 
-    /** Whoever followed from a revision on has seen each one since, once and in order. */
+    /** Asserts that the watcher saw every later revision once and in order. */
     private void check(Follow follow, Revision after) throws Exception {
         Revision written = writer.view().revision();
         assertThat(follow.upTo(written)).extracting(event -> event.revision().value())
@@ -130,7 +132,7 @@ class RedisTroubleTest {
                         .connect(RedisCodec.of(StringCodec.UTF8, ByteArrayCodec.INSTANCE))) {
             for (StreamMessage<String, byte[]> message : raw.sync().xrange(stream, Range.unbounded())) {
                 raw.sync().xadd(stream, message.getBody());
-                // The same again from far ahead, which follows nothing.
+                // Repeat the message with a revision far in the future.
                 message.getBody().put("revision", "1000000".getBytes(StandardCharsets.US_ASCII));
                 raw.sync().xadd(stream, message.getBody());
             }

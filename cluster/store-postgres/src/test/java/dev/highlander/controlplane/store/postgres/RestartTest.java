@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a server finds when it starts, or comes back: the newest snapshot, and the log after it. */
+/** A server that starts or reconnects loads the newest snapshot and replays the log after it. */
 @Tag("integration")
 class RestartTest {
     private static final Range ALL = Range.collection("configmaps");
@@ -81,7 +81,7 @@ class RestartTest {
                 "select revision from highlander_snapshots where finished is not null order by 1");
     }
 
-    /** Deletes what is superfluous, as if it were old enough. */
+    /** Deletes obsolete log entries and snapshots regardless of their age. */
     private void forget() {
         server.execute(database, "update highlander_log set written = written - interval '1 hour'");
         while (!server.query(database, "select highlander_forget_1(500)").getFirst().equals("0")) {
@@ -114,7 +114,7 @@ class RestartTest {
         Revision snapshot = new Revision(Long.parseLong(snapshots().getLast()));
         assertThat(second.oldest()).isEqualTo(snapshot);
         try (Watch watch = second.watch(ALL, snapshot)) {
-            // What came since can be watched: a client goes on where it was.
+            // Later changes are still in the history, so a client can resume its watch.
             assertThat(watch.poll(Duration.ZERO, 10_000)).hasSize(
                     (int) (second.view().revision().value() - snapshot.value()));
         }
@@ -151,7 +151,7 @@ class RestartTest {
         write(one, "n", 8);
         Revision seen = other.latest().revision();
         try (Watch atOne = one.watch(ALL, seen); Watch atOther = other.watch(ALL, seen)) {
-            // As after a fail-over to a standby that lagged.
+            // Simulate a failover to a lagging standby.
             server.execute(database, "delete from highlander_log where revision > 5");
 
             assertThatThrownBy(() -> atOne.poll(LONG, 10)).isInstanceOf(CompactedException.class);
@@ -177,7 +177,7 @@ class RestartTest {
         assertThat(store.view().get(lost)).isNull();
         server.execute(database, "delete from highlander_log where revision > 5");
 
-        // Nobody has noticed yet.
+        // The store has not detected the loss yet.
         Event event = add(store, key("default", "next"));
 
         assertThat(event.revision().value()).isGreaterThan(1000);
@@ -191,10 +191,10 @@ class RestartTest {
         write(store, "n", 8);
         Revision seen = store.latest().revision();
         store.close();
-        // Nothing is missing: it may start as often as it likes.
+        // No changes are missing, so restarts succeed.
         PostgresStore.open(server.config(database).build(), memory, StoreOptions.defaults()).close();
 
-        // As when a backup is restored.
+        // Simulate restoring a backup.
         server.execute(database, "delete from highlander_log where revision > 5");
         assertThatThrownBy(
                 () -> PostgresStore.open(server.config(database).build(), memory, StoreOptions.defaults()).close())

@@ -20,7 +20,7 @@ import org.flywaydb.core.Flyway;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The tables are made once, by whoever comes first, and serve roles that could not make them. */
+/** The first server creates the tables, and roles without DDL privileges can use them. */
 @Tag("integration")
 class SchemaTest {
     private final Server server = Server.shared();
@@ -85,7 +85,7 @@ class SchemaTest {
         assertThat(flyway(database).migrate().migrationsExecuted).isZero();
     }
 
-    /** As earlier versions set it up. */
+    /** Configures Flyway as earlier releases did. */
     private Flyway flyway(String database) {
         return Flyway.configure()
                 .dataSource("jdbc:postgresql://127.0.0.1:" + server.port() + "/" + database, "postgres", "")

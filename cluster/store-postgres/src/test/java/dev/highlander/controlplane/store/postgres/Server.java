@@ -9,7 +9,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** A PostgreSQL server for stores; the shared one runs until the JVM ends, and each store has a database of its own there. */
+/**
+ * A PostgreSQL server for tests. The shared instance runs until the JVM exits and gives each store its own database.
+ */
 final class Server extends PostgresServer {
     private static final String TEMPLATE = "migrated";
     private static @Nullable Server shared;
@@ -18,11 +20,11 @@ final class Server extends PostgresServer {
     private boolean migrated;
 
     private Server(@Nullable Path data) {
-        // Nobody cuts the power here, and a shared machine's disk takes its time.
+        // These tests simulate no power loss, and fsync is slow on a shared machine.
         super(data, Map.of("fsync", "off"));
     }
 
-    /** The server that all tests share which don't disturb it. */
+    /** The shared server, for tests that do not disrupt it. */
     public static synchronized Server shared() {
         if (shared == null) {
             shared = new Server(null);
@@ -30,12 +32,12 @@ final class Server extends PostgresServer {
         return shared;
     }
 
-    /** A server of its own. */
+    /** Creates a dedicated server. */
     static Server in(Path data) {
         return new Server(data.resolve("data"));
     }
 
-    /** A new database with an empty log; copying one that has it is much faster than making it. */
+    /** Creates a database with an empty log from a template, which is much faster than migrating. */
     synchronized String database() {
         if (!migrated) {
             execute("postgres", "create database " + TEMPLATE);
@@ -64,7 +66,7 @@ final class Server extends PostgresServer {
         return PostgresStore.open(config.apply(config(database)).build(), options);
     }
 
-    /** Ends all connections to a database but the one that says so, as an administrator may; returns how many. */
+    /** Terminates all other connections to a database and returns their number. */
     int endConnections(String database) {
         return Integer.parseInt(
                 query("postgres", "select count(pg_terminate_backend(pid)) from pg_stat_activity where datname = '"

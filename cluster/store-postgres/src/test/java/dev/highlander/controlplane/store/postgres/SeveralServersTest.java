@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Several API servers on one database are one store. */
+/** Several API servers on one database behave as a single store. */
 @Tag("long")
 class SeveralServersTest {
     private static final Key KEY = key("default", "a");
@@ -140,7 +140,7 @@ class SeveralServersTest {
                         .pollInterval(Duration.ofMillis(50)),
                 StoreOptions.defaults());
         opened.add(deaf);
-        // One listens where the other does not speak.
+        // The servers use different notification channels.
         try (Follow follow = new Follow(deaf, Revision.ZERO)) {
             Event event = add(one, KEY);
 
