@@ -6,7 +6,9 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
 
-/** How many pieces the reader is ready for; the writer waits until it is ready for one. */
+/**
+ * Backpressure for a streamed response: counts the chunks that the reader has requested, and blocks the writer at zero.
+ */
 final class Demand {
     // Guarded by this.
     private long wanted;
@@ -16,28 +18,27 @@ final class Demand {
         this.wanted = wanted;
     }
 
-    /** The reader is ready for one more. */
+    /** Requests one more chunk. */
     synchronized void more() {
         wanted++;
         notifyAll();
     }
 
-    /** The reader wants nothing any more. */
+    /** Cancels all demand and wakes the writer. */
     synchronized void end() {
         over = true;
         notifyAll();
     }
 
-    /** Whether the reader has ended. */
     synchronized boolean ended() {
         return over;
     }
 
     /**
-     * Waits until the reader is ready, and takes one.
+     * Waits until the reader has requested a chunk, and decrements the demand.
      *
-     * @throws EOFException if the reader has gone
-     * @throws TooSlowException if it was not ready in time
+     * @throws EOFException if the reader has cancelled
+     * @throws TooSlowException if the reader requested nothing within the limit
      */
     synchronized void take(Duration limit) throws IOException {
         long end = System.nanoTime() + limit.toNanos();

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * An answer that goes on, from both sides. The writer hands each piece to the reader on its own thread, when the reader has asked for it: nothing queues up
- * between the two, and a slow reader slows down nobody but its writer.
+ * A streamed response body, written by the server and read by fabric8. The writer delivers each chunk on its own thread
+ * once the reader has requested it. Nothing is buffered, so a slow reader blocks only its own writer.
  */
 final class FlowingBody implements AsyncBody, Exchange.Stream {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -45,7 +45,7 @@ final class FlowingBody implements AsyncBody, Exchange.Stream {
 
     @Override
     public void flush() {
-        // Every piece is with the reader already.
+        // Nothing is buffered.
     }
 
     @Override
@@ -53,7 +53,7 @@ final class FlowingBody implements AsyncBody, Exchange.Stream {
         done.complete(null);
     }
 
-    /** Breaks off. */
+    /** Aborts the response. */
     void fail(Throwable cause) {
         demand.end();
         done.completeExceptionally(cause);

@@ -13,7 +13,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Answers a caller that waits for an HTTP response. */
+/** Delivers the handler's response to a caller that made a plain HTTP request. */
 final class HttpReply implements Reply {
     private final StandardHttpRequest request;
     private final AsyncBody.Consumer<List<ByteBuffer>> consumer;
@@ -33,7 +33,6 @@ final class HttpReply implements Reply {
         });
     }
 
-    /** What the caller waits for. */
     CompletableFuture<HttpResponse<AsyncBody>> response() {
         return response;
     }
@@ -46,7 +45,8 @@ final class HttpReply implements Reply {
     @Override
     public void respond(int status, Map<String, String> headers, byte[] body) {
         refuseSecond();
-        // Kept until the handler has returned: what the caller does next must not run while the handler still holds a seat or a lock.
+        // Deliver it only after the handler returns: the caller's callbacks must not run while the handler still holds
+        // a flow control seat or a lock.
         whole = new LocalResponse(request, status, headers, new WholeBody(body, consumer));
     }
 

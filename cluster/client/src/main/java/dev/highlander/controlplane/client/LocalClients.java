@@ -13,41 +13,40 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Makes clients of one API server in this JVM, one for each user.
+ * Creates fabric8 clients that call an API server in the same JVM, each as a given user.
  *
- * <p>Nothing is read from the environment or from kubeconfig files, no request is limited or repeated by the client. Closing a client
- * ends its watches. All clients from here share what is costly to make (the serialization of the model classes).
+ * <p>The clients ignore the environment and kubeconfig files, and neither throttle nor retry requests. Closing a client
+ * ends its watches. All clients of one instance share the serialization, which is expensive to create.
  */
 public final class LocalClients {
-    /** Longer than any request that the server itself would not end (60 s), so that nothing hangs for ever. */
+    /** A backstop against hanging requests, longer than the server's own timeout of 60 s. */
     private static final int REQUEST_MILLIS = (int) TimeUnit.SECONDS.toMillis(70);
     private static final int UNLIMITED = 1_000_000;
 
     private final Handler handler;
     private final KubernetesSerialization serialization;
 
-    /** Clients of that handler. */
     public LocalClients(Handler handler) {
         this(handler, new KubernetesSerialization());
     }
 
-    /** Likewise, which read and write objects with this. */
+    /** Uses the given serialization for all clients. */
     public LocalClients(Handler handler, KubernetesSerialization serialization) {
         this.handler = handler;
         this.serialization = serialization;
     }
 
-    /** One client by itself. */
+    /** Creates a single client with its own serialization. */
     public static KubernetesClient create(Handler handler, TrustedUser user) {
         return new LocalClients(handler).client(user);
     }
 
-    /** A client that acts as that user; its owner closes it. Objects without a namespace go to {@code default}. */
+    /** Creates a client that acts as the user, in the namespace {@code default}. The caller must close it. */
     public KubernetesClient client(TrustedUser user) {
         return client(user, Map.of());
     }
 
-    /** The same with headers that every request is to have. */
+    /** Like {@link #client(TrustedUser)}, and adds the headers to every request. */
     public KubernetesClient client(TrustedUser user, Map<String, String> headers) {
         return new KubernetesClientBuilder().withConfig(config(user, headers))
                 .withKubernetesSerialization(serialization)
@@ -63,7 +62,7 @@ public final class LocalClients {
                 .withWatchReconnectInterval(200).withWatchReconnectLimit(-1).withUserAgent("highlander").build();
     }
 
-    /** Where fabric8 runs what its informers and watches have to do. */
+    /** The executor for fabric8's informers and watches. */
     private static final class Tasks implements KubernetesClientBuilder.ExecutorSupplier {
         private final ExecutorService threads = Executors
                 .newThreadPerTaskExecutor(Thread.ofVirtual().name("local-client-", 0).factory());
@@ -75,7 +74,7 @@ public final class LocalClients {
 
         @Override
         public void onClose(java.util.concurrent.Executor executor) {
-            // Not waited for: closing a client within one of its own tasks must not wait for itself.
+            // Do not await termination: a task that closes its own client would deadlock.
             threads.shutdownNow();
         }
     }

@@ -15,7 +15,7 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A fabric8 request as the handler sees it. */
+/** Adapts a fabric8 request to the API server's {@link Exchange}. */
 final class LocalExchange implements Exchange {
     private static final byte[] NOTHING = new byte[0];
     private static final String CONTENT_TYPE = "Content-Type";

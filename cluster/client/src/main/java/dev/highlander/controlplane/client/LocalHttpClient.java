@@ -15,11 +15,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** fabric8's side of the transport. */
+/** A fabric8 HTTP client that sends its requests through a {@link LocalTransport}. */
 final class LocalHttpClient
         extends
             StandardHttpClient<LocalHttpClient, LocalHttpClientFactory, LocalHttpClientBuilder> {
-    /** After which the API server itself ends a write. */
+    /** The API server's timeout for writes. */
     private static final Duration SERVERS_LIMIT = Duration.ofMinutes(1);
 
     private final LocalTransport transport;
@@ -33,7 +33,10 @@ final class LocalHttpClient
         return transport;
     }
 
-    /** Without a timer that the server's would come before: to set and cancel one, fabric8 wakes a thread and fills two stack traces. */
+    /**
+     * Drops a write's client-side timeout if the server's is shorter. Setting and cancelling a timer costs fabric8 a
+     * thread wake-up and two stack traces.
+     */
     @Override
     public CompletableFuture<HttpResponse<AsyncBody>> consumeBytes(HttpRequest request,
             AsyncBody.Consumer<List<ByteBuffer>> consumer) {

@@ -4,7 +4,7 @@ import io.fabric8.kubernetes.client.http.StandardHttpClientBuilder;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/** Builds clients; those derived from one share its transport and its life. */
+/** Builds {@link LocalHttpClient}s. A derived client shares the original's transport and is closed with it. */
 final class LocalHttpClientBuilder
         extends
             StandardHttpClientBuilder<LocalHttpClient, LocalHttpClientFactory, LocalHttpClientBuilder> {

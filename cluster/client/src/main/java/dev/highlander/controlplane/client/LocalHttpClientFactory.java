@@ -9,7 +9,7 @@ import io.fabric8.kubernetes.client.http.HttpRequest;
 import io.fabric8.kubernetes.client.http.Interceptor;
 import java.util.Map;
 
-/** Gives fabric8 a transport that ends in a handler. */
+/** Creates fabric8 HTTP clients that call a {@link Handler} directly. */
 final class LocalHttpClientFactory implements HttpClient.Factory {
     private final Handler handler;
     private final TrustedUser user;
@@ -26,9 +26,9 @@ final class LocalHttpClientFactory implements HttpClient.Factory {
 
     @Override
     public LocalHttpClientBuilder newBuilder(Config config) {
-        // No TLS contexts, proxies, tokens or compatibility retries: they cost time at the start and mean nothing here.
+        // Skip TLS, proxies, tokens and compatibility retries: they slow down startup and do not apply in process.
         LocalHttpClientBuilder builder = newBuilder();
-        // Where fabric8 looks for the limit of retries; without it there would be ten.
+        // fabric8 reads the retry limit from this tag, and retries ten times without it.
         builder.tag(config.getRequestConfig());
         Map<String, String> headers = config.getCustomHeaders();
         if (headers != null && !headers.isEmpty()) {
@@ -42,7 +42,6 @@ final class LocalHttpClientFactory implements HttpClient.Factory {
         return builder;
     }
 
-    /** A transport that no other client shares. */
     LocalTransport newTransport() {
         return new LocalTransport(handler, user);
     }

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** An answer's head as fabric8 wants it. */
+/** An in-process response, as a fabric8 {@link HttpResponse}. */
 final class LocalResponse extends StandardHttpHeaders implements HttpResponse<AsyncBody> {
     private final HttpRequest request;
     private final int code;

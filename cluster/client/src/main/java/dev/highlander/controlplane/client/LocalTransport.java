@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Carries requests to the handler, each on a virtual thread of its own, and knows which are under way. */
+/** Runs the handler for each request on a new virtual thread, and tracks the requests in flight. */
 final class LocalTransport implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LocalTransport.class);
     private static final ThreadFactory THREADS = Thread.ofVirtual().name("local-exchange-", 0).factory();
@@ -27,7 +27,7 @@ final class LocalTransport implements AutoCloseable {
         this.user = user;
     }
 
-    /** Begins an exchange whose outcome goes to the reply. */
+    /** Starts a request. Its response or failure goes to {@code reply}. */
     void begin(StandardHttpRequest request, @Nullable StandardWebSocketBuilder webSocket, Reply reply) {
         LocalExchange exchange = new LocalExchange(request, webSocket, user, reply);
         underWay.add(reply);
@@ -55,7 +55,7 @@ final class LocalTransport implements AutoCloseable {
         }
     }
 
-    /** Ends all that is under way. */
+    /** Aborts all requests in flight. */
     @Override
     public void close() {
         closed = true;

@@ -13,8 +13,10 @@ import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Both ends of a WebSocket within the JVM: this is the server's, {@link #callersSide} the caller's. Towards the caller nothing queues up
- * (the server waits until the caller asks for a message); towards the server a bounded queue does, for fabric8 never waits.
+ * An in-process WebSocket. This object is the server's end, and {@link #callersSide} the client's.
+ *
+ * <p>The server blocks until the client requests a message. Messages from the client go through a bounded queue,
+ * because fabric8 never blocks on a send.
  */
 final class LocalWebSocket implements Exchange.WebSocket {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -26,9 +28,9 @@ final class LocalWebSocket implements Exchange.WebSocket {
     private final WebSocket.Listener listener;
     private final Departure departure;
     private final CallersSide callersSide = new CallersSide();
-    // The first message may come without being asked for.
+    // The first message needs no request.
     private final Demand demand = new Demand(1);
-    // Guarded by messages: all that follows.
+    // Also the lock that guards the fields below.
     private final Queue<byte[]> messages = new ArrayDeque<>();
     private long queuedBytes;
     private @Nullable Farewell callers;
@@ -82,13 +84,13 @@ final class LocalWebSocket implements Exchange.WebSocket {
     public void close(int code, String reason) {
         Farewell said = end();
         if (said != null) {
-            // The caller's own farewell comes back to it.
+            // If the client started the close handshake, echo its code and reason.
             boolean callerBegan = said.code() != 0;
             listener.onClose(callersSide, callerBegan ? said.code() : code, callerBegan ? said.reason() : reason);
         }
     }
 
-    /** The server breaks off. */
+    /** Aborts the connection from the server's side. */
     void fail(IOException cause) {
         Farewell said = end();
         if (said != null && said.code() != 0) {
@@ -98,7 +100,10 @@ final class LocalWebSocket implements Exchange.WebSocket {
         }
     }
 
-    /** Ends once: then gives what the caller has said (code 0 if nothing), later null. */
+    /**
+     * Marks the socket closed. The first call returns the client's close frame (code 0 if none); later calls return
+     * null.
+     */
     private @Nullable Farewell end() {
         Farewell said;
         synchronized (messages) {

@@ -6,9 +6,9 @@ import java.io.IOException;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Where an exchange's answer goes: to a caller of fabric8 who waits for an HTTP response, or for a WebSocket. */
+/** Delivers the result of an {@link Exchange} to the fabric8 caller, as an HTTP response or a WebSocket. */
 sealed interface Reply permits HttpReply, WebSocketReply {
-    /** How the handler learns that the caller no longer waits. */
+    /** The signal that tells the handler that the caller has disconnected. */
     Departure departure();
 
     /** See {@link Exchange#respond}. */
@@ -20,12 +20,12 @@ sealed interface Reply permits HttpReply, WebSocketReply {
     /** See {@link Exchange#upgrade}. */
     Exchange.WebSocket upgrade(@Nullable String protocol) throws IOException;
 
-    /** The handler has returned; now the caller may go on. */
+    /** Completes the response after the handler has returned. */
     void finish();
 
-    /** The handler has failed. */
+    /** Reports the handler's failure to the caller. */
     void fail(IOException cause);
 
-    /** The caller's client closes. */
+    /** Aborts the request because the client is closing. */
     void abandon();
 }

@@ -15,7 +15,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Answers a caller that waits for a WebSocket. */
+/** Delivers the handler's response to a caller that requested a WebSocket upgrade. */
 final class WebSocketReply implements Reply {
     private final StandardHttpRequest request;
     private final WebSocket.Listener listener;
@@ -34,7 +34,6 @@ final class WebSocketReply implements Reply {
         });
     }
 
-    /** What the caller waits for. */
     CompletableFuture<WebSocketResponse> response() {
         return response;
     }

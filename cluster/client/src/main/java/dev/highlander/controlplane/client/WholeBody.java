@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** An answer that is there as a whole; read on the thread of whoever consumes it. */
+/** A fully buffered response body, delivered on the thread that consumes it. */
 final class WholeBody implements AsyncBody {
     private final byte[] bytes;
     private final AsyncBody.Consumer<List<ByteBuffer>> consumer;
@@ -29,7 +29,7 @@ final class WholeBody implements AsyncBody {
             }
             done.complete(null);
         } catch (Exception e) {
-            // Whatever the reader's own code throws is the outcome that it waits for.
+            // Report the consumer's own exception through the future that it waits on.
             done.completeExceptionally(e);
         }
     }

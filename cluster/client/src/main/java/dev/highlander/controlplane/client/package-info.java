@@ -1,9 +1,8 @@
 /**
- * A Kubernetes client without a network: fabric8's, calling the API server in the same JVM.
+ * A fabric8 Kubernetes client that calls the API server in the same JVM, without a network.
  *
- * <p>In: a {@link dev.highlander.controlplane.apiserver.http.Handler} and who is calling. Out: a
- * {@link io.fabric8.kubernetes.client.KubernetesClient} whose requests become exchanges, each on a virtual thread. Nothing is copied or
- * encrypted on the way, and a slow reader holds back its own writer alone.
+ * <p>Each request is passed to a {@link dev.highlander.controlplane.apiserver.http.Handler} on a virtual thread, as a
+ * fixed user. Bodies are neither copied nor encrypted, and a slow reader blocks only its own writer.
  */
 @NullMarked
 package dev.highlander.controlplane.client;

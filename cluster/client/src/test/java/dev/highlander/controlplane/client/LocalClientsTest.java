@@ -100,7 +100,7 @@ class LocalClientsTest {
                 socket.sendText(("{\"type\":\"ADDED\",\"object\":" + object + "}").getBytes(UTF_8));
             }
             while (socket.receive() != null) {
-                // Until the watcher goes.
+                // Keep the stream open until the client disconnects.
             }
         } catch (InterruptedException e) {
             throw new IOException(e);
@@ -138,7 +138,7 @@ class LocalClientsTest {
 
             @Override
             public void onClose(WatcherException cause) {
-                // Asserted by the server's side.
+                // Asserted on the server side.
             }
         });
         await().untilAsserted(() -> assertThat(names).hasSize(1000));
