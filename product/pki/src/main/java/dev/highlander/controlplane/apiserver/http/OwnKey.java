@@ -12,8 +12,11 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Shows one certificate in TLS handshakes, unless the peer names those whose certificates it takes and this one's authority is not among them. A key store would encrypt the key on its way in and decrypt it on its way out, which
- * takes longer than everything else that a start does with keys.
+ * A key manager that presents one certificate chain in TLS handshakes, unless the peer's list of accepted CAs excludes
+ * its issuers.
+ *
+ * <p>It avoids a {@code KeyStore}, whose encrypting and decrypting of the key takes longer than all other key handling
+ * at startup.
  */
 @NullMarked
 public final class OwnKey extends X509ExtendedKeyManager {
@@ -23,10 +26,10 @@ public final class OwnKey extends X509ExtendedKeyManager {
     private final X509Certificate[] chain;
 
     /**
-     * Shows a certificate.
+     * Uses the given key and chain.
      *
      * @param key the private key of the first certificate
-     * @param chain the certificate and those that vouch for it, in this order; not empty
+     * @param chain the leaf certificate followed by its issuers; not empty
      */
     public OwnKey(PrivateKey key, List<X509Certificate> chain) {
         this.key = key;
@@ -40,7 +43,7 @@ public final class OwnKey extends X509ExtendedKeyManager {
             return null;
         }
         for (String type : keyTypes) {
-            // RSASSA-PSS and such are ways to sign with an RSA key.
+            // Match only the key's algorithm: types such as RSASSA-PSS are signature schemes for an RSA key.
             if (type.equals(key.getAlgorithm())) {
                 return ALIAS;
             }

@@ -6,15 +6,14 @@ import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Who the server proves to be, and whose client certificates it believes.
+ * The server's TLS certificate, and the CAs that it trusts for clients.
  *
  * @param key the server's private key
- * @param chain the server's certificate, then those that lead to its authority; not empty
- * @param clientAuthorities who may vouch for clients; empty: clients are not asked for a certificate
+ * @param chain the server's certificate followed by any intermediates; not empty
+ * @param clientAuthorities the CAs for client certificates; if empty, none is requested
  */
 @NullMarked
 public record Tls(PrivateKey key, List<X509Certificate> chain, List<X509Certificate> clientAuthorities) {
-    /** Copies the lists. */
     public Tls {
         chain = List.copyOf(chain);
         clientAuthorities = List.copyOf(clientAuthorities);

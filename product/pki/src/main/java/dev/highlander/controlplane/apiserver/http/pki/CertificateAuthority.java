@@ -15,29 +15,29 @@ import java.util.List;
 import javax.security.auth.x500.X500Principal;
 import org.jspecify.annotations.Nullable;
 
-/** Vouches for servers and clients of one cluster. */
+/** The cluster's CA, which issues server and client certificates. */
 public final class CertificateAuthority {
-    /** How long an authority lasts. */
+    /** The validity period of a CA certificate. */
     static final Duration AUTHORITY_LIFE = Duration.ofDays(3653);
-    /** How long a server's or client's certificate lasts. */
+    /** The validity period of a server or client certificate. */
     static final Duration LEAF_LIFE = Duration.ofDays(365);
-    /** Certificates begin a little earlier, for clients whose clock is behind. */
+    /** Certificates are backdated by this much to tolerate clock skew. */
     private static final Duration CLOCK_SLACK = Duration.ofMinutes(5);
 
     private final Credential own;
     private final InstantSource clock;
 
-    /** An authority that exists already. */
+    /** Uses an existing CA certificate and key. */
     public CertificateAuthority(Credential own, InstantSource clock) {
         this.own = own;
         this.clock = clock;
     }
 
     /**
-     * Makes a new authority.
+     * Creates a self-signed CA.
      *
      * @param name its common name
-     * @param clock tells from when on it is valid
+     * @param clock determines the validity periods
      */
     public static CertificateAuthority create(String name, InstantSource clock) throws PkiException {
         try {
@@ -57,17 +57,20 @@ public final class CertificateAuthority {
                 keys.getPrivate())), clock);
     }
 
-    /** The authority's own certificate, for those who shall trust it. */
+    /** The CA certificate, for trust stores. */
     public X509Certificate certificate() {
         return own.certificate();
     }
 
-    /** The authority's certificate and key. */
+    /** The CA's certificate and key. */
     Credential own() {
         return own;
     }
 
-    /** This authority with a new certificate for the same name and key: what it has signed stays valid, and who trusts it goes on doing so. */
+    /**
+     * Renews the CA certificate with the same subject and key, so that issued certificates and existing trust stores
+     * stay valid.
+     */
     CertificateAuthority extended() throws PkiException {
         try {
             X509Certificate old = own.certificate();
@@ -78,44 +81,44 @@ public final class CertificateAuthority {
         }
     }
 
-    /** A new certificate for the name and key of an old one. */
+    /** Renews a client certificate with the same subject and key. */
     Credential reissue(Credential old) throws PkiException {
         return new Credential(old.key(), issue(old.certificate().getSubjectX500Principal().getEncoded(),
                 old.certificate().getPublicKey(), LEAF_LIFE, List.of(Purpose.CLIENT), null));
     }
 
     /**
-     * Vouches for a server.
+     * Issues a server certificate.
      *
-     * @param names its DNS names and IP addresses, the first is also its common name; not empty
+     * @param names its DNS names and IP addresses, of which the first is also the common name; not empty
      */
     public Credential server(Collection<String> names) throws PkiException {
         return leaf(names.iterator().next(), List.of(), List.of(Purpose.SERVER), names);
     }
 
     /**
-     * Vouches for one of several equals, which is server and client to the others.
+     * Issues a certificate for mTLS between peers, valid for both server and client authentication.
      *
-     * @param name who it is (CN)
-     * @param addresses the DNS names and IP addresses that the others reach it by; not empty
+     * @param name the common name (CN)
+     * @param addresses the peer's DNS names and IP addresses; not empty
      */
     public Credential peer(String name, Collection<String> addresses) throws PkiException {
         return member(name, List.of(), addresses);
     }
 
     /**
-     * Vouches for somebody who is a user of the cluster and serves others as well: a node, for example.
+     * Issues a server and client certificate for a cluster user that also serves requests, such as a node.
      *
      * @param user the user's name (CN)
      * @param groups the user's groups (O)
-     * @param addresses the DNS names and IP addresses that the others reach it by; not empty
+     * @param addresses its DNS names and IP addresses; not empty
      */
     public Credential member(String user, List<String> groups, Collection<String> addresses) throws PkiException {
         return leaf(user, groups, List.of(Purpose.SERVER, Purpose.CLIENT), addresses);
     }
 
     /**
-     * Vouches for a client.
+     * Issues a client certificate.
      *
      * @param user the user's name (CN)
      * @param groups the user's groups (O)
@@ -125,10 +128,10 @@ public final class CertificateAuthority {
     }
 
     /**
-     * Vouches for the key and the names of somebody who asks for it.
+     * Issues a certificate for the subject, key and alternative names of a CSR.
      *
-     * @param server whether the certificate is for a server rather than for a client
-     * @param life how long it lasts, at most as long as the authority's own
+     * @param server true for a server certificate, false for a client certificate
+     * @param life the validity period, which is cut short at the CA's expiry
      */
     public X509Certificate answer(SigningRequest request, boolean server, Duration life) throws PkiException {
         try {

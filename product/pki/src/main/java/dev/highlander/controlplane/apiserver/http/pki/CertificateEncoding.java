@@ -39,7 +39,7 @@ final class CertificateEncoding {
         }
     }
 
-    // Object identifiers, as the content of their encoding.
+    // Object identifiers, as the hex content of their DER encoding.
     private static final String COMMON_NAME = "550403";
     private static final String ORGANIZATION = "55040a";
     private static final String SUBJECT_KEY_ID = "551d0e";
@@ -77,7 +77,7 @@ final class CertificateEncoding {
     /** Signs a certificate (4.1) with an EC key. Names and extensions are those that the other methods return. */
     static X509Certificate sign(byte[] subject, PublicKey key, Instant notBefore, Instant notAfter,
             List<byte[]> extensions, byte[] issuer, PrivateKey issuerKey) throws GeneralSecurityException {
-        // 127 random bits, never zero: two certificates of one authority never share a number.
+        // A random, non-zero serial number of 127 bits, so that collisions are negligible.
         byte[] serial = Der.element(INTEGER, new BigInteger(127, RANDOM).setBit(126).toByteArray());
         byte[] algorithm = sequence(oid(ECDSA_WITH_SHA256));
         byte[] content = sequence(VERSION_3, serial, algorithm, issuer, sequence(time(notBefore), time(notAfter)),
@@ -96,13 +96,16 @@ final class CertificateEncoding {
                 Stream.of(attribute(COMMON_NAME, commonName))));
     }
 
-    /** The extensions of an authority that signs only leaves. */
+    /** The extensions of a CA that signs only leaf certificates. */
     static List<byte[]> authorityExtensions(PublicKey key) throws GeneralSecurityException {
         return List.of(critical(BASIC_CONSTRAINTS, sequence(TRUE, PATH_LENGTH_0)), critical(KEY_USAGE, AUTHORITY_USAGE),
                 extension(SUBJECT_KEY_ID, Der.element(Der.OCTET_STRING, keyId(key))));
     }
 
-    /** The extensions of a certificate, for its successor: all but the authority's key identifier, which may name the old serial number. */
+    /**
+     * The extensions to copy when renewing a certificate: all but the authority key identifier, which may contain the
+     * old serial number.
+     */
     static List<byte[]> lastingExtensions(X509Certificate old) throws GeneralSecurityException {
         return Der.children(old.getTBSCertificate()).stream().filter(field -> field[0] == (byte) EXTENSIONS)
                 .flatMap(field -> Der.children(Der.content(field)).stream())
@@ -132,7 +135,7 @@ final class CertificateEncoding {
         return extension(ALTERNATIVE_NAMES, generalNames);
     }
 
-    /** The SHA-1 of the key's bits (4.2.1.2). It only tells keys apart, and protects nothing. */
+    /** The key identifier: the SHA-1 of the public key's bits (4.2.1.2). Security does not depend on this hash. */
     private static byte[] keyId(PublicKey key) throws GeneralSecurityException {
         byte[] bits = Der.content(Der.children(key.getEncoded()).getLast());
         return MessageDigest.getInstance("SHA-1").digest(Arrays.copyOfRange(bits, 1, bits.length));

@@ -12,23 +12,23 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 
-/** What a client of the cluster's servers needs for TLS. */
+/** Builds an {@link SSLContext} for TLS clients. */
 public final class ClientContext {
     private ClientContext() {}
 
     /**
-     * Trusts one authority and, if asked who is there, shows a certificate.
+     * Returns a context that trusts one CA.
      *
-     * @param shown the client's own, or null for a client that stays unknown
+     * @param shown the client certificate, or null for none
      */
     public static SSLContext of(X509Certificate authority, @Nullable Credential shown) throws PkiException {
         return of(List.of(authority), shown);
     }
 
     /**
-     * The same with several authorities.
+     * Returns a context that trusts several CAs.
      *
-     * @param authorities those that vouch for servers; empty for those that the machine trusts
+     * @param authorities the CAs; empty for the JVM's default trust store
      * @throws PkiException if a certificate cannot be used
      */
     public static SSLContext of(List<X509Certificate> authorities, @Nullable Credential shown) throws PkiException {
@@ -48,7 +48,7 @@ public final class ClientContext {
         }
     }
 
-    /** Trusts any server at all, for those whose certificates nobody has vouched for. */
+    /** Returns a context that does not verify the server's certificate, like {@code insecureSkipTLSVerify}. */
     public static SSLContext ofAnybody(@Nullable Credential shown) {
         try {
             return context(TrustingAnybody.alone(), shown);

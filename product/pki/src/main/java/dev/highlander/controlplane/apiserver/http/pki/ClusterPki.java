@@ -25,12 +25,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A cluster's keys and certificates in one folder: {@code ca}, {@code server} and one per client, each as {@code NAME.crt} and
- * {@code NAME.key}.
+ * Manages a cluster's keys and certificates in one directory: {@code ca}, {@code server} and one per client, each as
+ * {@code NAME.crt} and {@code NAME.key}.
  *
- * <p>A missing certificate is created; one that expires within a month, was signed by another CA or lacks a name is reissued. The keys of the
- * authority and of the service accounts are kept when their certificates are renewed. What is damaged is
- * never overwritten: it may be somebody's own.
+ * <p>A missing certificate is created. One that expires within a month, was signed by another CA or lacks a name is
+ * reissued. The CA key and the service account key are kept when their certificates are renewed. A corrupt file is
+ * never overwritten, because the user may have supplied it.
  */
 public final class ClusterPki {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterPki.class);
@@ -43,7 +43,7 @@ public final class ClusterPki {
     private final CertificateAuthority authority;
     private final List<String> names;
     private volatile Credential server;
-    /** The clients' certificates that were asked for, by the names of their files. */
+    /** The client certificates in use, by file name. */
     private final Map<String, Client> clients = new ConcurrentHashMap<>();
 
     private record Client(String user, List<String> groups, Credential credential) {}
@@ -58,12 +58,12 @@ public final class ClusterPki {
     }
 
     /**
-     * Opens the folder and makes what it lacks.
+     * Loads the CA and the server certificate, creating or renewing them if necessary.
      *
-     * @param folder where the files are; made if need be
-     * @param furtherNames names and addresses of the server besides those of {@link ServerNames}
+     * @param folder the directory; created if missing
+     * @param furtherNames the server's DNS names and IP addresses in addition to those of {@link ServerNames}
      * @param clock the wall clock
-     * @throws PkiException if a file is damaged or can't be written; the message names it
+     * @throws PkiException if a file is corrupt or cannot be written; the message names it
      */
     public static ClusterPki open(Path folder, Collection<String> furtherNames, InstantSource clock)
             throws PkiException {
@@ -103,20 +103,20 @@ public final class ClusterPki {
         return leaf.validFor(RENEWED_BEFORE, clock.instant()) && leaf.issuedBy(authority.certificate());
     }
 
-    /** Whether a certificate should be replaced: it expires within a month, or is not of this CA. */
+    /** Whether a certificate needs renewal: it expires within a month or was issued by another CA. */
     public boolean isDue(Credential leaf) {
         return !good(leaf, authority, clock);
     }
 
-    /** The authority that clients trust. */
+    /** The cluster's CA. */
     public CertificateAuthority authority() {
         return authority;
     }
 
     /**
-     * Makes the server's certificate anew if it ends within a month; for a process that runs that long.
+     * Renews the server certificate if it expires within a month. For long-running processes.
      *
-     * @return whether {@link #server} and {@link #tls} are others than before
+     * @return whether {@link #server} and {@link #tls} have changed
      */
     public synchronized boolean renewServer() throws PkiException {
         if (good(server, authority, clock)) {
@@ -129,8 +129,8 @@ public final class ClusterPki {
     }
 
     /**
-     * Whether the authority lasts for another month, and with it what it signs. It is renewed by {@link #open} only, because everybody has
-     * to learn of the new one.
+     * Whether the CA is valid for at least another month; logs a warning if not. Only {@link #open} renews the CA,
+     * because its new certificate must be distributed.
      */
     public boolean authorityLasts() {
         boolean lasts = authority.own().validFor(RENEWED_BEFORE, clock.instant());
@@ -146,23 +146,23 @@ public final class ClusterPki {
         return server;
     }
 
-    /** What an HTTPS server needs. */
+    /** The TLS configuration for an HTTPS server. */
     public Tls tls() {
         Credential shown = server;
         return new Tls(shown.key(), List.of(shown.certificate()), List.of(authority.certificate()));
     }
 
     /**
-     * A client's certificate: the one in the folder, or a new one if there is none or it is no longer good.
+     * Loads a client certificate, or issues one if it is missing or due for renewal.
      *
-     * @param file the name of its files, for example {@code admin}
+     * @param file the base name of its files, for example {@code admin}
      * @param user the user's name
      * @param groups the user's groups
      */
     public Credential client(String file, String user, List<String> groups) throws PkiException {
         Credential credential = read(folder, file);
         if (credential != null && !good(credential, authority, clock) && file.equals(SERVICE_ACCOUNTS)) {
-            // Tokens signed with this key outlive its certificate, which nobody checks.
+            // Keep the key, so that existing tokens stay valid. Token verification ignores the certificate.
             credential = authority.reissue(credential);
             writeCertificate(folder, file, credential);
         } else if (credential == null || !good(credential, authority, clock)) {
@@ -179,15 +179,18 @@ public final class ClusterPki {
         return new KeyPair(credential.certificate().getPublicKey(), credential.key());
     }
 
-    /** Like {@link #client}, for whoever uses the certificate for long: the supplier tells, from memory, what {@link #renew} has made of it. */
+    /**
+     * Like {@link #client}, for long-lived clients. The supplier returns the current certificate from memory, including
+     * renewals by {@link #renew}.
+     */
     public Supplier<Credential> renewedClient(String file, String user, List<String> groups) throws PkiException {
         Credential _ = client(file, user, groups);
         return () -> Objects.requireNonNull(clients.get(file)).credential();
     }
 
     /**
-     * Renews the server's certificate and those of all clients that were asked for, where they end within a month. Processes that share
-     * the folder take turns.
+     * Renews the server certificate and the client certificates in use if they expire within a month. A file lock
+     * serializes processes that share the directory.
      */
     public synchronized void renew() throws IOException {
         try (FileChannel channel = FileChannel.open(folder.resolve("lock"), StandardOpenOption.CREATE,
@@ -199,7 +202,7 @@ public final class ClusterPki {
         }
     }
 
-    /** When the certificates in use end, by the names of their files. */
+    /** The expiry time of each certificate in use, by file name. */
     public Map<String, Instant> expiries() {
         Map<String, Instant> ends = new TreeMap<>();
         ends.put("ca", authority.certificate().getNotAfter().toInstant());
@@ -209,12 +212,12 @@ public final class ClusterPki {
     }
 
     /**
-     * Sees to the files of one of several equals, which is server and client to the others: {@code ca.crt}, {@code tls.crt} and {@code tls.key}, as in a
-     * Kubernetes TLS secret. They are made if they are missing or no longer good.
+     * Creates or renews a peer's mTLS files: {@code ca.crt}, {@code tls.crt} and {@code tls.key}, as in a Kubernetes
+     * TLS Secret.
      *
-     * @param peerFolder where they are; made if need be
-     * @param name who it is
-     * @param addresses what the others reach it by; not empty
+     * @param peerFolder the directory; created if missing
+     * @param name the peer's common name
+     * @param addresses its DNS names and IP addresses; not empty
      */
     public void peer(Path peerFolder, String name, Collection<String> addresses) throws PkiException {
         Credential present = read(peerFolder, "tls");
@@ -233,7 +236,7 @@ public final class ClusterPki {
         Path certificateFile = folder.resolve(name + ".crt");
         Path keyFile = folder.resolve(name + ".key");
         if (!Files.exists(keyFile)) {
-            // The key is written first, so a certificate without its key is of no use to anybody.
+            // The key is written first, and a certificate is useless without it.
             return null;
         }
         if (!Files.exists(certificateFile)) {
@@ -255,7 +258,7 @@ public final class ClusterPki {
 
     private static void write(Path folder, String name, Credential credential) throws PkiException {
         try {
-            // A crash between the two leaves a key without, or with an older, certificate: removing the old one first makes it the former.
+            // Delete the old certificate first, so that a crash cannot leave it next to the new key.
             Files.deleteIfExists(folder.resolve(name + ".crt"));
             OwnerOnlyFiles.write(folder.resolve(name + ".key"),
                     bytes(Pem.encode(credential.key(), credential.certificate().getPublicKey())));
@@ -265,7 +268,7 @@ public final class ClusterPki {
         }
     }
 
-    /** For a key that stays: one atomic replacement, so that no crash leaves it without a certificate. */
+    /** Atomically replaces only the certificate, so that a crash cannot leave a retained key without one. */
     private static void writeCertificate(Path folder, String name, Credential credential) throws PkiException {
         try {
             OwnerOnlyFiles.write(folder.resolve(name + ".crt"), bytes(Pem.encode(credential.certificate())));

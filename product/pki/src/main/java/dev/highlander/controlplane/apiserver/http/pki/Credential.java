@@ -11,10 +11,10 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * A certificate and the key that proves it to be one's own.
+ * A certificate and its private key.
  *
  * @param key the private key
- * @param certificate the certificate of its public key
+ * @param certificate the certificate
  */
 public record Credential(PrivateKey key, X509Certificate certificate) {
     /** Hides the key. */
@@ -30,12 +30,12 @@ public record Credential(PrivateKey key, X509Certificate certificate) {
         return generator.generateKeyPair();
     }
 
-    /** Whether the key is the certificate's. */
+    /** Whether the private key matches the certificate. */
     public boolean belongsTogether() {
         return PemKeys.belongsTo(key, certificate);
     }
 
-    /** Whether the certificate is valid now and for so long at least. */
+    /** Whether the certificate is valid now and stays valid for at least the given time. */
     boolean validFor(Duration time, Instant now) {
         return !now.isBefore(certificate.getNotBefore().toInstant())
                 && now.plus(time).isBefore(certificate.getNotAfter().toInstant());

@@ -9,16 +9,16 @@ import java.util.Arrays;
 import java.util.HexFormat;
 
 /**
- * Writes elliptic curve keys in their own form (RFC 5915, {@code EC PRIVATE KEY}) instead of the general one (PKCS #8, RFC 5208).
+ * Encodes EC private keys in SEC 1 format (RFC 5915, {@code EC PRIVATE KEY}).
  *
- * <p>Files are written in the former, because clients that don't look into a key take one of the general form for an RSA key.
+ * <p>Key files use this format because some clients assume that a PKCS #8 (RFC 5208) key is an RSA key.
  */
 final class EllipticKeyForm {
     private static final int BITS = 0x03;
     private static final int PARAMETERS = 0xA0;
     private static final int COMPANION = 0xA1;
     private static final byte[] ALL_BITS_USED = {0};
-    /** A point of which both coordinates follow (SEC 1, section 2.3.3). */
+    /** The prefix of an uncompressed point (SEC 1, section 2.3.3). */
     private static final byte[] UNCOMPRESSED = {4};
     private static final byte[] VERSION_ONE = {2, 1, 1};
     /** The object identifier 1.2.840.10045.3.1.7, the curve P-256. */
@@ -27,7 +27,7 @@ final class EllipticKeyForm {
 
     private EllipticKeyForm() {}
 
-    /** Whether the key can be written in its own form here: one on P-256. */
+    /** Whether the key is on P-256, the only supported curve. */
     static boolean fits(PrivateKey key) {
         return key instanceof ECPrivateKey elliptic
                 && elliptic.getParams().getOrder().bitLength() == P256_BITS
@@ -36,12 +36,15 @@ final class EllipticKeyForm {
     }
 
     private static boolean endsWithCurve(byte[] general) {
-        // Other curves of 256 bits have other identifiers; it stands in the head of the general form.
+        // There are other 256-bit curves, so look for the P-256 OID near the start of the PKCS #8 encoding.
         byte[] head = Arrays.copyOf(general, Math.min(general.length, 40));
         return HexFormat.of().formatHex(head).contains(HexFormat.of().formatHex(P256));
     }
 
-    /** The key in its own form. The public key may be left out by the standard, but not for Bouncy Castle, which the official Java client uses. */
+    /**
+     * Encodes the key in SEC 1 format. The public key is optional in the standard, but is required by Bouncy Castle,
+     * which the official Java client uses.
+     */
     static byte[] own(ECPrivateKey key, ECPublicKey companion) {
         int size = P256_BITS / 8;
         byte[] point = Der.element(BITS, ALL_BITS_USED, UNCOMPRESSED, fixed(companion.getW().getAffineX(), size),

@@ -8,10 +8,10 @@ import java.security.cert.X509Certificate;
 import java.util.Base64;
 
 /**
- * What kubectl and other clients need to reach a cluster as one user; cluster, user and context are called {@code highlander}.
+ * A kubeconfig file for one user. Its cluster, user and context are all named {@code highlander}.
  *
- * @param server the API server's address, for example {@code https://127.0.0.1:6443}
- * @param authority who vouches for the server
+ * @param server the API server's URL, for example {@code https://127.0.0.1:6443}
+ * @param authority the CA that issued the server's certificate
  * @param user the user's certificate and key
  */
 public record Kubeconfig(URI server, X509Certificate authority, Credential user) {
@@ -47,9 +47,9 @@ public record Kubeconfig(URI server, X509Certificate authority, Credential user)
     }
 
     /**
-     * Writes the file, readable by its owner alone; replaces what is there at once.
+     * Writes the file atomically, with owner-only permissions.
      *
-     * @throws PkiException if that can't be done
+     * @throws PkiException if it cannot be written
      */
     public void write(Path file) throws PkiException {
         try {

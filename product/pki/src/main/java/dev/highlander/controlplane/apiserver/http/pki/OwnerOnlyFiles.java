@@ -13,7 +13,7 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 
-/** Writes files that nobody but their owner can read, whole or not at all. */
+/** Writes files atomically, with owner-only permissions. */
 final class OwnerOnlyFiles {
     private static final Set<PosixFilePermission> OWNER_FILE = PosixFilePermissions.fromString("rw-------");
     private static final Set<PosixFilePermission> OWNER_FOLDER = PosixFilePermissions.fromString("rwx------");
@@ -21,9 +21,9 @@ final class OwnerOnlyFiles {
     private OwnerOnlyFiles() {}
 
     /**
-     * Replaces the file: writes beside it, forces to disk, renames. The mode is right from the first byte on.
+     * Writes a temporary file, syncs it and renames it over the target. The permissions are set at creation.
      *
-     * @throws IOException if the folder can't be made or written to
+     * @throws IOException if the directory cannot be created or written
      */
     static void write(Path file, byte[] content) throws IOException {
         Path folder = file.toAbsolutePath().getParent();
@@ -57,7 +57,7 @@ final class OwnerOnlyFiles {
     }
 
     private static FileAttribute<?>[] mode(Path file, Set<PosixFilePermission> mode) {
-        // Windows has no such modes; a home folder there is its owner's alone by inheritance.
+        // Windows has no POSIX modes. Files in a home directory inherit an owner-only ACL there.
         return file.getFileSystem().supportedFileAttributeViews().contains("posix")
                 ? new FileAttribute<?>[]{PosixFilePermissions.asFileAttribute(mode)}
                 : new FileAttribute<?>[0];

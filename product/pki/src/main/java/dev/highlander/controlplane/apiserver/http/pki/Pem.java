@@ -57,9 +57,9 @@ public final class Pem {
     }
 
     /**
-     * The same of a text.
+     * Parses all certificates in PEM text.
      *
-     * @param source where it comes from, for people
+     * @param source the text's name in error messages
      */
     public static List<X509Certificate> certificates(String source, String text) throws PkiException {
         try {
@@ -70,18 +70,18 @@ public final class Pem {
     }
 
     /**
-     * Reads a file's private key: elliptic curve or RSA, unencrypted, in the general form (PKCS #8) or its own.
+     * Reads an unencrypted EC or RSA private key in PKCS #8, SEC 1 or PKCS #1 format.
      *
-     * @throws PkiException if there is none, it is damaged, or it is of another kind
+     * @throws PkiException if the key is missing, corrupt or of another type
      */
     public static PrivateKey privateKey(Path file) throws PkiException {
         return privateKey(file.toString(), text(file));
     }
 
     /**
-     * The same of a text.
+     * Parses a private key in PEM text.
      *
-     * @param source where it comes from, for people
+     * @param source the text's name in error messages
      */
     public static PrivateKey privateKey(String source, String text) throws PkiException {
         try {

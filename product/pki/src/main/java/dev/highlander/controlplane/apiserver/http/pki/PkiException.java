@@ -7,7 +7,6 @@ import org.jspecify.annotations.Nullable;
 public final class PkiException extends IOException {
     private static final long serialVersionUID = 1;
 
-    /** Says what is wrong; the cause may be null. */
     public PkiException(String message, @Nullable Throwable cause) {
         super(message, cause);
     }

@@ -14,17 +14,17 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The names under which clients reach the API server. */
+/** The subject alternative names of the API server's certificate. */
 public final class ServerNames {
     private static final Logger LOG = LoggerFactory.getLogger(ServerNames.class);
 
     private ServerNames() {}
 
     /**
-     * The names that every server has: of this machine's loopback, of the machine if it has a proper name, and those that pods use; then
-     * the further ones.
+     * Returns the loopback names, the {@code kubernetes} Service's names and IP, the host name if valid, and the given
+     * names.
      *
-     * @param further DNS names or IP addresses
+     * @param further additional DNS names or IP addresses
      */
     public static Set<String> with(Collection<String> further) {
         Set<String> names = new LinkedHashSet<>(List.of("localhost", "127.0.0.1", "::1", "kubernetes",
@@ -36,7 +36,7 @@ public final class ServerNames {
 
     private static void hostName(Set<String> names) {
         try {
-            // Asking the network for our own name may take seconds where name service is broken; Linux knows it by itself.
+            // getLocalHost() can take seconds if DNS is broken, so prefer the kernel's value.
             Path known = Path.of("/proc/sys/kernel/hostname");
             String host = Files.isReadable(known)
                     ? Files.readString(known).strip()

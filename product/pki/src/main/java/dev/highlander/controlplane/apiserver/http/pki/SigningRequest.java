@@ -20,7 +20,7 @@ import org.bouncycastle.pkcs.PKCSException;
 import org.bouncycastle.pkcs.jcajce.JcaPKCS10CertificationRequest;
 import org.jspecify.annotations.Nullable;
 
-/** What somebody who has a key asks an authority for (PKCS #10): a certificate under a name. Needs Bouncy Castle. */
+/** A PKCS #10 certificate signing request (CSR). Requires Bouncy Castle. */
 public final class SigningRequest {
     private static final String BEGIN = "-----BEGIN CERTIFICATE REQUEST-----";
     private static final String END = "-----END CERTIFICATE REQUEST-----";
@@ -32,10 +32,10 @@ public final class SigningRequest {
     }
 
     /**
-     * Reads one, and checks that whoever asks has the key.
+     * Parses a CSR and verifies its signature.
      *
-     * @param encoded PEM text in Base64, as the field {@code request} of a {@code CertificateSigningRequest} has it
-     * @throws PkiException if it is none
+     * @param encoded Base64-encoded PEM, as in {@code spec.request} of a {@code CertificateSigningRequest}
+     * @throws PkiException if it is malformed or its signature is invalid
      */
     public static SigningRequest read(String encoded) throws PkiException {
         try {
@@ -59,13 +59,13 @@ public final class SigningRequest {
         }
     }
 
-    /** Who it is for: the common name; empty if there is none. */
+    /** The requested user name (CN), or empty. */
     public String user() {
         List<String> names = values(BCStyle.CN);
         return names.isEmpty() ? "" : names.getFirst();
     }
 
-    /** The groups that they want to be in: the organizations. */
+    /** The requested groups (O). */
     public List<String> groups() {
         return values(BCStyle.O);
     }
@@ -75,7 +75,7 @@ public final class SigningRequest {
                 .map(name -> IETFUtils.valueToString(name.getFirst().getValue())).toList();
     }
 
-    /** Whether it names DNS names or addresses besides. */
+    /** Whether the request has subject alternative names. */
     public boolean hasFurtherNames() {
         return alternativeNames() != null;
     }

@@ -6,7 +6,10 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/** What pods serve over TLS is certified by nobody whom the API server knows; as in Kubernetes it is not checked. */
+/**
+ * A trust manager that accepts every certificate. As in Kubernetes, the API server does not verify the certificates of
+ * pods, because it does not know their CAs.
+ */
 final class TrustingAnybody extends X509ExtendedTrustManager {
     private TrustingAnybody() {}
 

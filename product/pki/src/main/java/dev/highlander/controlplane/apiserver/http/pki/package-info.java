@@ -1,9 +1,9 @@
 /**
- * Keys and certificates of a cluster of our own: an authority, the server's certificate, and one for each client.
+ * The embedded cluster's PKI: a CA, the server certificate and client certificates, all with ECDSA on P-256.
  *
- * <p>In: a folder, the names of the server, a clock. Out: PEM files that only their owner can read, the server's
- * {@link dev.highlander.controlplane.apiserver.http.Tls TLS identity} and kubeconfig files. ECDSA on P-256 throughout. Only
- * {@link dev.highlander.controlplane.apiserver.http.pki.SigningRequest} needs Bouncy Castle, which the API server brings.
+ * <p>Keys, certificates and kubeconfigs are stored with owner-only permissions. Only {@link
+ * dev.highlander.controlplane.apiserver.http.pki.SigningRequest} needs Bouncy Castle, which the API server module
+ * provides.
  */
 @NullMarked
 package dev.highlander.controlplane.apiserver.http.pki;

@@ -15,9 +15,9 @@ import org.bouncycastle.cert.jcajce.JcaX509CertificateHolder;
 import org.bouncycastle.cert.jcajce.JcaX509ExtensionUtils;
 import org.junit.jupiter.api.Test;
 
-/** Our certificates as the JDK and Bouncy Castle read them. */
+/** Checks our certificates with the JDK and Bouncy Castle. */
 class CertificateAuthorityTest {
-    /** A certificate of this day begins with a two-digit year and ends with a four-digit one. */
+    /** A certificate issued on this date has a two-digit year in notBefore and a four-digit year in notAfter. */
     private static final Instant NOW = Instant.parse("2049-06-01T12:00:00Z");
 
     private final CertificateAuthority authority = CertificateAuthority.create("ca", InstantSource.fixed(NOW));

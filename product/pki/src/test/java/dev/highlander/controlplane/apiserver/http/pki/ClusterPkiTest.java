@@ -154,7 +154,7 @@ class ClusterPkiTest {
         for (String curve : List.of("secp256r1", "secp384r1", "secp521r1")) {
             KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
             generator.initialize(new ECGenParameterSpec(curve));
-            // Numbers with leading zeros, one key in 256, are the ones that go wrong.
+            // Try many keys, because the error-prone case of a leading zero byte occurs in one key of 256.
             for (int i = 0; i < 40; i++) {
                 KeyPair pair = generator.generateKeyPair();
                 Path file = folder.resolve("some.key");
@@ -166,7 +166,7 @@ class ClusterPkiTest {
         }
     }
 
-    /** As the official Java client does. */
+    /** Mirrors what the official Java client does. */
     @Test
     void clientsThatWantThePublicKeyFindItBesideThePrivateOne() throws Exception {
         KeyPair pair = Credential.newKeys();
@@ -202,7 +202,7 @@ class ClusterPkiTest {
         KeyPairGenerator generator = KeyPairGenerator.getInstance("RSA");
         generator.initialize(2048);
         PrivateKey key = generator.generateKeyPair().getPrivate();
-        // What stands before the key's own form is 26 bytes long for all keys of 2048 bits.
+        // The PKCS #8 header is 26 bytes long for all 2048-bit keys.
         byte[] general = key.getEncoded();
         String own = Base64.getMimeEncoder().encodeToString(Arrays.copyOfRange(general, 26, general.length));
         Path file = Files.writeString(folder.resolve("tls.key"),
